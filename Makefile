@@ -51,26 +51,28 @@ hostile: ## a million hostile packets on the live socket, beside a good exporter
 bench: ## run every benchmark once; compare ten runs with benchstat
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 30m ./...
 
-lint: bin/staticcheck bin/govulncheck ## a tidy go.mod, staticcheck, and govulncheck where its database can be reached
+lint: bin/staticcheck bin/revive bin/depguard bin/govulncheck ## a tidy go.mod, staticcheck, revive, depguard, and govulncheck where its database can be reached
 	$(GO) mod tidy -diff
 	bin/staticcheck ./...
+	bin/revive -config internal/tools/revive.toml -set_exit_status ./...
+	bin/depguard -test=false ./...
 	@.ci/vulncheck
 
 api: bin/apidiff ## compare the packages that others import with the last release
 	@.ci/api
 
 # The tools have a module of their own: their dependencies are not ours.
-TOOLS := bin/staticcheck bin/govulncheck bin/nfpm bin/image bin/sbom bin/apidiff
+TOOLS := bin/staticcheck bin/revive bin/depguard bin/govulncheck bin/nfpm bin/image bin/sbom bin/apidiff
 $(TOOLS) &: $(wildcard internal/tools/go.* internal/tools/*/*.go)
 	@mkdir -p bin
 	$(GO) -C internal/tools build -o $(CURDIR)/bin/ tool
 	@touch $(TOOLS)
 
-generate: ## write docs/configuration.md and docs/metrics.md from the source
-	$(GO) test -count=1 -run '^Test(Configuration|Metrics)Document$$' ./internal/app -update
+generate: ## write docs/configuration.md, docs/metrics.md and docs/words.md from the source
+	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words)Document$$' ./cmd/flowhound/app ./detector/console -update
 
 check-generated: generate ## fail if the generated documents were not current
-	git diff --exit-code -- docs internal/app
+	git diff --exit-code -- docs cmd/flowhound/app
 
 units: ## systemd's own opinion of the units: verify, and exposure at most 1.3
 	$(GO) test -count=1 -v ./systemd
@@ -128,7 +130,7 @@ check-packages: deps ## install, upgrade and remove the packages in a container;
 
 install: build ## install binary, units and example configuration below DESTDIR
 	install -D -m 755 bin/flowhound $(DESTDIR)/usr/bin/flowhound
-	install -D -m 644 -t $(DESTDIR)/usr/lib/systemd/system systemd/flowhound.service systemd/flowhound*.socket
+	install -D -m 644 -t $(DESTDIR)/usr/lib/systemd/system systemd/flowhound*.service systemd/flowhound*.socket
 	install -D -m 644 systemd/flowhound.yaml $(DESTDIR)/etc/flowhound/flowhound.yaml
 
 clean: ## remove what was built

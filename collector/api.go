@@ -3,6 +3,7 @@ package collector
 import (
 	"encoding/json"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
@@ -79,7 +80,12 @@ func writeJSON(w http.ResponseWriter, v any) {
 
 // Exporters returns what is known about each exporter, the busiest first.
 func (c *Collector) Exporters() []exporters.Status {
-	return c.exporters.Status(known(c.workers()), c.deps.Now().UnixMilli())
+	nowMS := c.deps.Now().UnixMilli()
+	var limited []netip.Addr
+	for _, w := range c.workers() {
+		limited = w.tables.Limited(limited, nowMS)
+	}
+	return c.exporters.Status(known(c.workers()), limited, nowMS)
 }
 
 // known returns the exporters that the workers' decoders know.

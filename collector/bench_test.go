@@ -120,7 +120,7 @@ func BenchmarkToLog(b *testing.B) {
 					p.Release(w)
 					continue
 				}
-				w.Done = func(bool) { written <- struct{}{} }
+				w.Waiting = append(w.Waiting, func(bool) { written <- struct{}{} })
 				p.Push(w)
 				<-written
 			}

@@ -20,9 +20,9 @@ func (c Config) endedBy(nowMS int64) flow.Slice {
 	return max(flow.SliceOf(nowMS-c.Grace.Milliseconds(), c.Slice.Milliseconds()), 1) - 1
 }
 
-// noteEnded takes over the newest slice that is over, and reports whether it is
-// another one than before. Unless it is the next one, the clock has stepped.
-func (f *flusher) noteEnded(ended flow.Slice) (other bool) {
+// noteEnded takes over the newest slice that is over. Unless it is the next one, the
+// clock has stepped.
+func (f *flusher) noteEnded(ended flow.Slice) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	before := f.ended
@@ -32,7 +32,6 @@ func (f *flusher) noteEnded(ended flow.Slice) (other bool) {
 		f.step = clockStep{by, time.Now()}
 		f.deps.Logger.Warn("clock set, or nothing ran for a while: slices go on, and no contact is lost", "by", by)
 	}
-	return ended != before
 }
 
 // stepNotice says that the clock stepped within the last day, "" if it did not.

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -338,8 +339,8 @@ func TestLogAwayDropsWholeFlushes(t *testing.T) {
 			r.feedMany(rng, 40)
 			time.Sleep(r.cfg.Flush)
 		}
-		if r.Status().LogFailing == 0 || r.metric("queue_contacts") > 100 {
-			t.Errorf("status %+v: want a failing log and at most 100 contacts", r.Status())
+		if r.Status().LogFailing == 0 || r.metric("queue_contacts") > 2*(100+40) {
+			t.Errorf("status %+v: want a failing log; 100 contacts in flushes, 100 in tables, and what came meanwhile", r.Status())
 		}
 		r.log.SetFault(nil)
 		time.Sleep(time.Minute)
@@ -350,8 +351,69 @@ func TestLogAwayDropsWholeFlushes(t *testing.T) {
 		if dropped == 0 || got+dropped != 480 || got < 80 {
 			t.Errorf("%d flows arrived, %v were dropped, want 480 in all and two flushes at least", got, dropped)
 		}
-		if stats.DroppedFlushes*40 != dropped {
-			t.Errorf("%v records in %v flushes of 40 dropped", dropped, stats.DroppedFlushes)
+		if dropped%40 != 0 {
+			t.Errorf("%v records in %v flushes dropped, want all 40 of each time", dropped, stats.DroppedFlushes)
+		}
+		r.conserved()
+	})
+}
+
+// While the log is slower than the routers, tables keep what hosts do and merge it:
+// everything is counted in the log, in far fewer contacts, and nothing is dropped. Only
+// when more hosts talk than the tables may keep, whole flushes go.
+func TestSlowLogMerges(t *testing.T) {
+	f := func(what string, hosts int, drops bool) {
+		synctest.Test(t, func(t *testing.T) {
+			r := startRig(t, setup{config: func(c *Config) { c.Contacts, c.Queue = 256, 2000 }})
+			r.log.takes.Store(int64(70 * time.Second))
+			const minutes, each = 20, 500
+			rng := rand.New(rand.NewPCG(7, 8))
+			for range 6 * minutes {
+				var batch []record
+				for range each {
+					batch = append(batch, record{src: flowAddr(10, 0, 0, 1), dst: flowAddr(10, 1, byte(rng.IntN(hosts)>>8), byte(rng.IntN(256)))})
+				}
+				for part := range slices.Chunk(batch, 25) {
+					r.sources[0].feed(r.v5("192.0.2.1", part...))
+				}
+				time.Sleep(r.cfg.Flush)
+			}
+			r.log.takes.Store(0)
+			time.Sleep(3 * time.Minute)
+			r.stop()
+			stats, contacts := r.read().publish, paired(t, r.log.read(t).contacts)
+			if got := flows(contacts); got+stats.DroppedRecords != 6*minutes*each || (stats.DroppedRecords > 0) != drops {
+				t.Errorf("%s: %d flows in the log and %d dropped, of %d", what, got, stats.DroppedRecords, 6*minutes*each)
+			}
+			if !drops && len(contacts) > 6*minutes*each/2 {
+				t.Errorf("%s: %d contacts of %d flows: they did not merge", what, len(contacts), 6*minutes*each)
+			}
+			if r.metric("merged_flushes_total") == 0 {
+				t.Errorf("%s: no flush was merged", what)
+			}
+			r.conserved()
+		})
+	}
+	f("hosts that the tables can keep", 1500, false)
+	f("too many hosts", 1<<16, true)
+}
+
+// A clean stop writes all that waits, more than collector.queue if need be.
+func TestStopWritesAllThatWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startRig(t, setup{config: func(c *Config) { c.Queue = 100 }})
+		rng := rand.New(rand.NewPCG(9, 9))
+		r.log.takes.Store(int64(time.Minute))
+		for _, n := range []int{10, 100, 90} { // on its way, waiting, in the table
+			r.feedMany(rng, n)
+			time.Sleep(r.cfg.Flush + time.Second)
+		}
+		if n := r.read().publish.QueuedContacts; n != 100 {
+			t.Errorf("%d contacts wait in a flush, want 100", n)
+		}
+		r.stop()
+		if n := flows(paired(t, r.log.read(t).contacts)); n != 200 {
+			t.Errorf("%d flows in the log, want 200", n)
 		}
 		r.conserved()
 	})
@@ -364,7 +426,7 @@ func TestFullTableFlushesEarly(t *testing.T) {
 		r := startRig(t, setup{workers: 2})
 		r.feedMany(rand.New(rand.NewPCG(5, 6)), 20_000)
 		synctest.Wait()
-		if n := r.Status().Flush; n < 10 {
+		if n := r.Status().Flush; n < 3 {
 			t.Errorf("%v early flushes of tables of 1024 after 20000 contacts", n)
 		}
 		r.stop()

@@ -70,7 +70,7 @@ func TestSizesFollowMemory(t *testing.T) {
 		}
 	}
 	c := DefaultConfig()
-	if s := c.sized(); s.Contacts != 524288 || s.ContactsIPv6 != 65536 || s.Queue != 1048576 {
+	if s := c.sized(); s.Contacts != 524288 || s.ContactsIPv6 != 65536 || s.Queue != 4194304 {
 		t.Errorf("enough memory: got %d, %d and %d", s.Contacts, s.ContactsIPv6, s.Queue)
 	}
 	c.Memory, c.Contacts, c.ContactsIPv6, c.Queue = 1, 4096, 512, 7

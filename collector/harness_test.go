@@ -1,13 +1,11 @@
 package collector
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"log/slog"
 	"net/netip"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -20,6 +18,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // fakeSource is a Source that tests feed.
@@ -66,27 +65,9 @@ type rig struct {
 	t        *testing.T
 	log      *memLog
 	registry *prometheus.Registry
-	logs     *logBuffer
+	logs     *peer.Said
 	sources  fakeInput
 	clock    *atomic.Int64 // nanoseconds added to the bubble's clock
-}
-
-// logBuffer is a buffer that may be read while it is written.
-type logBuffer struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }
 
 // setup is what tests change before the start.
@@ -99,7 +80,7 @@ type setup struct {
 
 func newRig(t *testing.T, s setup) *rig {
 	t.Helper()
-	r := &rig{t: t, log: s.log, registry: prometheus.NewRegistry(), logs: new(logBuffer), clock: new(atomic.Int64)}
+	r := &rig{t: t, log: s.log, registry: prometheus.NewRegistry(), logs: new(peer.Said), clock: new(atomic.Int64)}
 	if r.log == nil {
 		r.log = newMemLog()
 	}
@@ -152,6 +133,14 @@ func (r *rig) kill() {
 }
 
 func (r *rig) nowMS() int64 { return r.deps.Now().UnixMilli() }
+
+// collected returns how many records are in contacts. They are counted as decoded a moment earlier.
+func (r *rig) collected() (n uint64) {
+	for _, w := range r.flusher.workers {
+		n += w.tables.Counts().Records
+	}
+	return n
+}
 
 // metric returns the sum of a metric over all its labels.
 func (r *rig) metric(name string, label ...string) (sum float64) {
@@ -208,7 +197,7 @@ func (r *rig) conserved() {
 	f("records", r.metric("records_total"), r.metric("records_filtered_total"), added)
 	f("records in contacts", added, float64(n.publish.Records), float64(n.publish.DroppedRecords),
 		sum(n.tables, func(t *contact.Counts) uint64 { return t.Waiting }))
-	f("halves of contacts", 2*r.metric("contacts_total"), r.metric("committed_contacts_total"),
+	f("contacts, for either host", 2*r.metric("contacts_total"), r.metric("committed_contacts_total"),
 		2*r.metric("dropped_contacts_total"), 2*r.metric("queue_contacts"))
 	for i, w := range r.flusher.workers {
 		s := w.decoder.Stats()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/input/kafka"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // openKafka joins the consumer group, where one is configured, and makes the
@@ -64,7 +65,7 @@ func (w *worker) adopt(messages []kafka.Message) {
 		n := len(w.records)
 		w.records = w.decoder.Adopt(w.records, from, m.Record, nowMS)
 		w.firstCome.Mark(w.records[n:], from, nowMS)
-		w.collect(netip.Addr{}, nowMS) // who may write into Kafka is trusted: no exporter's limit holds
+		w.collect(flow.Span{Trusted: true}, nowMS)
 	}
 	w.finish(len(messages), refused, nowMS)
 }

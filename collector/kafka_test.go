@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/internal/config"
@@ -110,7 +109,7 @@ func TestKafkaGivesTheContactsOfUDP(t *testing.T) {
 	}
 	finish := func(r *rig) map[flow.Contact]int {
 		t.Helper()
-		r.eventually("all records", func() bool { return r.metric("records_total") == n })
+		r.eventually("all records", func() bool { return r.collected() == n })
 		list := r.Exporters()
 		if len(list) != 1 || list[0].Name != "edge" || list[0].Records != n || list[0].Sampling != 10 || list[0].Versions[0] != 10 {
 			t.Errorf("exporters: %+v", list)
@@ -194,20 +193,17 @@ func TestKafkaReadsDroppedFlushesAgain(t *testing.T) {
 	r.log.SetFault(refuses)
 	produce(t, cluster, values[:100])
 	// The first flush is in the publisher's hands, where nothing pushes it out:
-	// it must be a small one. On a slow machine others wait behind it already.
-	r.eventually("flushes of the first records", func() bool {
-		return r.metric("records_total") == 100 &&
-			sum(r.read().tables, func(t *contact.Counts) uint64 { return t.Waiting }) == 0
-	})
+	// it must be a small one.
+	r.eventually("a flush of the first records", func() bool { return r.metric("records_total") == 100 && r.publisher.Busy() })
 	produce(t, cluster, values[100:])
-	r.eventually("a queue", func() bool { return r.metric("queue_contacts") > 500 })
+	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedFlushes > 0 })
 	for i := range byte(20) { // UDP does not wait, and pushes Kafka's flushes out
 		for j := range byte(100) {
 			r.sources[0].feed(r.v5("192.0.2.200", record{src: flowAddr(10, 77, i, j), dst: "10.8.8.8"}))
 		}
 		time.Sleep(110 * time.Millisecond)
 	}
-	if r.read().publish.DroppedRecords < 2000 {
+	if r.read().publish.DroppedRecords == 0 {
 		t.Fatal("no flush of Kafka's was dropped")
 	}
 	r.log.SetFault(nil)

@@ -3,6 +3,7 @@ package collector
 import (
 	"math/rand/v2"
 	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -57,6 +58,24 @@ func TestNewContactsBound(t *testing.T) {
 		r.sources[0].feed(packet("192.0.2.1", 1, many(100, 12)...))
 		time.Sleep(r.cfg.Flush)
 		f(10+50+10, 22)
+		advised := func() (names []string) {
+			for _, e := range r.Exporters() {
+				if strings.Contains(e.Advice, "raise its new_contacts") {
+					names = append(names, e.Name)
+				}
+			}
+			return names
+		}
+		if got := advised(); len(got) != 1 || got[0] != "forged" {
+			t.Errorf("the list of exporters says that %v lose records, want only forged", got)
+		}
+		for range 3 {
+			time.Sleep(4 * time.Minute)
+			r.sources[0].feed(packet("192.0.2.1", 1, 1))
+		}
+		if got := advised(); got != nil {
+			t.Errorf("12 minutes later it still says that of %v", got)
+		}
 		r.stop()
 	})
 }

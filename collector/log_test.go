@@ -1,7 +1,10 @@
 package collector
 
 import (
+	"context"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -9,9 +12,18 @@ import (
 )
 
 // memLog is a log in memory, and what a reader makes of it.
-type memLog struct{ *memlog.Log }
+type memLog struct {
+	*memlog.Log
+	takes atomic.Int64 // nanoseconds, for each flush
+}
 
-func newMemLog() *memLog { return &memLog{memlog.New()} }
+func newMemLog() *memLog { return &memLog{Log: memlog.New()} }
+
+// Append implements publish.Log.
+func (l *memLog) Append(ctx context.Context, last uint64, messages ...wire.Message) (uint64, error) {
+	time.Sleep(time.Duration(l.takes.Load()))
+	return l.Log.Append(ctx, last, messages...)
+}
 
 // refuses lets every call of the log fail.
 func refuses(int) memlog.Fault { return memlog.Refuses }
@@ -19,7 +31,7 @@ func refuses(int) memlog.Fault { return memlog.Refuses }
 type logContents struct {
 	commits  []wire.Commit
 	seeds    []wire.Seeds
-	contacts []flow.Contact // both halves
+	contacts []flow.Contact
 }
 
 // read fails the test unless every flush is whole and says what it holds.
@@ -44,7 +56,7 @@ func (l *memLog) read(t *testing.T) (r logContents) {
 		case wire.Seeds:
 			r.seeds = append(r.seeds, c)
 		case wire.Commit:
-			if c.Batches != batches || c.Contacts != uint64(len(flush)) {
+			if c.Batches != batches || c.Contacts != 2*uint64(len(flush)) {
 				t.Fatalf("flush %d has %d batches with %d contacts, says %d with %d", c.Flush, batches, len(flush), c.Batches, c.Contacts)
 			}
 			if n := len(r.commits); n > 0 && r.commits[n-1].StartedMS == c.StartedMS && r.commits[n-1].Flush+1 != c.Flush {
@@ -57,28 +69,15 @@ func (l *memLog) read(t *testing.T) (r logContents) {
 	return r
 }
 
-// paired fails unless every half has its other half, or the greater host's
-// one was told already in its slice; it returns one of each pair: that of the
-// lower host.
-func paired(t *testing.T, contacts []flow.Contact) (pairs []flow.Contact) {
+// paired returns contacts of the log. It fails unless each is told to its lesser host.
+func paired(t *testing.T, contacts []flow.Contact) []flow.Contact {
 	t.Helper()
-	balance := make(map[flow.Contact]int)
-	told := make(map[topology]bool)
 	for _, c := range contacts {
-		if c.Local.Compare(c.Remote) < 0 {
-			balance[c]++
-			pairs = append(pairs, c)
-		} else {
-			balance[c.Flip()]--
-			told[topologyOf(c.Flip())] = true
+		if c.Local.Compare(c.Remote) >= 0 {
+			t.Fatalf("contact %v – %v is told to the greater host", c.Local.Pseudonym, c.Remote.Pseudonym)
 		}
 	}
-	for c, n := range balance {
-		if n < 0 || n > 0 && !told[topologyOf(c)] {
-			t.Fatalf("contact %v – %v: %+d halves more of the one than of the other", c.Local.Pseudonym, c.Remote.Pseudonym, n)
-		}
-	}
-	return pairs
+	return contacts
 }
 
 // topology is what of a contact the graph keeps once per slice.

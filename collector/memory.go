@@ -9,7 +9,7 @@ import (
 // and the contacts that all strangers may begin in the time of one flush.
 const (
 	mostContacts  = 1 << 19
-	mostQueue     = 1 << 20
+	mostQueue     = 1 << 22
 	mostStrangers = 1 << 20
 )
 
@@ -18,16 +18,17 @@ const (
 // such flushes of forged flows.
 const strangerBytes = 1600
 
-// contactBytes is what a contact takes at most: two slots in the tables of its
-// worker, one in the memory of connections, its place in three flushes (one being filled, one being written, one to
-// spare), and in the batches of the one being written.
-const contactBytes = 2*65 + 8 + 3*queuedBytes + 200
+// contactBytes is what a slot of a worker's table takes: two tables have one, the memory
+// of connections too, and the batches of the flush that is being written.
+const contactBytes = 2*65 + 8 + 200
 
-// queuedBytes is what a contact takes while it waits for the log.
-const queuedBytes = 144
+// queuedBytes is what a contact that waits for the log takes at most: a place in two tables
+// that have grown, and in three flushes: the one being written, one that waits, and one that
+// is being filled.
+const queuedBytes = 2*130 + 3*144
 
-// sized returns c with the sizes that it leaves open: a quarter of the memory is
-// for the queue, the rest for the workers' tables and what becomes of them.
+// sized returns c with the sizes that it leaves open: half of the memory is for the
+// contacts that wait for the log, half for the workers' tables while it keeps up.
 func (c Config) sized() Config {
 	workers := c.Workers
 	if workers == 0 {
@@ -35,8 +36,8 @@ func (c Config) sized() Config {
 	}
 	contacts, queue := uint64(mostContacts), uint64(mostQueue)
 	if c.Memory > 0 {
-		queue = min(queue, c.Memory/4/queuedBytes)
-		contacts = min(contacts, c.Memory/4*3/contactBytes/uint64(workers))
+		queue = min(queue, c.Memory/2/queuedBytes)
+		contacts = min(contacts, c.Memory/2/contactBytes/uint64(workers))
 	}
 	contacts = 1 << (bits.Len64(max(contacts, 2048)) - 1) // tables are powers of two
 	if c.Contacts == 0 {

@@ -133,12 +133,14 @@ func (m *metrics) records() {
 func (m *metrics) contacts() {
 	m.add(counter, "contacts_total", "Contacts taken from the tables, each counted once.",
 		func(r *reading) float64 { return float64(r.contacts) })
-	m.add(counter, "committed_contacts_total", "Halves of contacts in the log, two of each contact.",
+	m.add(counter, "committed_contacts_total", "Contacts in the log, each counted twice: once for either host.",
 		func(r *reading) float64 { return float64(r.publish.Contacts) })
 	m.add(counter, "dropped_contacts_total", "Contacts dropped because the log did not take them in time.",
 		func(r *reading) float64 { return float64(r.publish.DroppedContacts) })
-	m.add(gauge, "queue_contacts", "Contacts waiting for the log.",
-		func(r *reading) float64 { return float64(r.publish.QueuedContacts) })
+	m.add(counter, "merged_flushes_total", "Flushes that stayed in the tables to merge with the next one, as the log was busy with the one before.",
+		func(r *reading) float64 { return float64(r.merged) })
+	m.add(gauge, "queue_contacts", "Contacts waiting for the log, those in the tables included while it is busy.",
+		func(r *reading) float64 { return float64(r.waiting) })
 	m.add(gauge, "seeds_stale", "Whether the known bots are those from before, as a list of them cannot be read: 1 or 0.",
 		func(*reading) float64 {
 			if m.c.seedsUnread() != "" {

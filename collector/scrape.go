@@ -44,6 +44,8 @@ type reading struct {
 	publish   publish.Stats
 	status    Status
 	contacts  uint64 // taken from the tables, one for each pair of hosts
+	merged    uint64 // flushes that the tables kept
+	waiting   int    // contacts, in flushes and in tables
 
 	repeatDrops        [repeat.Reasons]uint64
 	templateFileErrors [len(templateFileOps)]uint64
@@ -70,8 +72,9 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 func (c *Collector) read() *reading {
 	r := &reading{status: c.Status(), exporters: c.exportersByName()}
 	_, r.publish = c.publisher.State()
+	r.waiting = r.publish.QueuedContacts
 	c.flusher.mu.Lock()
-	r.contacts = c.flusher.contacts
+	r.contacts, r.merged = c.flusher.contacts, c.flusher.merged
 	c.flusher.mu.Unlock()
 	if !c.running.Load() {
 		return r
@@ -79,6 +82,9 @@ func (c *Collector) read() *reading {
 	for _, w := range c.flusher.workers {
 		r.workers = append(r.workers, w.read())
 		r.tables = append(r.tables, w.tables.Counts())
+		if c.publisher.Busy() { // else the next flush takes them at its time
+			r.waiting += w.tables.Counts().Contacts
+		}
 		r.decoders = append(r.decoders, w.decoder.Stats())
 	}
 	r.repeatDrops = c.repeater.Drops()

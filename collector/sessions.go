@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/input/tcp"
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // waitEvery is how often a session or Kafka's reader that waits for the log looks
@@ -63,20 +64,17 @@ func (c *Collector) admitsSession(from netip.Addr) bool {
 	return false
 }
 
-// waitForLog waits while the log is so far behind that flushes may soon be
-// dropped: what comes over TCP or from Kafka can wait, what comes over UDP
-// cannot.
+// waitForLog waits while the log is so far behind that the tables could not keep what
+// came: the next flush may cost the oldest one. What comes over TCP or from Kafka can
+// wait, what comes over UDP cannot.
 func (c *Collector) waitForLog(ctx context.Context) {
-	for {
-		if _, s := c.publisher.State(); s.QueuedContacts <= c.cfg.Queue/2 {
-			return
+	_ = again.Until(ctx, waitEvery, waitEvery, func() bool {
+		if c.flusher.taking.Load() {
+			return false // what is taken may have to wait
 		}
-		select {
-		case <-time.After(waitEvery):
-		case <-ctx.Done():
-			return
-		}
-	}
+		_, s := c.publisher.State()
+		return s.QueuedContacts == 0
+	})
 }
 
 // messages takes a batch of messages of one session.

@@ -130,7 +130,7 @@ func TestSessionsGiveTheContactsOfUDP(t *testing.T) {
 			change(c)
 		}})
 		send(r)
-		r.eventually("all records", func() bool { return r.metric("records_total") == n })
+		r.eventually("all records", func() bool { return r.collected() == n })
 		list := r.Exporters()
 		if len(list) != 1 || list[0].Name != "edge" || list[0].Records != n || list[0].Lost != 0 || list[0].Sampling != 10 ||
 			list[0].Packets != uint64(len(messages)) {
@@ -185,7 +185,7 @@ func TestSessionsWaitForTheLog(t *testing.T) {
 		c.Flush, c.Queue = 100*time.Millisecond, 40_000
 	}})
 	r.log.SetFault(refuses)
-	messages := ipfix(t, 20_000, time.Now().UnixMilli(), 0)
+	messages := ipfix(t, 140_000, time.Now().UnixMilli(), 0) // each of other hosts
 	c, err := net.Dial("tcp", r.sessions.Addresses()[0].String())
 	if err != nil {
 		t.Fatal(err)
@@ -193,17 +193,15 @@ func TestSessionsWaitForTheLog(t *testing.T) {
 	sent := make(chan error, 1)
 	go func() {
 		defer c.Close()
-		for range 8 {
-			for _, m := range messages {
-				if _, err := c.Write(m); err != nil {
-					sent <- err
-					return
-				}
+		for _, m := range messages {
+			if _, err := c.Write(m); err != nil {
+				sent <- err
+				return
 			}
 		}
 		sent <- nil
 	}()
-	r.eventually("a full queue", func() bool { return r.metric("queue_contacts") > 20_000 })
+	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedFlushes > 0 })
 	time.Sleep(300 * time.Millisecond) // what was in hand is flushed
 	before := r.metric("records_total")
 	time.Sleep(300 * time.Millisecond)
@@ -215,7 +213,7 @@ func TestSessionsWaitForTheLog(t *testing.T) {
 		t.Errorf("UDP gave %v records, want 1", after-before)
 	}
 	r.log.SetFault(nil)
-	r.eventually("all of the session", func() bool { return r.metric("records_total") == 8*20_000+1 })
+	r.eventually("all of the session", func() bool { return r.metric("records_total") == 140_000+1 })
 	if err := <-sent; err != nil {
 		t.Error(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -138,6 +139,8 @@ func TestAPIErrors(t *testing.T) {
 	f("POST", "/api/v1/cases/1/verdict", `{"is": "harmless"}`, 400, "needs a reason")
 	f("POST", "/api/v1/cases/99/verdict", `{"is": "botnet"}`, 400, "case 99")
 	f("POST", "/api/v1/names", `{"now": {"p1.1.aaaaaaaaaaaaaaaaaaaaaaaaaa": "192.0.2.1"}}`, 400, "p1.")
+	f("POST", "/api/v1/league", `{"groups": [{"hosts": []}]}`, 400, "out of bounds")
+	f("GET", "/api/v1/league?least=1", "", 400, "least")
 	f("POST", "/api/v1/status", "", 405, "method")
 	f("PUT", "/api/v1/seeds", "", 405, "method")
 	f("POST", "/api/v1/seeds", "", 400, "body")
@@ -229,9 +232,10 @@ func TestAPIAgrees(t *testing.T) {
 		t.Fatalf("%d suspects of %d listed", len(listed.Suspects), listed.Total)
 	}
 	type line struct {
-		Pseudonym          string
-		Client_rank, Score float64
-		Server_rank        float64
+		Pseudonym  string
+		ClientRank float64 `json:"client_rank"`
+		ServerRank float64 `json:"server_rank"`
+		Score      float64
 	}
 	streamed := map[string]line{}
 	_, text, _ := strings.Cut(scores(t, d), "\n")
@@ -241,17 +245,17 @@ func TestAPIAgrees(t *testing.T) {
 		if err := json.Unmarshal([]byte(l), &s); err != nil {
 			t.Fatalf("%s: %v", l, err)
 		}
-		if !strings.Contains(l, strconv.FormatFloat(s.Client_rank, 'g', -1, 64)) {
+		if !strings.Contains(l, strconv.FormatFloat(s.ClientRank, 'g', -1, 64)) {
 			t.Fatalf("%s: client rank is cut", l)
 		}
 		streamed[s.Pseudonym] = s
-		sum += s.Client_rank
+		sum += s.ClientRank
 	}
-	if n := float64(len(streamed)); sum < n*(1-1e-9) || sum > n*(1+1e-9) {
+	if n := float64(len(streamed)); math.Abs(sum/n-1) > 1e-5 { // ranks are exact to five digits
 		t.Errorf("client ranks average %v, want 1", sum/n)
 	}
 	for i, s := range listed.Suspects {
-		if got := streamed[s.Pseudonym]; got.Score != s.Score || got.Client_rank != s.ClientRank || got.Server_rank != s.ServerRank {
+		if got := streamed[s.Pseudonym]; got.Score != s.Score || got.ClientRank != s.ClientRank || got.ServerRank != s.ServerRank {
 			t.Errorf("%s: listed %+v, streamed %+v", s.Pseudonym, s, got)
 		}
 		h := explained(t, d, s.Pseudonym+"?peers=5")

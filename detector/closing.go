@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/ingest"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -14,17 +15,15 @@ import (
 // Close that was appended for it.
 type closing struct {
 	closer *ingest.Closer
-	slice  flow.Slice // the highest that was closed
 	after  time.Time  // no further attempt before
-	aged   uint64     // the place of the last Close, if the log has dropped it
-	told   told       // why none was appended, since the last that was
+	told   again.News // why none was appended, since the last that was
 
 	unranked uint64    // the Close whose epoch has no result here
 	since    time.Time // since when that is known
 }
 
 func newClosing(cfg Config) closing {
-	return closing{closer: ingest.NewCloser(cfg.Patience, cfg.Slice), told: told{}}
+	return closing{closer: ingest.NewCloser(cfg.Patience, cfg.Slice), told: again.News{}}
 }
 
 // failed reports whether the ranking of the newest slice ended without a result, and
@@ -38,47 +37,49 @@ func (d *Detector) failed(now time.Time) bool {
 	return now.Sub(d.closing.since) >= d.cfg.Patience
 }
 
-// closeSlice appends a Close if a slice is over. Its effect comes when it is read
+// due returns the Close that ends a slice, or lets others rank the newest one again, if it
+// is time for one.
+func (d *Detector) due(now time.Time) (c wire.Close, ok bool) {
+	m, at := d.state.Log, flow.SliceOf(d.deps.Now().UnixMilli(), d.cfg.Slice.Milliseconds())
+	c, ok = d.closing.closer.Decide(m, at, now)
+	if d.members.alone() {
+		return c, ok
+	}
+	next := d.members.ready()
+	if !ok && (next.Again || d.failed(now)) {
+		c, ok = wire.Close{Slice: m.Closed, Offset: m.Clock.Offset()}, true
+	}
+	c.Members, c.Owners, c.Once = next.Members, next.Owners, true
+	return c, ok && len(c.Members) > 0
+}
+
+// closeSlice appends a Close if one is due. Its effect comes when it is read
 // back, like that of another detector's.
 func (d *Detector) closeSlice(ctx context.Context) {
 	m, now := d.state.Log, time.Now()
 	if m.At < d.start.at || now.Before(d.closing.after) {
 		return
 	}
-	at := flow.SliceOf(d.deps.Now().UnixMilli(), d.cfg.Slice.Milliseconds())
-	c, ok := d.closing.closer.Decide(m, at, now)
-	ok = ok && c.Slice > d.closing.slice
-	if d.members != nil {
-		next := d.members.ready()
-		if !ok && (next.Again || d.failed(now)) {
-			c, ok = wire.Close{Slice: m.Closed, Offset: m.Clock.Offset()}, true
-		}
-		c.Members, c.Owners = next.Members, next.Owners
-		ok = ok && len(c.Members) > 0
-	}
+	c, ok := d.due(now)
 	if !ok {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	last := m.CloseAt
-	if last == d.closing.aged {
-		last = 0
+	newest, err := d.deps.Log.Last(ctx, wire.CloseKey) // none if the log has dropped the one we know
+	if err == nil && newest.Seq > m.CloseAt {
+		err = wire.ErrConflict
 	}
-	_, err := d.deps.Log.Append(ctx, last, c.Message())
+	if err == nil {
+		_, err = d.deps.Log.Append(ctx, newest.Seq, c.Message())
+	}
 	switch {
 	case err == nil:
-		d.closing.slice = c.Slice
 		clear(d.closing.told)
-	case errors.Is(err, wire.ErrConflict):
-		// Another detector closed a slice, and its Close is on its way to us;
-		// or the log has dropped the last Close, because it is old.
+	case errors.Is(err, wire.ErrConflict): // one is on its way to us
 		d.closing.after = now.Add(housekeeping)
-		if e, err := d.deps.Log.Last(ctx, wire.CloseKey); err == nil && e.Seq == 0 {
-			d.closing.aged = m.CloseAt
-		}
 	case ctx.Err() == nil || errors.Is(ctx.Err(), context.DeadlineExceeded):
-		if d.closing.told.news(err.Error()) {
+		if d.closing.told.Due(err.Error()) {
 			d.deps.Logger.Warn("slice not closed, trying again each second", "err", err, "slice", c.Slice)
 		}
 		d.closing.after = now.Add(retryAfter)

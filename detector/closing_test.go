@@ -30,6 +30,7 @@ func (l *standing) Append(ctx context.Context, last uint64, messages ...wire.Mes
 }
 
 // While the log stands still, the detector says so once, and again when that happens anew.
+// It closes slices although the log has dropped the last Close.
 func TestLogStandsStill(t *testing.T) {
 	l, said := &standing{memLog: newMemLog()}, make(chan string, 1000)
 	d, err := New(testConfig(), Deps{Log: l, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(lineWriter(said), nil)), Dir: t.TempDir(), Now: farFuture})
@@ -41,6 +42,7 @@ func TestLogStandsStill(t *testing.T) {
 	}
 	defer stop(t, d)
 	slices := 0
+	l.still.Store(true) // before there is anything to close
 	for _, e := range scenario(4).Entries() {
 		if e.Key != wire.CloseKey {
 			l.put(t, e.Message)
@@ -49,12 +51,14 @@ func TestLogStandsStill(t *testing.T) {
 		if slices++; slices > 2 {
 			break
 		}
-		before := d.rankedSlice()
-		l.asked.Store(0)
-		l.still.Store(true)
 		wait(t, "some attempts to close a slice", func() bool { return l.asked.Load() >= 3 })
+		before := d.rankedSlice()
 		l.still.Store(false)
 		wait(t, "the slice to be ranked", func() bool { return d.rankedSlice() > before })
+		_, last, _ := l.Bounds(t.Context())
+		l.Drop(last + 1)
+		l.asked.Store(0)
+		l.still.Store(slices == 1)
 	}
 	stop(t, d)
 	lines := 0

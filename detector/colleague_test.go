@@ -26,7 +26,7 @@ func TestColleagues(t *testing.T) {
 			}
 		}
 	}
-	f(`{"is": "botnet", "note": "it is 192.0.2.1", "after": 0}`, "", http.StatusBadRequest, "note: looks like an address")
+	f(`{"is": "botnet", "note": "it is 192.0.2.1", "after": 0}`, "", http.StatusBadRequest, "note: word 3 looks like an address")
 	f(`{"is": "botnet", "by": "anna", "note": "ticket 2026-117", "after": 0}`, "", http.StatusOK, `"by":"anna","note":"ticket 2026-117"`, `"what":"botnet"`)
 	f(`{"is": "harmless", "reason": "mistake", "after": 0}`, "", http.StatusConflict, "case 1 was judged since you looked: botnet, by anna: ticket 2026-117")
 	f(`{"is": "later", "days": 2, "by": "anna"}`, "ben", http.StatusOK, `"is":"later","by":"ben"`) // without "after", as commands ask

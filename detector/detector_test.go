@@ -245,8 +245,8 @@ func TestPatience(t *testing.T) {
 	a.end(s + 2)
 	b.end(s + 2)
 	wait(t, "the close with both", ranked(s+2))
-	if got := d.Status().Late; got != 2 {
-		t.Errorf("late: got %d, want both halves of one contact", got)
+	if got := d.Status().Late; got != 1 {
+		t.Errorf("late: got %d, want one contact", got)
 	}
 	if _, ok := d.newest.Load().View.Find(host(5)); !ok {
 		t.Error("the late contact is not in the open slice")

@@ -50,16 +50,23 @@ type enrichment struct {
 	} `json:"indicator"`
 }
 
-// suspected is what happens to a case whose level is surer than ever before.
-const suspected = "more suspect"
+// What happens to a case and is not in its history.
+const (
+	suspected = "more suspect" // its level is surer than ever before
+	joined    = "new hosts"    // of a botnet that a person confirmed
+)
 
 // alerts are what brings an open case before a person, unless it is probably harmless.
 var alerts = []string{cases.Appeared, cases.SplitFrom, cases.CameBack, cases.Reopened, suspected}
 
 func newRecord(e event) record {
+	why := ""
+	if e.Reason != "" {
+		why = " (" + e.Reason + ")"
+	}
 	r := record{
 		Time: e.Time, ECS: ecs{"8.11.0"},
-		Message: fmt.Sprintf("case %d: %s, %s; %s: %s", e.Number, e.What, e.Size(), e.Level, e.Says),
+		Message: fmt.Sprintf("case %d: %s%s, %s; %s: %s", e.Number, e.What, why, e.Size(), e.Level, e.Says),
 		Event: ecsEvent{Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
 			Module: "flowhound", Dataset: "flowhound.cases", Action: e.What, Reason: e.Reason},
 	}

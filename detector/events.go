@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,8 +21,8 @@ type event struct {
 }
 
 // happened returns what happened to the cases from one epoch to a later one: what
-// their histories tell, that one grows, shrinks or has become steady, and that one is more
-// suspect than ever before.
+// their histories tell, that one grows, shrinks or has become steady, that one is more
+// suspect than ever before, and that hosts joined a confirmed botnet.
 func happened(e *epoch.Epoch, before, after *cases.Cases) (events []event) {
 	for i := range after.All() {
 		x := &after.All()[i]
@@ -35,6 +36,9 @@ func happened(e *epoch.Epoch, before, after *cases.Cases) (events []event) {
 		}
 		if x.Open() && old.Surest != "" && x.Surest != old.Surest {
 			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: suspected, Reason: string(x.Surest)})
+		}
+		if n := x.JoinedAfter(before.At); n > 0 && x.Verdict.Is == cases.Botnet && old.Verdict.Is == cases.Botnet {
+			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: joined, Reason: fmt.Sprintf("%d joined the confirmed botnet", n)})
 		}
 		for _, h := range news {
 			events = append(events, event{api.NewCaseEvent(e, h), api.NewCase(e, x)})

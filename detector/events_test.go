@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -59,7 +60,8 @@ func TestEvents(t *testing.T) {
 func TestHappened(t *testing.T) {
 	none, one, two := cases.New(24), cases.New(24), cases.New(24)
 	members := func(n int) cases.Group {
-		g := cases.Group{Kind: "overlay", Gain: 1, Hosts: n}
+		g := cases.Group{}
+		g.Kind, g.Gain, g.Hosts = "overlay", 1, n
 		for i := range n {
 			g.Members = append(g.Members, cases.Member{Host: flow.Host{Shard: flow.Shard(i)}})
 		}
@@ -85,4 +87,12 @@ func TestHappened(t *testing.T) {
 	f(one, one)
 	f(one, two, "growing")
 	f(none, two, "appeared")
+
+	if err := two.Judge(1, wire.Verdict{Case: 1, Is: cases.Botnet}); err != nil {
+		t.Fatal(err)
+	}
+	three := two.Copy()
+	three.Step(103, []cases.Group{members(21)}, nil)
+	f(two, three, "new hosts")
+	f(three, three)
 }

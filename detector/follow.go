@@ -2,11 +2,11 @@ package detector
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/profile"
 )
@@ -33,36 +33,10 @@ func (d *Detector) follow(ctx context.Context, done chan<- struct{}) {
 	var greeting sync.WaitGroup
 	defer greeting.Wait()
 	greeting.Go(func() { d.members.run(ctx, max(1, d.cfg.Memory), d.rankedSlice) })
-	defer d.ranking.await(nil)
+	defer d.awaitRanking()
 	defer d.state.Wait()
 	for d.followShards(ctx); ctx.Err() == nil; d.followShards(ctx) {
 		d.takeOver(ctx)
-	}
-}
-
-// takeOver makes the state that of the shards that the newest Close gives to this
-// detector.
-func (d *Detector) takeOver(ctx context.Context) {
-	d.ranking.abandon()
-	d.ranking.await(nil)
-	d.frozen = frozenWindow{}
-	failures := told{}
-	for ctx.Err() == nil {
-		err := d.findStart(ctx)
-		if err == nil {
-			err = d.state.TakeOver(ctx, d.members.shards(d.start.closing))
-		}
-		if err == nil {
-			err = d.findStart(ctx) // no checkpoint is newer than this
-		}
-		if err == nil {
-			d.moved = false
-			return
-		}
-		if failures.news(err.Error()) {
-			d.deps.Logger.Warn("shards not taken over, trying again each second", "err", err)
-		}
-		sleep(ctx, retryAfter)
 	}
 }
 
@@ -79,21 +53,20 @@ func (d *Detector) followShards(ctx context.Context) {
 
 	tick := time.NewTicker(housekeeping)
 	defer tick.Stop()
-	var lag time.Time
+	lag := again.Every(lagEvery)
 	for !d.moved {
 		select {
 		case <-ctx.Done():
 			return
 		case e := <-entries:
-			if err := d.state.Log.Step(e); err != nil && d.skipped.news(err.Error()) {
+			if err := d.state.Log.Step(e); err != nil && d.skipped.Due(err.Error()) {
 				d.deps.Logger.Error("message of the log skipped", "err", err, "seq", e.Seq)
 			}
 			if _, batch := e.Shard(); batch || len(entries) > 0 {
 				continue
 			}
 		case <-tick.C:
-			if time.Since(lag) > lagEvery {
-				lag = time.Now()
+			if lag.Due() {
 				d.measureLag(ctx)
 			}
 		}
@@ -104,11 +77,11 @@ func (d *Detector) followShards(ctx context.Context) {
 
 // read passes the log's messages on, from sequence from on.
 func (d *Detector) read(ctx context.Context, from uint64, out chan<- wire.Entry) {
-	failures := told{} // since the last message
+	failures := again.News{} // since the last message
 	for ctx.Err() == nil {
 		for e, err := range d.deps.Log.Read(ctx, from) {
 			if err != nil {
-				if ctx.Err() == nil && failures.news(err.Error()) {
+				if ctx.Err() == nil && failures.Due(err.Error()) {
 					d.deps.Logger.Warn("log cannot be read, trying again each second", "err", err, "seq", from)
 				}
 				break
@@ -121,7 +94,7 @@ func (d *Detector) read(ctx context.Context, from uint64, out chan<- wire.Entry)
 				return
 			}
 		}
-		sleep(ctx, retryAfter)
+		_ = again.Sleep(ctx, retryAfter)
 	}
 }
 
@@ -130,6 +103,7 @@ func (d *Detector) read(ctx context.Context, from uint64, out chan<- wire.Entry)
 func (d *Detector) closed(c wire.Close) {
 	at := d.state.Log.CloseAt
 	d.members.follow(at, c)
+	c = d.named(c)
 	if c.Slice < d.start.closing.Slice {
 		return // the newest slice that was closed at the start is ranked, and those after it
 	}
@@ -141,32 +115,9 @@ func (d *Detector) closed(c wire.Close) {
 		d.noteStep(c.Slice)
 		d.freeze(c)
 	}
-	if at >= d.start.close && c.Slice == d.frozen.Slice && d.ranks(c) {
+	if at >= d.start.close && c.Slice == d.frozen.Slice && d.members.place(c) >= 0 {
 		d.rank(c)
 	}
-}
-
-// ranks reports whether this detector ranks the epoch of a Close: one that names no
-// members is that of whoever has all shards.
-func (d *Detector) ranks(c wire.Close) bool {
-	if len(c.Members) == 0 {
-		return d.state.Owned() == nil
-	}
-	return d.members == nil || d.members.place(c) >= 0
-}
-
-// keepShards gives the shards away that a Close gives to others. It returns false if
-// there are new ones, or if the graph that is to be ranked was frozen before.
-func (d *Detector) keepShards(c wire.Close) bool {
-	if len(c.Members) == 0 {
-		return true
-	}
-	shards, owned := d.members.shards(c), d.state.Owned()
-	if slices.Equal(shards, owned) && (shards == nil) == (owned == nil) { // nil is all
-		return true
-	}
-	d.ranking.await(d.members.lost) // it looks at the graph, too
-	return (c.Slice != d.frozen.Slice || !d.ranks(c)) && d.state.Narrow(shards)
 }
 
 // noteStep tells that the clocks have stepped, if they did at slice s and the

@@ -10,25 +10,17 @@ import (
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
-// rank ranks a window together with the other members that its Close names, if there are
-// any.
+// rank ranks a window together with the other members that its Close names.
 func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg epoch.Config) (*epoch.Epoch, error) {
-	if m == nil || len(c.Members) == 0 {
-		return epoch.Compute(w, cfg, time.Now)
-	}
 	self := m.place(c)
-	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Seeds: w.Ring.Seeds}
-	if len(c.Members) == 1 {
-		return epoch.Compute(w, cfg, time.Now)
-	}
 	meeting := m.exchange.Meet(w.Close, c.Members, self)
 	defer meeting.Close()
-	w.Ring.Round = rounds(ctx, meeting, self, len(c.Members))
+	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Seeds: w.Ring.Seeds, Round: rounds(ctx, meeting, self, len(c.Members))}
 	e, err := epoch.Compute(w, cfg, time.Now)
 	if err != nil {
 		return nil, err
 	}
-	if err := meeting.Finish(ctx); err != nil {
+	if err := meeting.Finish(ctx); err != nil && len(c.Members) > 1 {
 		m.logger.Warn("another detector may lack this epoch", "err", err, "slice", w.Slice)
 	}
 	return e, nil

@@ -13,20 +13,22 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/exchange"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // metrics shows a detector to Prometheus. Everything is computed when it is
 // scraped, from the published status and epoch, so that one scrape never mixes
 // two epochs.
 type metrics struct {
-	d    *Detector
-	topK topK
+	d                *Detector
+	scored, partners topK
 }
+
+var descs []*prometheus.Desc // all that desc declared
 
 // desc declares a metric of this component.
 func desc(name, help string, labels ...string) *prometheus.Desc {
-	return prometheus.NewDesc("flowhound_detector_"+name, help, labels, nil)
+	descs = append(descs, prometheus.NewDesc("flowhound_detector_"+name, help, labels, nil))
+	return descs[len(descs)-1]
 }
 
 // Metrics of the state.
@@ -53,29 +55,31 @@ var (
 	descEpochTook  = desc("epoch_duration_seconds", "Time that the last epoch took, by stage.", "stage")
 	descMembers    = desc("members", "Detectors that ranked the last epoch together.")
 	descShards     = desc("shards", "Shards of the host graph that this detector had in the last epoch, of 256.")
-	descSupersteps = desc("supersteps", "Supersteps of the last epoch, by weight of the rank.", "weight")
+	descSupersteps = desc("supersteps", "Supersteps of the last epoch, by weight of the rank; 0 for seeds until somebody asks for a host.", "weight")
 	descOneSided   = desc("one_sided_links", "Links left out of the last epoch because the detector of only one end had them.")
 	descSeeds      = desc("seeds", "Known bots within the window of the last epoch.")
 	descSuspects   = desc("suspects", "Suspects of the last epoch.")
 	descLeftOut    = desc("suspects_left_out", "Hosts that stood out in the last epoch beyond the alarm budget.")
-	descOpenCases  = desc("open_cases", "Cases that a person should look at: groups of hosts that hold together more than chance allows.")
+	descOpenCases  = desc("open_cases", "Cases that a person should look at: groups of hosts that are linked with each other more than chance explains, or call at the same interval.")
 	descCaseHosts  = desc("case_hosts", "Hosts of each open case, of 100 at most: the surest botnets, then the newest.", "case", "kind")
 	descCaseGain   = desc("case_gain", "Gain of each open case, of the same 100: how unlikely it is by chance.", "case", "kind")
 	descCaseInfo   = desc("case_info", "How sure it is that an open case is a botnet, and what its hosts do: 1 for each of the same cases.", "case", "kind", "level", "says")
+	descCaseSign   = desc("case_sign", "What speaks for and against a botnet: 1 for each sign of the same cases, unless they are probably harmless.", "case", "speaks", "sign")
+	descCaseAlarm  = desc("case_alarm_hosts", "Hosts of each case to which a person is called, by severity: 0 once somebody judged it, or while the other severity holds.", "case", "severity")
+	descConfirmed  = desc("confirmed_hosts", "Hosts of each botnet that a person confirmed, until it is gone for a day.", "case")
+	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet in the last 24 hours, and after the verdict.", "case")
 	descLargest    = desc("largest_cluster_hosts", "Hosts of the largest open case that is not probably harmless, for the alert rules of release 633de26.")
 	descTopScore   = desc("suspect_score", "Score of the strongest suspects, by pseudonym.", "host")
+	descPartners   = desc("suspect_partners", "Hosts of its case with which a suspect has contact, of those with the most in the cases to which a person is called, by pseudonym.", "host", "case")
 )
 
-func newMetrics(d *Detector) *metrics { return &metrics{d: d, topK: topK{k: d.cfg.TopK}} }
+func newMetrics(d *Detector) *metrics {
+	return &metrics{d: d, scored: topK{k: d.cfg.TopK}, partners: topK{k: d.cfg.TopK}}
+}
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{
-		descLag, descSkipped, descDrops, descCollectors, descIncomplete, descHosts, descLinks, descGraphBytes,
-		descSnapshotFails, descEventErrors, descRefused, descStrange, descReaders,
-		descEpochs, descEpochTime, descEpochTook, descMembers, descShards, descSupersteps, descOneSided, descSeeds, descSuspects, descLeftOut,
-		descOpenCases, descCaseHosts, descCaseGain, descCaseInfo, descLargest, descTopScore,
-	} {
+	for _, d := range descs {
 		out <- d
 	}
 }
@@ -100,9 +104,17 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 		e = &published{Epoch: &epoch.Epoch{}}
 	}
 	m.collectEpoch(out, e)
-	collectCases(out, m.d.Cases())
-	for _, s := range m.topK.choose(e.Epoch) {
+	known := m.d.Cases()
+	collectCases(out, known)
+	collectConfirmed(out, known)
+	if s.Following && s.At >= s.Start.at { // before that the newest verdicts may be missing
+		collectAlarms(out, known)
+	}
+	for _, s := range m.scored.choose(e.Epoch, e.Suspects) {
 		out.gauge(descTopScore, s.Score, s.Pseudonym)
+	}
+	for _, s := range m.partners.choose(e.Epoch, called(e.Epoch, known)) {
+		out.gauge(descPartners, float64(s.Partners), s.Pseudonym, strconv.FormatUint(uint64(s.Case), 10))
 	}
 }
 
@@ -135,8 +147,8 @@ func (m *metrics) collectState(out emitter, s *status) {
 	out.counter(descSnapshotFails, m.d.state.Failures.Load())
 	out.counter(descEventErrors, m.d.writeErrors.Load())
 	out.counter(descReaders, m.d.api.Refused())
-	refused, strange := m.d.members.refusals()
-	out.counter(descStrange, strange)
+	out.counter(descStrange, m.d.members.strange.Load())
+	refused := m.d.members.exchange.Refused()
 	for r := range exchange.Refusals {
 		out.counter(descRefused, refused[r], r.String())
 	}
@@ -155,27 +167,14 @@ func (m *metrics) collectEpoch(out emitter, e *published) {
 	for _, stage := range epoch.Stages {
 		out.gauge(descEpochTook, e.Took[stage].Seconds(), stage)
 	}
-	members, shards := shared(e)
-	out.gauge(descMembers, float64(members))
-	out.gauge(descShards, float64(shards))
+	out.gauge(descMembers, float64(len(e.Ring.Members)))
+	out.gauge(descShards, float64(bytes.Count(e.Ring.Owners, []byte{byte(e.Ring.Self)})))
 	out.gauge(descSupersteps, float64(e.Ranks.Supersteps), "uniform")
-	out.gauge(descSupersteps, float64(e.Seeded.Supersteps), "seeds")
+	out.gauge(descSupersteps, float64(e.SeededSupersteps()), "seeds")
 	out.gauge(descOneSided, float64(e.OneSided))
 	out.gauge(descSeeds, float64(len(e.Bots)))
 	out.gauge(descSuspects, float64(len(e.Suspects)))
 	out.gauge(descLeftOut, float64(e.LeftOut))
-}
-
-// shared returns how many detectors ranked an epoch together, and how many shards this
-// one had.
-func shared(e *published) (members, shards int) {
-	switch members = len(e.Ring.Members); {
-	case e.number == 0:
-		return 0, 0
-	case members == 0:
-		return 1, flow.Shards
-	}
-	return members, bytes.Count(e.Ring.Owners, []byte{byte(e.Ring.Self)})
 }
 
 // maxCaseSeries bounds the cases that become series.
@@ -184,7 +183,7 @@ const maxCaseSeries = 100
 // collectCases shows the open cases. Where there are too many the least suspect ones are
 // left out, then the older ones, for alerts are about the new ones.
 func collectCases(out emitter, c *cases.Cases) {
-	out.gauge(descOpenCases, float64(c.Open()))
+	out.gauge(descOpenCases, float64(c.CountOpen()))
 	type judged struct {
 		*cases.Case
 		signs.Judgement
@@ -204,12 +203,62 @@ func collectCases(out emitter, c *cases.Cases) {
 	}
 	out.gauge(descLargest, float64(largest))
 	for _, x := range open[:min(maxCaseSeries, len(open))] {
-		number := strconv.FormatUint(uint64(x.Number), 10)
+		number := numberOf(x.Case)
 		out.gauge(descCaseHosts, float64(x.Hosts), number, x.Kind)
 		out.gauge(descCaseGain, x.Gain, number, x.Kind)
-		if x.Facts.Kind == "" {
+		if x.Surest == "" {
 			continue // an earlier release saw it last, and knew no signs: it would be news
 		}
 		out.gauge(descCaseInfo, 1, number, x.Kind, string(x.Level), x.Always)
+		if x.Level == signs.Harmless {
+			continue
+		}
+		for _, s := range x.Signs {
+			out.gauge(descCaseSign, 1, number, speaks[s.For], s.Always)
+		}
 	}
 }
+
+var speaks = map[bool]string{true: "for", false: "against"}
+
+// collectConfirmed shows the botnets that a person confirmed.
+func collectConfirmed(out emitter, c *cases.Cases) {
+	shown := 0
+	for i := range slices.Backward(c.All()) {
+		if x := &c.All()[i]; c.Confirmed(x) && shown < maxCaseSeries {
+			out.gauge(descConfirmed, float64(x.Hosts), numberOf(x))
+			out.gauge(descJoined, float64(c.JoinedConfirmed(x)), numberOf(x))
+			shown++
+		}
+	}
+}
+
+// severities are those of alerts, by the level of a case.
+var severities = map[signs.Level]string{signs.Likely: "critical", signs.Maybe: "warning", signs.Unclear: "warning"}
+
+// collectAlarms shows to which cases a person is called: the surest botnets, then the oldest
+// cases, so that a flood of new ones ends no alert. A case that was judged says 0, for the
+// alert rules believe what was said last while nothing is said.
+func collectAlarms(out emitter, c *cases.Cases) {
+	calls := map[signs.Level][]*cases.Case{}
+	for i := range c.All() {
+		x := &c.All()[i]
+		if level, ok := c.Calls(x); ok {
+			calls[level] = append(calls[level], x)
+		}
+	}
+	shown := 0
+	for _, level := range signs.Levels {
+		for _, x := range calls[level] {
+			hosts := map[string]float64{}
+			if shown++; shown <= maxCaseSeries {
+				hosts[severities[level]] = float64(x.Hosts)
+			}
+			for _, severity := range []string{"critical", "warning"} {
+				out.gauge(descCaseAlarm, hosts[severity], numberOf(x), severity)
+			}
+		}
+	}
+}
+
+func numberOf(x *cases.Case) string { return strconv.FormatUint(uint64(x.Number), 10) }

@@ -3,8 +3,8 @@ package detector
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -13,64 +13,61 @@ import (
 )
 
 // Members implements [api.Detector]: all that rank the newest epoch, greet now
-// or are missed. One that has left the ring has an old epoch: there the newest Close
-// counts.
+// or are missed.
 func (d *Detector) Members() (all []api.Member) {
-	if d.members == nil {
+	if d.members.alone() {
 		return nil
 	}
-	greetings := d.members.greetings()
-	for _, g := range greetings {
-		all = append(all, api.Member{Name: g.Name, Address: g.Address, Slice: g.Ranked, Heard: time.UnixMilli(g.AtMS).UTC(), Reaches: g.Reaches})
+	byName := map[string]*api.Member{}
+	member := func(m wire.Member) *api.Member {
+		if byName[m.Name] == nil {
+			byName[m.Name] = &api.Member{Name: m.Name, Address: m.Address, Reaches: []string{}}
+		}
+		return byName[m.Name]
+	}
+	now := d.members.ready()
+	for _, g := range now.Greeted {
+		if g.AtMS > 0 { // else only a Close names it
+			x := member(g.Member)
+			x.Slice, x.Heard, x.Reaches = g.Ranked, time.UnixMilli(g.AtMS).UTC(), g.Reaches
+		}
 	}
 	if e := d.newest.Load(); e != nil {
-		all = d.members.withShards(all, greetings, e)
+		in, owners, hosts := d.members.ranked(now, e)
+		for i, m := range in {
+			x := member(m)
+			x.Shards, x.Hosts = bytes.Count(owners, []byte{byte(i)}), hosts[i]
+		}
 	}
-	for _, x := range d.members.missed() {
-		at := memberAt(&all, x.Member)
-		all[at].Missed, all[at].Why = x.Since, x.Why
+	for _, m := range d.members.missed() {
+		x := member(m.Member)
+		x.Missed, x.Why = m.Since, m.Why
 	}
-	slices.SortFunc(all, func(a, b api.Member) int { return strings.Compare(a.Name, b.Name) })
-	return all
-}
-
-// withShards adds who ranked an epoch, with the shards and hosts of each.
-func (m *members) withShards(all []api.Member, greetings []wire.Greeting, e *published) []api.Member {
-	in, owners, owned := e.Ring.Members, e.Ring.Owners, e.Owned
-	if c := m.rankedClose(greetings); len(c.Members) > 0 && m.place(c) < 0 {
-		in, owners, owned = c.Members, c.Owners, make([]int, len(c.Members))
-	}
-	for i, member := range in {
-		at := memberAt(&all, member)
-		all[at].Shards, all[at].Hosts = bytes.Count(owners, []byte{byte(i)}), owned[i]
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		all = append(all, *byName[name])
 	}
 	return all
 }
 
-// memberAt returns the place of a member in a list, to which it is added if it is not there.
-func memberAt(all *[]api.Member, m wire.Member) int {
-	at := slices.IndexFunc(*all, func(x api.Member) bool { return x.Name == m.Name })
-	if at < 0 {
-		at, *all = len(*all), append(*all, api.Member{Name: m.Name, Address: m.Address, Reaches: []string{}})
+// ranked returns who ranked the newest epoch, and who owns its shards and hosts. One that has
+// left the ring has an old epoch: there the newest Close counts, once it has a result.
+func (m *members) ranked(now ring.Ready, e *published) (in []wire.Member, owners []byte, hosts []int) {
+	c := now.Close
+	if len(c.Members) > 0 && m.place(c) < 0 && slices.ContainsFunc(now.Greeted, func(g wire.Greeting) bool { return g.Ranked >= c.Slice }) {
+		return c.Members, c.Owners, make([]int, len(c.Members))
 	}
-	return at
+	return e.Ring.Members, e.Ring.Owners, e.Owned
 }
 
 // missed returns the detectors that the ring misses.
 func (m *members) missed() []ring.Missed {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.machine == nil {
-		return nil
-	}
 	return m.machine.Missed()
 }
 
 // why tells whom the ring misses, this detector before others, "" if nobody.
 func (m *members) why() string {
-	if m == nil {
-		return ""
-	}
 	missed := m.missed()
 	if len(missed) == 0 {
 		return ""

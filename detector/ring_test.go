@@ -90,6 +90,17 @@ func TestThreeMembers(t *testing.T) {
 			}
 		}
 	}
+
+	// One of them goes on alone, with what the others left beside the log.
+	for _, d := range all {
+		stop(t, d)
+	}
+	l.Drop(at)
+	left := boot(t, l, all[0].deps.Dir, testConfig())
+	settled(t, left)
+	if got, want := scores(t, left), scores(t, alone); got != want || left.Status().WindowIncomplete {
+		t.Errorf("the last one has\n%.300s\nwant\n%.300s", got, want)
+	}
 }
 
 // contacts returns the last contacts of the members of case 1 that have any.
@@ -103,6 +114,7 @@ func contacts(t *testing.T, d *Detector) map[string]api.Contact {
 	found := map[string]api.Contact{}
 	for _, m := range c.Members {
 		if !m.LastContact.IsZero() {
+			m.FirstContact = time.Time{} // depends on when the case began, as Since does
 			found[m.Pseudonym] = m.Contact
 		}
 	}
@@ -271,8 +283,7 @@ func TestStrangeGreetings(t *testing.T) {
 		}
 	}
 	wait(t, "all to be refused", func() bool {
-		_, refused := d.members.refusals()
-		return refused == 3*rounds
+		return d.members.strange.Load() == 3*rounds
 	})
 	if next := d.members.ready().Members; slices.ContainsFunc(next, func(m wire.Member) bool { return m != d.members.self }) {
 		t.Errorf("the next Close would take %v in", next)

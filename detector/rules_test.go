@@ -36,8 +36,8 @@ func TestInfrastructure(t *testing.T) {
 		r.Collector = "pop"
 		at = l.append(r, at)
 		wait(t, "the rules", func() bool { return d.Status().Position == at })
-		if c := d.Cases(); c.Open() != open || c.Ruled() != ruled {
-			t.Errorf("%+v: got %d open cases, %d ruled, want %d and %d", r, c.Open(), c.Ruled(), open, ruled)
+		if c := d.Cases(); c.CountOpen() != open || c.CountRuled() != ruled {
+			t.Errorf("%+v: got %d open cases, %d ruled, want %d and %d", r, c.CountOpen(), c.CountRuled(), open, ruled)
 		}
 	}
 	f(wire.Rules{}, 1, 0)
@@ -48,7 +48,7 @@ func TestInfrastructure(t *testing.T) {
 	stop(t, d)
 	d = boot(t, l, dir, testConfig())
 	settled(t, d)
-	if c := d.Cases(); c.Open() != 0 || c.Ruled() != 1 {
-		t.Errorf("after a restart: got %d open cases, %d ruled", c.Open(), c.Ruled())
+	if c := d.Cases(); c.CountOpen() != 0 || c.CountRuled() != 1 {
+		t.Errorf("after a restart: got %d open cases, %d ruled", c.CountOpen(), c.CountRuled())
 	}
 }

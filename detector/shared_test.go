@@ -105,7 +105,7 @@ func (fullDisk) Save(context.Context, string, uint64, []byte) (uint64, error) {
 func TestCasesNotSaved(t *testing.T) {
 	d := boot(t, fullDisk{scenario(6)}, t.TempDir(), testConfig())
 	settled(t, d)
-	if e := d.newest.Load(); d.Cases().Open() != 1 || e.Suspects[0].Case != 1 || d.writeErrors.Load() != 1 {
-		t.Errorf("got %d open cases, suspects of case %d, %d errors", d.Cases().Open(), e.Suspects[0].Case, d.writeErrors.Load())
+	if e := d.newest.Load(); d.Cases().CountOpen() != 1 || e.Suspects[0].Case != 1 || d.writeErrors.Load() != 1 {
+		t.Errorf("got %d open cases, suspects of case %d, %d errors", d.Cases().CountOpen(), e.Suspects[0].Case, d.writeErrors.Load())
 	}
 }

@@ -43,7 +43,7 @@ type status struct {
 
 // refresh copies the state for readers.
 func (d *Detector) refresh() {
-	m, owned := d.state.Log, d.state.Owned()
+	m := d.state.Log
 	s := &status{
 		Following: true, Start: d.start, At: m.At, Lag: d.status.Load().Lag, Closed: m.Closed,
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
@@ -51,7 +51,7 @@ func (d *Detector) refresh() {
 		Rules:      m.Rules,
 		Renamed:    m.Renamed.Now,
 		Said:       m.Said,
-		Waits:      owned != nil && len(owned) == 0,
+		Waits:      d.state.Owned() == flow.ShardSet{},
 		Collectors: []api.Collector{},
 	}
 	for _, name := range m.Names() {
@@ -78,10 +78,10 @@ func (d *Detector) refresh() {
 // noteRules tells what new rules do, and warns if they leave nothing to look at.
 func (d *Detector) noteRules() {
 	c, level := d.Cases(), slog.LevelInfo
-	if c.Open() == 0 && c.Ruled() > 0 {
+	if c.CountOpen() == 0 && c.CountRuled() > 0 {
 		level = slog.LevelWarn
 	}
-	d.deps.Logger.Log(context.Background(), level, "rules for harmless groups changed", "hidden", c.Ruled(), "open", c.Open())
+	d.deps.Logger.Log(context.Background(), level, "rules for harmless groups changed", "hidden", c.CountRuled(), "open", c.CountOpen())
 }
 
 // measureLag asks the log how far ahead of the detector it is.

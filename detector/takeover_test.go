@@ -30,7 +30,7 @@ func BenchmarkTakeOver(b *testing.B) {
 	b.Cleanup(l.Close)
 	newState := func(store state.Store) *state.State {
 		window := ingest.Config{Ahead: slices, Slack: 60}
-		s := state.New(state.Config{Dir: b.TempDir(), Store: store, Slice: time.Second, Window: slices, Every: slices - 6, Graph: graph.DefaultConfig(), Log: window},
+		s := state.New(state.Config{Dir: b.TempDir(), Store: store, Share: true, Slice: time.Second, Window: slices, Every: slices - 6, Graph: graph.DefaultConfig(), Log: window},
 			slog.New(slog.DiscardHandler), func(wire.Close) {})
 		return s
 	}
@@ -72,7 +72,7 @@ func BenchmarkTakeOver(b *testing.B) {
 		last = closed
 	}
 	owner := newState(l)
-	if err := owner.Recover(last, nil); err != nil {
+	if err := owner.Recover(last, flow.AllShards()); err != nil {
 		b.Fatal(err)
 	}
 	follow(owner, last)
@@ -85,15 +85,15 @@ func BenchmarkTakeOver(b *testing.B) {
 		}
 		size += len(data)
 	}
-	third := make([]flow.Shard, flow.Shards/3)
-	for s := range third {
-		third[s] = flow.Shard(s)
+	var third flow.ShardSet
+	for s := range flow.Shards / 3 {
+		third[s] = true
 	}
 	for what, store := range map[string]state.Store{"log": memlog.New(), "checkpoints": l} {
 		b.Run(what, func(b *testing.B) {
 			for b.Loop() {
 				s := newState(store)
-				if err := s.Recover(last, []flow.Shard{}); err != nil {
+				if err := s.Recover(last, flow.ShardSet{}); err != nil {
 					b.Fatal(err)
 				}
 				if err := s.TakeOver(b.Context(), third); err != nil {

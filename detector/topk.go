@@ -1,9 +1,13 @@
 package detector
 
 import (
+	"cmp"
+	"slices"
 	"sync"
 
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // topK chooses which suspects become metric labels. A suspect that is shown
@@ -17,11 +21,11 @@ type topK struct {
 	shown map[string]bool
 }
 
-// choose returns the suspects to show, at most k.
-func (t *topK) choose(e *epoch.Epoch) []epoch.Suspect {
+// choose returns which of an epoch's suspects to show, at most k of those that come first.
+func (t *topK) choose(e *epoch.Epoch, suspects []epoch.Suspect) []epoch.Suspect {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	near := e.Suspects[:min(t.k+t.k/2, len(e.Suspects))]
+	near := suspects[:min(t.k+t.k/2, len(suspects))]
 	var chosen []epoch.Suspect
 	for _, again := range []bool{true, false} { // those that are shown come first
 		for _, s := range near {
@@ -37,4 +41,25 @@ func (t *topK) choose(e *epoch.Epoch) []epoch.Suspect {
 		}
 	}
 	return chosen
+}
+
+// called returns the suspects of an epoch to whose cases a person is called, those of the
+// surest botnet first, then those with the most partners in it.
+func called(e *epoch.Epoch, c *cases.Cases) (suspects []epoch.Suspect) {
+	levels := map[uint32]int{}
+	for i := range c.All() {
+		x := &c.All()[i]
+		if level, _ := c.Calls(x); level != signs.Harmless {
+			levels[x.Number] = slices.Index(signs.Levels, level)
+		}
+	}
+	for _, s := range e.Suspects {
+		if _, ok := levels[s.Case]; ok {
+			suspects = append(suspects, s)
+		}
+	}
+	slices.SortStableFunc(suspects, func(a, b epoch.Suspect) int {
+		return cmp.Or(cmp.Compare(levels[a.Case], levels[b.Case]), cmp.Compare(b.Partners, a.Partners))
+	})
+	return suspects
 }

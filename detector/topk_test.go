@@ -8,7 +8,11 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // A suspect that is shown stays while it is within 1.5·k, and never are more
@@ -33,8 +37,8 @@ func TestTopKHysteresis(t *testing.T) {
 			e.Suspects = append(e.Suspects, epoch.Suspect{Pseudonym: strconv.Itoa(i), Score: score})
 		}
 		slices.SortFunc(e.Suspects, func(a, b epoch.Suspect) int { return cmp.Compare(b.Score, a.Score) })
-		chosen := top.choose(e)
-		if again := top.choose(e); fmt.Sprint(again) != fmt.Sprint(chosen) {
+		chosen := top.choose(e, e.Suspects)
+		if again := top.choose(e, e.Suspects); fmt.Sprint(again) != fmt.Sprint(chosen) {
 			t.Fatalf("epoch %d: two scrapes differ: %v and %v", seq, chosen, again)
 		}
 		if len(chosen) != k {
@@ -60,6 +64,36 @@ func TestTopKHysteresis(t *testing.T) {
 	}
 	if changes*4 > plain {
 		t.Errorf("%d changes, %d without hysteresis: want fewer than a quarter", changes, plain)
+	}
+}
+
+// Hosts of the surest botnet come first, then who has the most partners in it. A case that is
+// harmless, or judged, calls nobody.
+func TestCalled(t *testing.T) {
+	c := cases.New(24)
+	var groups []cases.Group
+	e := &epoch.Epoch{}
+	for i, f := range []signs.Facts{{Pairs: 10, Flow: 1e6}, {Pairs: 10, Flow: 1e6, Bulk: 1}, {Pairs: 10, Flow: 100, Main: 9, Service: signs.Service{Proto: 6, Port: 7999}}, {Pairs: 10, Flow: 1e6}} {
+		g := cases.Group{Facts: f}
+		g.Kind, g.Gain, g.Hosts = "overlay", 100, 3
+		for j := range 3 {
+			h := flow.Host{Shard: flow.Shard(10*i + j)}
+			g.Members = append(g.Members, cases.Member{Host: h})
+			e.Suspects = append(e.Suspects, epoch.Suspect{Pseudonym: fmt.Sprint(i, j), Host: h, Case: uint32(i + 1), Partners: j})
+		}
+		groups = append(groups, g)
+	}
+	c.Step(1, groups, nil)
+	c.Step(2, groups, nil)
+	if err := c.Judge(1, wire.Verdict{Case: 4, Is: cases.Botnet}); err != nil {
+		t.Fatal(err)
+	}
+	got := ""
+	for _, s := range called(e, c) {
+		got += s.Pseudonym + ", "
+	}
+	if want := "2 2, 2 1, 2 0, 0 2, 0 1, 0 0, "; got != want {
+		t.Errorf("got %s want %s", got, want)
 	}
 }
 

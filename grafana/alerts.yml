@@ -57,6 +57,16 @@ groups:
             FlowHoundKernelDrops). Look at the path from the router, at policers
             and at the router's own export counters.
 
+      - alert: FlowHoundExporterLimited
+        expr: sum by (job, instance) (increase(flowhound_collector_records_filtered_total{reason="new_contacts"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops records of an exporter that tells of too many new pairs of hosts."
+          runbook: >-
+            Forged flows, a scan, or a very large router: `flowhound exporters` says which
+            one it is, for ten minutes. If it is honest, name it in collector.exporters,
+            and raise its new_contacts.
+
       - alert: FlowHoundExporterSilent
         # The time is 0 for an exporter that was not heard since the start.
         expr: time() - flowhound_collector_exporter_last_seen_timestamp_seconds > 300
@@ -254,20 +264,33 @@ groups:
             or raise detector.max_suspects.
 
       - alert: FlowHoundNewBotnet
-        # Open now, and not an hour or two ago, or less suspect then. What is probably
-        # harmless raises none. Longer than a slice: a second ranking has found it too.
-        expr: >-
-          (flowhound_detector_case_info{level!="probably harmless"}
-          unless on (job, instance, case, level) max_over_time(flowhound_detector_case_info[1h] offset 1h))
-          * on (job, instance, case) group_left () flowhound_detector_case_hosts
-        for: 6m
-        labels:
-          severity: '{{ if eq $labels.level "likely a botnet" }}critical{{ else }}warning{{ end }}'
+        # It lasts until somebody has judged the case, or until it is gone for a day.
+        # While FlowHound does not answer, what it said last holds.
+        expr: last_over_time(flowhound_detector_case_alarm_hosts[1d]) > 0
+        labels: {severity: "{{ $labels.severity }}"} # critical if it is likely a botnet, else warning
         annotations:
-          summary: "Case {{ $labels.case }} at {{ $labels.instance }}: {{ $value }} {{ $labels.says }}."
+          summary: >-
+            Case {{ $labels.case }}: {{ $value }}
+            {{ with printf `flowhound_detector_case_info{job=%q, instance=%q, case=%q}` $labels.job $labels.instance $labels.case -}}
+            {{ with printf `%s or last_over_time(%s[1d])` . . | query }}{{ first . | label "says" }}{{ else }}hosts{{ end }}{{ end }}
+          signs: |-
+            {{ with printf `flowhound_detector_case_sign{job=%q, instance=%q, case=%q` $labels.job $labels.instance $labels.case -}}
+            {{ range printf `%s, speaks="for"}` . | query | sortByLabel "sign" }}For a botnet: {{ .Labels.sign }}.
+            {{ end }}{{ range printf `%s, speaks="against"}` . | query | sortByLabel "sign" }}Against it: {{ .Labels.sign }}.
+            {{ end }}{{ end }}
+          link: '{{ or $labels.console (printf "http://%s" $labels.instance) }}/case?number={{ $labels.case }}'
           runbook: >-
-            `flowhound case {{ $labels.case }}` says how sure that is and why, and lists the
-            hosts; `flowhound explain` shows one of them with its peers. Check one or two
-            against the signs, then say with `flowhound judge` what it is: that ends
-            the alert. The key holder reveals the subscribers. What was there before
-            FlowHound is new on its first day.
+            `flowhound case {{ $labels.case }}`, or the link, says how sure that is and why, and
+            lists the hosts. Check one or two against the signs, then say there or with
+            `flowhound judge` what it is: that ends the alert. The key holder reveals the
+            subscribers. What was there before FlowHound is new on its first day.
+
+      - alert: FlowHoundBotnetGrows
+        expr: last_over_time(flowhound_detector_confirmed_new_hosts[1d]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Case {{ $labels.case }}, a confirmed botnet: {{ $value }} more hosts since yesterday"
+          link: '{{ or $labels.console (printf "http://%s" $labels.instance) }}/case?number={{ $labels.case }}'
+          runbook: >-
+            The key holder names them: `flowhound reveal --case {{ $labels.case }} --since 24h`.
+            The alert ends when no host has joined for a day.

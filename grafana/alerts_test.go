@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -46,7 +45,7 @@ const (
 	badConfig = `
 slice: 1s
 window: 10m
-collector: {name: bad, listen: [LISTEN], workers: 1, flush: 200ms, grace: 0s, receive_buffer: 20000, queue: 1000, exporters: [{name: core, from: [127.0.0.1]}, {name: spare, from: [127.0.0.2]}]}
+collector: {name: bad, listen: [LISTEN], workers: 1, flush: 200ms, grace: 0s, receive_buffer: 20000, queue: 1000, exporters: [{name: core, from: [127.0.0.1]}, {name: spare, from: [127.0.0.2]}, {name: large, from: [127.0.0.4], new_contacts: 1}]}
 detector: {patience: 2s, snapshot_slices: 1, max_out_degree: 50, max_suspects: 10}
 log: {url: %q}
 `
@@ -86,33 +85,35 @@ func (n *network) begin() {
 	}
 }
 
-// botnets brings a large botnet and a swarm that are there from the first flow on,
-// then a smaller botnet beside them. Each has an alert of its own.
+// botnets brings two botnets that are there from the first flow on, then a smaller one
+// beside them. Each has an alert of its own.
 func (n *network) botnets() {
 	alert := func(hosts int) {
-		n.want(fmt.Sprintf(`group(flowhound_detector_case_hosts{instance="good"} == %d
+		n.want(fmt.Sprintf(`group(flowhound_detector_case_alarm_hosts{instance="good"} == %d
 			and on (instance, case) count_over_time(ALERTS{alertname="FlowHoundNewBotnet", alertstate="firing"}[1d]))`, hosts), 1, "")
 	}
 	n.edge.export(n.clients[:200])
-	n.lab.export(slices.Concat(clients(10_000), botnet(0, 3000), botnet(1, 200)))
-	n.good.await(n.t, "flowhound_detector_suspects", 3199)
+	n.lab.export(clients(10_000))
+	n.lab.appear(peers(0, 300, 7999, 700), 300)
+	n.lab.appear(peers(1, 200, 7999, 700), 200)
+	n.good.await(n.t, "flowhound_detector_case_alarm_hosts", 499)
 	n.take(8)
-	alert(3000)
+	alert(300)
 	alert(200)
 	n.minutes(20, func() { n.edge.export(n.clients[:200]) })
 	n.alerted("good")
 	n.alerted("pop")
 	n.alerted("bad", "AlarmBudgetExceeded", "GraphCapped", "ExporterSilent")
 
-	n.lab.export(botnet(2, 150))
-	n.good.await(n.t, "flowhound_detector_suspects", 3349)
+	n.lab.appear(peers(2, 150, 7999, 700), 150)
+	n.good.await(n.t, "flowhound_detector_case_alarm_hosts", 649)
 	n.take(8)
 	alert(150)
 }
 
 // faults stops the collector at the POP. At bad the snapshots' directory is
-// gone, a router loses packets and sends nonsense, and a stranger fills the
-// receive buffer.
+// gone, a router goes beyond its limit, another one loses packets and sends nonsense,
+// and a stranger fills the receive buffer.
 func (n *network) faults() {
 	n.pop.stop()
 	if err := os.RemoveAll(filepath.Join(n.bad.dir, "snapshots")); err != nil {
@@ -121,6 +122,11 @@ func (n *network) faults() {
 	for _, a := range []*appliance{n.good, n.bad} {
 		a.await(n.t, `flowhound_detector_collectors{state="left_out"}`, 0)
 	}
+	large := newRouter(n.t, "127.0.0.4", n.bad)
+	n.bad.wait(n.t, "records beyond a router's limit", func(sum func(string) float64) bool {
+		large.export(n.clients[:20])
+		return sum(`flowhound_collector_records_filtered_total{reason="new_contacts"}`) > 0
+	})
 	n.core.lossy = true
 	n.minutes(35, func() {
 		n.core.send([]byte("\x00\x4d is no version of NetFlow"))
@@ -133,7 +139,7 @@ func (n *network) faults() {
 	n.alerted("good", "CollectorLeftOut")
 	n.alerted("pop", "Down")
 	n.alerted("bad", "AlarmBudgetExceeded", "GraphCapped", "ExporterSilent", "CollectorLeftOut",
-		"SnapshotFails", "ExportLost", "DecodeDrops", "KernelDrops", "UnknownExporter")
+		"SnapshotFails", "ExportLost", "DecodeDrops", "KernelDrops", "UnknownExporter", "ExporterLimited")
 }
 
 // outage takes the log away, and then all traffic.
@@ -141,9 +147,10 @@ func (n *network) outage() {
 	n.good.stop()
 	n.pop.restart(n.t)
 	n.core.lossy = false
-	n.core.export(n.clients)
-	n.core.export(n.clients)
-	n.bad.await(n.t, "flowhound_collector_dropped_contacts_total", 0)
+	n.bad.wait(n.t, "contacts to be dropped", func(sum func(string) float64) bool {
+		n.core.export(n.clients) // it takes three flushes, and what comes between two of them merges
+		return sum("flowhound_collector_dropped_contacts_total") > 0
+	})
 	n.bad.await(n.t, "flowhound_collector_log_failing_seconds", 0)
 	n.take(1)
 	n.bad.signal(n.t, syscall.SIGKILL) // its stop would wait for the log
@@ -151,7 +158,7 @@ func (n *network) outage() {
 	n.alerted("good", "CollectorLeftOut", "Down")
 	n.alerted("pop", "Down", "SpoolStuck", "ExporterSilent")
 	n.alerted("bad", "AlarmBudgetExceeded", "GraphCapped", "ExporterSilent", "CollectorLeftOut",
-		"SnapshotFails", "ExportLost", "DecodeDrops", "KernelDrops", "UnknownExporter",
+		"SnapshotFails", "ExportLost", "DecodeDrops", "KernelDrops", "UnknownExporter", "ExporterLimited",
 		"ContactsDropped", "LogNotAnswering", "RankingStale")
 }
 
@@ -181,8 +188,8 @@ func (n *network) recovery() {
 		})
 	}
 	n.minutes(11, func() { n.edge.export(n.clients[:200]) })
-	n.goOn(130) // what is new stays so for up to two hours
-	n.want(`ALERTS{alertstate="firing"}`, 0)
+	n.goOn(130)
+	n.want(`ALERTS{alertstate="firing", alertname!="FlowHoundNewBotnet"}`, 0) // nobody judged the cases
 }
 
 // minutes lets minutes pass in which two routers export, and each runs. A slice

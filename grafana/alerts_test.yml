@@ -83,50 +83,50 @@ tests:
                 or the detector is behind (flowhound_detector_log_lag_messages), or an
                 epoch takes longer than a slice (flowhound_detector_epoch_duration_seconds).
 
-  - name: a case beside another, and for an hour only; a harmless one when it is more suspect
+  - name: a case that is surer later, while FlowHound does not answer, and once it is judged
     interval: 1m
     input_series:
-      - {series: 'flowhound_detector_case_hosts{job="flowhound", instance="a", case="1", kind="overlay"}', values: '3000x400'}
-      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a", case="1", kind="overlay", level="may be one", says="hosts share something"}', values: '1x400'}
-      - {series: 'flowhound_detector_case_hosts{job="flowhound", instance="a", case="2", kind="overlay"}', values: '_x99 400x300'}
-      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a", case="2", kind="overlay", level="likely a botnet", says="hosts exchange little data with many partners each: this looks like the control traffic of a botnet"}', values: '_x99 1x300'}
-      - {series: 'flowhound_detector_case_hosts{job="flowhound", instance="a", case="3", kind="overlay"}', values: '_x99 500x300'}
-      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a", case="3", kind="overlay", level="probably harmless", says="hosts exchange much data"}', values: '_x99 1x199'}
-      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a", case="3", kind="overlay", level="likely a botnet", says="hosts exchange little data with many partners each: this looks like the control traffic of a botnet"}', values: '_x299 1x100'}
+      - {series: 'flowhound_detector_case_alarm_hosts{job="flowhound", instance="a:8470", case="2", severity="warning"}', values: '_x10 400x19 0x69 _x100 0x200'}
+      - {series: 'flowhound_detector_case_alarm_hosts{job="flowhound", instance="a:8470", case="2", severity="critical"}', values: '_x10 0x19 500x69 _x100 0x200'}
+      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a:8470", case="2", kind="overlay", level="may be one", says="hosts share something"}', values: '_x10 1x19'}
+      - {series: 'flowhound_detector_case_info{job="flowhound", instance="a:8470", case="2", kind="overlay", level="likely a botnet", says="hosts exchange little data"}', values: '_x30 1x69'}
+      - {series: 'flowhound_detector_case_sign{job="flowhound", instance="a:8470", case="2", speaks="for", sign="most callers scan"}', values: '_x10 1x89'}
+      - {series: 'flowhound_detector_case_sign{job="flowhound", instance="a:8470", case="2", speaks="against", sign="it may be an accident"}', values: '_x10 1x19'}
+      - {series: 'flowhound_detector_case_sign{job="flowhound", instance="a:8470", case="3", speaks="for", sign="the caller scans"}', values: '1x99'}
     alert_rule_test:
       - alertname: FlowHoundNewBotnet
-        eval_time: 90m
-        exp_alerts: []
-      - alertname: FlowHoundNewBotnet
-        eval_time: 120m
+        eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: critical, job: flowhound, instance: a, case: "2", kind: overlay, level: likely a botnet, says: "hosts exchange little data with many partners each: this looks like the control traffic of a botnet"}
+          - exp_labels: {severity: warning, job: flowhound, instance: "a:8470", case: "2"}
             exp_annotations:
-              summary: "Case 2 at a: 400 hosts exchange little data with many partners each: this looks like the control traffic of a botnet."
+              summary: "Case 2: 400 hosts share something"
+              signs: "For a botnet: most callers scan.\nAgainst it: it may be an accident.\n"
+              link: http://a:8470/case?number=2
               runbook: >-
-                `flowhound case 2` says how sure that is and why, and lists the
-                hosts; `flowhound explain` shows one of them with its peers. Check one or two
-                against the signs, then say with `flowhound judge` what it is: that ends
-                the alert. The key holder reveals the subscribers. What was there before
-                FlowHound is new on its first day.
+                `flowhound case 2`, or the link, says how sure that is and why, and
+                lists the hosts. Check one or two against the signs, then say there or with
+                `flowhound judge` what it is: that ends the alert. The key holder reveals the
+                subscribers. What was there before FlowHound is new on its first day.
       - alertname: FlowHoundNewBotnet
-        eval_time: 180m
-        exp_alerts: []
-      - alertname: FlowHoundNewBotnet
-        eval_time: 320m
+        eval_time: 50m
         exp_alerts:
-          - exp_labels: {severity: critical, job: flowhound, instance: a, case: "3", kind: overlay, level: likely a botnet, says: "hosts exchange little data with many partners each: this looks like the control traffic of a botnet"}
+          - exp_labels: {severity: critical, job: flowhound, instance: "a:8470", case: "2"}
             exp_annotations:
-              summary: "Case 3 at a: 500 hosts exchange little data with many partners each: this looks like the control traffic of a botnet."
+              summary: "Case 2: 500 hosts exchange little data"
+              signs: "For a botnet: most callers scan.\n"
+              link: http://a:8470/case?number=2
               runbook: >-
-                `flowhound case 3` says how sure that is and why, and lists the
-                hosts; `flowhound explain` shows one of them with its peers. Check one or two
-                against the signs, then say with `flowhound judge` what it is: that ends
-                the alert. The key holder reveals the subscribers. What was there before
-                FlowHound is new on its first day.
-      - alertname: FlowHoundNewBotnet
-        eval_time: 390m
-        exp_alerts: []
+                `flowhound case 2`, or the link, says how sure that is and why, and
+                lists the hosts. Check one or two against the signs, then say there or with
+                `flowhound judge` what it is: that ends the alert. The key holder reveals the
+                subscribers. What was there before FlowHound is new on its first day.
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing", severity="critical"}[170m:1m])
+        eval_time: 3h20m
+        exp_samples: [{labels: '{alertname="FlowHoundNewBotnet", alertstate="firing", job="flowhound", instance="a:8470", case="2", severity="critical"}', value: 170}]
+      - expr: ALERTS
+        eval_time: 4h
+        exp_samples: []
 
   - name: a byte of the log that the disk changed, until the window has passed
     interval: 1m

@@ -116,6 +116,14 @@ func (a *appliance) restart(t *testing.T) {
 	a.start(t)
 }
 
+// judge judges a case as a person does.
+func (a *appliance) judge(t *testing.T, args ...string) {
+	t.Helper()
+	if out, err := exec.Command(a.cmd.Path, append([]string{"judge", "--server", a.http}, args...)...).CombinedOutput(); err != nil {
+		t.Fatalf("judge: %v\n%s", err, out)
+	}
+}
+
 // invite gives another appliance a certificate of a's ring.
 func (a *appliance) invite(t *testing.T, other *appliance, id identity.ID, life time.Duration) {
 	t.Helper()
@@ -171,21 +179,27 @@ log: {listen: %q}
 	return whole, pop, url
 }
 
-// startPrometheus starts a Prometheus with our example of its configuration, which
-// scrapes the targets every second.
+// startPrometheus starts a Prometheus with our rules, which scrapes the targets every second.
 func startPrometheus(t *testing.T, targets ...string) *prometheus {
 	t.Helper()
-	dir := t.TempDir()
 	rules, err := filepath.Abs("alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
+	return runPrometheus(t, map[string]string{"15s": "1s", "alerts.yml": rules, "127.0.0.1:8470": strings.Join(targets, ", ")})
+}
+
+// runPrometheus starts a Prometheus with our example of its configuration, in which some
+// texts are others.
+func runPrometheus(t *testing.T, changes map[string]string, flags ...string) *prometheus {
+	t.Helper()
+	dir := t.TempDir()
 	example, err := os.ReadFile("prometheus.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := string(example)
-	for old, now := range map[string]string{"15s": "1s", "alerts.yml": rules, "[127.0.0.1:8470]": "[" + strings.Join(targets, ", ") + "]"} {
+	for old, now := range changes {
 		if !strings.Contains(text, old) {
 			t.Fatalf("prometheus.yml has no %s", old)
 		}
@@ -196,8 +210,9 @@ func startPrometheus(t *testing.T, targets ...string) *prometheus {
 		t.Fatal(err)
 	}
 	address := peer.FreeTCP(t)
-	start(t, "prometheus", exec.Command(peer.Need(t, "prometheus"), "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"),
-		"--web.listen-address="+address, "--log.level=warn"), "http://"+address+"/-/ready")
+	cmd := exec.Command(peer.Need(t, "prometheus"), append(flags, "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"),
+		"--web.listen-address="+address, "--log.level=warn")...)
+	start(t, "prometheus", cmd, "http://"+address+"/-/ready")
 	return &prometheus{url: "http://" + address}
 }
 
@@ -301,6 +316,21 @@ func (r *router) export(records []flow.Record) {
 	}
 }
 
+// appear brings hosts that become a case, and returns its number.
+func (r *router) appear(records []flow.Record, hosts float64) (number string) {
+	r.t.Helper()
+	r.export(records)
+	r.target.wait(r.t, fmt.Sprint("a case of ", hosts, " hosts"), func(func(string) float64) bool {
+		for series, v := range r.target.metrics() {
+			if rest, ok := strings.CutPrefix(series, `flowhound_detector_case_hosts{case="`); ok && v == hosts {
+				number, _, _ = strings.Cut(rest, `"`)
+			}
+		}
+		return number != ""
+	})
+	return number
+}
+
 // send sends one packet.
 func (r *router) send(packet []byte) {
 	r.t.Helper()
@@ -332,14 +362,17 @@ func clients(n int) (records []flow.Record) {
 	return records
 }
 
-// botnet returns the flow records of n bots in 10.(1+group).0.0/16, each of which
-// talks to 16 of the others, and to a server.
-func botnet(group byte, n int) (records []flow.Record) {
-	host := func(b int) [4]byte { return [4]byte{10, 1 + group, byte(b >> 8), byte(b)} }
-	for b := range n {
-		records = append(records, talk(host(b), [4]byte{198, 51, 100, byte(b % 10 * (b % 11))}, uint16(40000+b), 443)...)
-		for i := 1; i <= 8; i++ {
-			records = append(records, talk(host(b), host((b+i*i)%n), uint16(40000+b), 6881)...)
+// peers returns the flow records of n hosts in 10.(100+group).0.0/16, each of which talks to
+// eight of the others.
+func peers(group byte, n int, port uint16, bytes uint64) (records []flow.Record) {
+	host := func(i int) [4]byte { return [4]byte{10, 100 + group, byte(i >> 8), byte(i)} }
+	for i := range n {
+		rnd := rand.New(rand.NewPCG(uint64(i), uint64(group)))
+		for range 8 {
+			for _, r := range talk(host(i), host((i+1+rnd.IntN(n-1))%n), uint16(40000+i), port) {
+				r.Bytes, r.Packets = bytes, max(5, bytes/1000)
+				records = append(records, r)
+			}
 		}
 	}
 	return records

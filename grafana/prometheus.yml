@@ -6,12 +6,16 @@ global:
 rule_files:
   - alerts.yml
 
+# Where alerts go; the manual has a configuration for Alertmanager.
+# alerting: {alertmanagers: [{static_configs: [{targets: [127.0.0.1:9093]}]}]}
+
 scrape_configs:
   - job_name: flowhound
     # Some 120 series, and four for each exporter that has a name. Do not set a
     # sample_limit: beyond it Prometheus takes none at all.
     static_configs:
       - targets: [127.0.0.1:8470]
+        # labels: {console: "https://flowhound.isp.example:8470"}   # for links in alerts, if not http://TARGET
 
   # What the kernel tells, where its exporter is installed:
   # - job_name: flowhound-kernel

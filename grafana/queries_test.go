@@ -55,7 +55,10 @@ func TestQueriesReturnData(t *testing.T) {
 	second.start(t)
 	prom := startPrometheus(t, whole.http, pop.http, second.http)
 	lab, edge := newRouter(t, "127.0.0.1", whole), newRouter(t, "127.0.0.1", pop)
-	traffic := append(clients(2000), botnet(0, 50)...)
+	traffic := append(clients(2000), peers(3, 50, 6881, 700)...)
+	lab.export(traffic)
+	whole.judge(t, lab.appear(peers(1, 120, 7999, 700), 120), "botnet")
+	lab.appear(peers(2, 160, 7999, 700), 160)
 
 	wanted := dashboardQueries(t)
 	maps.DeleteFunc(wanted, func(name, _ string) bool { return strings.HasPrefix(name, kernelDashboard) })
@@ -85,7 +88,7 @@ func TestQueriesReturnData(t *testing.T) {
 	if dir := os.Getenv("FLOWHOUND_PANELS"); dir != "" {
 		lab.lossy = true
 		for i := byte(1); prom.hasData("flowhound_build_info offset 50s") != nil; i++ {
-			lab.export(slices.Concat(traffic, botnet(1, 20*int(min(i, 10)))))
+			lab.export(slices.Concat(traffic, peers(4, 20*int(min(i, 10)), 7999, 700)))
 			edge.export(traffic[:1000])
 			lab.send([]byte("\x00\x4d is no version of NetFlow"))
 		}

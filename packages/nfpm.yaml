@@ -14,8 +14,8 @@ description: |
   finds peer-to-peer botnets in NetFlow, IPFIX and sFlow
   FlowHound receives the flow exports of an ISP's routers, pseudonymises every
   address, and ranks the graph of who talked to whom every five minutes. Groups
-  of hosts that hold together more than chance allows become cases, with the
-  evidence in words.
+  of hosts that are linked with each other more than chance explains become
+  cases, with the evidence in words.
 contents:
   - {src: bin/packages/root/usr, dst: /usr, type: tree}
   - {src: bin/packages/root/etc/flowhound/flowhound.yaml, dst: /etc/flowhound/flowhound.yaml, type: config|noreplace}

@@ -1,7 +1,6 @@
 package systemd
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -15,15 +14,11 @@ func TestKernelPackage(t *testing.T) {
 	if err != nil || len(found) != 1 {
 		t.Skip("no package to install: make kernel-packages builds it")
 	}
-	manual, err := os.ReadFile("../docs/operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	source, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := operator{boot(t, source), string(manual)}
+	o := operator{boot(t, source), manual(t)}
 	o.run(o.printed("apt install ./bin/kernel-packages/flowhound-kernel_*.deb") + " -y")
 	if out, err := o.try(o.printed("systemctl enable --now flowhound-kernel")); err != nil {
 		journal := o.run("journalctl --no-pager -o cat -u flowhound-kernel")

@@ -18,6 +18,24 @@ type operator struct {
 	manual string
 }
 
+// manual returns all pages of the manual.
+func manual(t *testing.T) string {
+	t.Helper()
+	pages, err := filepath.Glob("../docs/manual/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("no manual: %v", err)
+	}
+	var all strings.Builder
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.Write(text)
+	}
+	return all.String()
+}
+
 // printed returns command, which the manual must hold word by word.
 func (o operator) printed(command string) string {
 	o.t.Helper()
@@ -46,16 +64,12 @@ func TestManual(t *testing.T) {
 	peer.Need(t, "nfcapd")
 	peer.Need(t, "softflowd")
 	peer.Need(t, "curl")
-	manual, err := os.ReadFile("../docs/operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	source := t.TempDir()
 	if err := os.CopyFS(filepath.Join(source, "systemd"), os.DirFS(".")); err != nil {
 		t.Fatal(err)
 	}
 	buildProgram(t, filepath.Join(source, "bin"))
-	o := operator{boot(t, source), string(manual)}
+	o := operator{boot(t, source), manual(t)}
 	t.Cleanup(func() {
 		if t.Failed() {
 			out, _ := o.try("journalctl --no-pager -o cat -u 'flowhound*'")
@@ -115,7 +129,7 @@ func (o operator) keepKeys() {
 	name := permuter.Host(flow.AddrFrom(host)).Pseudonym.Text(keys.Newest())
 	reveal := strings.NewReplacer("PSEUDONYM", name, "case N", "case 7", "TEXT", "test").
 		Replace(o.printed("flowhound reveal PSEUDONYM --case N --reason TEXT"))
-	if got := o.run(reveal); got != host.String()+"\n" {
+	if got := o.run(reveal + " 2>/dev/null"); got != host.String()+"\n" { // case 7 is a ticket here, which a warning says
 		o.t.Errorf("%s: got %q, want %s", reveal, got, host)
 	}
 	o.run(o.printed("flowhound reveal --verify"))

@@ -18,11 +18,7 @@ func TestPackage(t *testing.T) {
 	if dir == "" {
 		t.Skip("make check-packages builds the packages and runs this")
 	}
-	manual, err := os.ReadFile("../docs/operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := operator{boot(t, dir), string(manual)}
+	o := operator{boot(t, dir), manual(t)}
 	t.Cleanup(func() {
 		if t.Failed() {
 			out, _ := o.try("journalctl --no-pager -o cat -u 'flowhound*'")
@@ -39,6 +35,7 @@ func TestPackage(t *testing.T) {
 	o.run(o.printed("flowhound exporters"))
 	t.Logf("from the package to the first router heard: %.1f s", time.Since(begun).Seconds())
 	o.findBotnet()
+	o.joinLeague()
 	o.upgrade("cd after && " + install)
 	o.remove()
 	o.rpm()
@@ -118,6 +115,7 @@ func (o operator) upgrade(install string) {
 	o.run(install)
 	o.await("curl -s 127.0.0.1:8470/api/v1/status", `"version":"0.0.2"`)
 	o.await("curl -s 127.0.0.1:8470/readyz", "ready\n")
+	o.await("/proc/$(systemctl show --value -p MainPID flowhound-league)/exe --version", "0.0.2")
 	if after := o.settled(); !after.equal(before) {
 		o.t.Errorf("the upgrade changed something: cases %v, then %v; scores the same: %v; members the same: %v",
 			before.cases, after.cases, before.scores == after.scores, before.members == after.members)

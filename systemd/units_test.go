@@ -86,7 +86,7 @@ func TestVerify(t *testing.T) {
 
 func TestExposure(t *testing.T) {
 	root := stage(t, units(t)...)
-	for _, unit := range []string{"flowhound.service", "flowhound-kernel.service"} {
+	for _, unit := range []string{"flowhound.service", "flowhound-league.service", "flowhound-kernel.service"} {
 		out, err := security(t, filepath.Join(root, "usr/lib/systemd/system", unit))
 		if err != nil {
 			t.Errorf("%s: exposure above %.1f: %v\n%s", unit, maxExposure/10.0, err, out)
@@ -133,7 +133,7 @@ func TestSockets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	app, err := os.ReadFile("../internal/app/parts.go")
+	app, err := os.ReadFile("../cmd/flowhound/app/parts.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,52 +1,58 @@
 package testbench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/collector/pseudonym"
-	"github.com/flowhound/flowhound/internal/app"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// appliance is that of flowhound run, on free loopback ports and with its state in
+// Appliance is that of flowhound run, on free loopback ports and with its state in
 // a temporary directory. It has the key, so that suspects can be compared with the
 // truth.
-type appliance struct {
+type Appliance struct {
 	*app.App
+	NetFlow  netip.AddrPort // where it listens for export packets
+	StateDir string
+
 	slice    time.Duration
-	netflow  netip.AddrPort
+	keys     *pseudonym.KeyFile
 	permuter *pseudonym.Permuter
 	end      func() error
-	dir      string
 }
 
-// startAppliance starts an appliance, which log tells about.
-func startAppliance(ctx context.Context, log io.Writer) (*appliance, error) {
+// StartAppliance starts an appliance, which log tells about. Nobody waits five minutes for
+// a result here: it has slices and flushes of these lengths.
+func StartAppliance(ctx context.Context, log io.Writer, slice, flush time.Duration) (*Appliance, error) {
 	dir, err := os.MkdirTemp("", "flowhound-demo-")
 	if err != nil {
 		return nil, err
 	}
-	a := &appliance{dir: dir, end: func() error { return nil }}
-	if err := a.start(ctx, log); err != nil {
-		return nil, errors.Join(err, a.stop())
+	a := &Appliance{slice: slice, StateDir: dir, end: func() error { return nil }}
+	if err := a.start(ctx, log, flush); err != nil {
+		return nil, errors.Join(err, a.Stop())
 	}
 	return a, nil
 }
 
-func (a *appliance) start(ctx context.Context, log io.Writer) (err error) {
+func (a *Appliance) start(ctx context.Context, log io.Writer, flush time.Duration) (err error) {
 	cfg := app.DefaultConfig()
-	cfg.StateDir = a.dir
-	// Nobody waits five minutes for a demonstration, but some look around for long.
-	cfg.Slice, cfg.Window = 5*time.Second, 10*time.Hour
-	cfg.Collector.Flush, cfg.Collector.Grace = 500*time.Millisecond, 500*time.Millisecond
+	cfg.StateDir = a.StateDir
+	cfg.Slice, cfg.Window = a.slice, 10*time.Hour // some look around for long
+	cfg.Collector.Flush, cfg.Collector.Grace = flush, flush
 	cfg.HTTP.Listen, cfg.Collector.Listen = "127.0.0.1:0", []string{"127.0.0.1:0"}
 	cfg.Logging.Level = app.Quiet
-	a.slice = cfg.Slice
 	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging)}); err != nil {
 		return err
 	}
@@ -55,42 +61,67 @@ func (a *appliance) start(ctx context.Context, log io.Writer) (err error) {
 		return err
 	}
 	a.end = end
-	if a.netflow, err = netip.ParseAddrPort(a.Collector().Listening()[0]); err != nil {
+	if a.NetFlow, err = netip.ParseAddrPort(a.Collector().Listening()[0]); err != nil {
 		return err
 	}
-	keys, err := pseudonym.ReadKeyFile(app.KeyFileIn(a.dir))
-	if err != nil {
+	if a.keys, err = pseudonym.ReadKeyFile(app.KeyFileIn(a.StateDir)); err != nil {
 		return err
 	}
-	a.permuter, err = keys.Permuter(keys.Newest())
+	a.permuter, err = a.keys.Permuter(a.keys.Newest())
 	return err
 }
 
-func (a *appliance) stop() error { return errors.Join(a.end(), os.RemoveAll(a.dir)) }
+// Stop ends the appliance and removes all that it wrote.
+func (a *Appliance) Stop() error { return errors.Join(a.end(), os.RemoveAll(a.StateDir)) }
 
-// received returns how many flow records were decoded.
-func (a *appliance) received() uint64 { return a.Collector().Status().Records }
+// Received returns how many flow records were decoded.
+func (a *Appliance) Received() uint64 { return a.Collector().Status().Records }
 
 // pseudonym returns the printed pseudonym of an address.
-func (a *appliance) pseudonym(addr netip.Addr) string {
+func (a *Appliance) pseudonym(addr netip.Addr) string {
 	return a.permuter.Host(flow.AddrFrom(addr)).Pseudonym.Text(a.permuter.Generation())
 }
 
-// awaitEpoch waits for an epoch that covers all flow records that were received.
-func (a *appliance) awaitEpoch(ctx context.Context) error {
+// AwaitEpoch waits for an epoch that covers all flow records that were received.
+func (a *Appliance) AwaitEpoch(ctx context.Context) error {
 	// Records that arrived after their slice had ended count into the one that
 	// was open then, which is not later than now's.
 	want := flow.SliceOf(time.Now().UnixMilli(), a.slice.Milliseconds())
-	poll := time.NewTicker(50 * time.Millisecond)
-	defer poll.Stop()
-	for {
-		if e, _ := a.Detector().Epoch(); e != nil && e.Slice >= want {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-poll.C:
+	return again.Until(ctx, 50*time.Millisecond, 50*time.Millisecond, func() bool {
+		e, _ := a.Detector().Epoch()
+		return e != nil && e.Slice >= want
+	})
+}
+
+// Found is a case of the newest epoch, and how sure it is.
+type Found struct {
+	*cases.Case
+	signs.Judgement
+}
+
+// Found returns the cases of the newest epoch, the surest botnet first, then the highest gain.
+func (a *Appliance) Found() (found []Found) {
+	known := a.Detector().Cases()
+	all := known.All()
+	for i := range all {
+		if x := &all[i]; x.Seen >= known.At {
+			found = append(found, Found{x, x.Judge()})
 		}
 	}
+	slices.SortStableFunc(found, func(a, b Found) int {
+		return cmp.Or(a.Judgement.Compare(&b.Judgement), cmp.Compare(b.Gain, a.Gain))
+	})
+	return found
+}
+
+// Members returns the addresses of a case's hosts.
+func (a *Appliance) Members(x *cases.Case) (hosts []netip.Addr, err error) {
+	for _, m := range x.Members {
+		h, err := a.keys.Reveal(m.Host.Pseudonym, m.Generation)
+		if err != nil {
+			return nil, err
+		}
+		hosts = append(hosts, h)
+	}
+	return hosts, nil
 }

@@ -1,15 +1,11 @@
 package testbench
 
 import (
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -29,8 +25,9 @@ func TestConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := viewer{b, t, "http://" + demo.HTTPAddress() + "/", accessibility(t)}
+	v := viewer{b, t, "http://" + demo.Appliance.HTTPAddress() + "/"}
 	v.look("", "Case 1")
+	v.look("?level=probably+harmless&sort=hosts", "probably harmless")
 	v.look("case?number=1", "Members")
 	v.look("host?pseudonym="+demo.Suspects[0].Pseudonym, "What would clear it")
 	v.look("routers", "All 3 routers are heard")
@@ -38,13 +35,14 @@ func TestConsole(t *testing.T) {
 	if *shots != "" {
 		v.shoot()
 	}
+	v.find()
 	v.ask(demo.Suspects[0].Pseudonym)
 	v.judge()
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", b.Faults)
 	}
 	v.open("case?number=99", "there is no case 99")
-	if err := demo.Stop(); err != nil {
+	if err := demo.Appliance.Stop(); err != nil {
 		t.Error(err)
 	}
 	b.Await("document.querySelector('#alarm').innerText.includes('does not answer')")
@@ -55,7 +53,6 @@ type viewer struct {
 	*peer.Browser
 	t    *testing.T
 	base string // URL
-	axe  string // source of axe-core, or ""
 }
 
 func (v *viewer) open(path, text string) {
@@ -82,13 +79,23 @@ func (v *viewer) check(what string) {
 	if v.Eval("document.documentElement.scrollWidth > innerWidth") == true {
 		v.t.Errorf("%s: wider than the screen", what)
 	}
-	if v.axe == "" {
-		return
+	if lost := v.Eval(`[...document.querySelectorAll("[popovertarget]")].filter((b) => !b.popoverTargetElement).map((b) => b.textContent).join()`); lost != "" {
+		v.t.Errorf("%s: nothing explains %v", what, lost)
 	}
-	v.Eval(v.axe)
-	if found := v.Eval(axeFinds); found != "" {
+	if found := v.Axe(); found != "" {
 		v.t.Errorf("%s: axe finds\n%s", what, found)
 	}
+}
+
+// find searches for a case as a person does. Back leads to the list that was there before.
+func (v *viewer) find() {
+	v.t.Helper()
+	v.open("", "Case 1")
+	v.Eval("document.querySelector('#search').value = 'case 1'")
+	v.Eval("document.querySelector('.find button').click()")
+	v.Await("location.search.includes('search=case+1') && document.querySelector('h1')?.textContent.startsWith('1 of ')")
+	v.Eval("history.back()")
+	v.Await("location.search === '' && document.querySelector('h1')?.textContent.includes('to look at')")
 }
 
 // ask saves a request for one address, as the key holder gets it.
@@ -110,7 +117,10 @@ func (v *viewer) ask(pseudonym string) {
 		v.t.Fatal(err)
 	}
 	if m := request.Members; len(m) != 1 || m[0].Pseudonym != pseudonym || request.Number == 0 || request.Reason != "ticket 7" {
-		v.t.Errorf("the request is for %v of case %d, because of %q", m, request.Number, request.Reason)
+		v.t.Fatalf("the request is for %v of case %d, because of %q", m, request.Number, request.Reason)
+	}
+	if m := request.Members[0]; m.LastContact.IsZero() || m.Proto == 0 {
+		v.t.Errorf("the request has no last contact for a report: %+v", m)
 	}
 }
 
@@ -130,37 +140,15 @@ func (v *viewer) judge() {
 	v.Eval("document.querySelector('dialog select').value = 'harmless measurement'")
 	v.Eval("document.querySelector('dialog select').dispatchEvent(new Event('change'))")
 	v.Eval("document.querySelector('dialog .main').click()")
-	v.Await("document.querySelector('#judge-1')?.textContent === 'harmless'")
+	v.Await("!document.querySelector('#judge-1')")
+	v.open("?state=harmless", "Case 1")
 }
 
 // shoot writes the screenshots that the documents show.
 func (v *viewer) shoot() {
-	v.Screen(1100, 640, "light")
+	v.Screen(1200, 640, "light")
 	for name, path := range map[string]string{"console-case": "case?number=1", "console-cases": ""} {
 		v.open(path, "Case 1")
 		v.Shoot(filepath.Join(*shots, name+".png"))
 	}
-}
-
-// axeFinds runs axe-core in the page, and says what it finds.
-const axeFinds = `axe.run().then((r) => {
-	if (!r.passes.length) throw new Error("axe has checked nothing");
-	return r.violations.map((v) => v.help + ": " + v.nodes.map((n) => n.html.slice(0, 200))).join("\n");
-})`
-
-// accessibility returns the source of axe-core, "" where npm cannot get it.
-func accessibility(t *testing.T) string {
-	dir := t.TempDir()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	out, err := exec.CommandContext(ctx, "npm", "install", "--prefix", dir, "--ignore-scripts", "axe-core@4.14.1").CombinedOutput()
-	if err != nil {
-		t.Logf("without axe-core, which npm did not get: %v\n%s", err, out)
-		return ""
-	}
-	source, err := os.ReadFile(filepath.Join(dir, "node_modules", "axe-core", "axe.min.js"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(source)
 }

@@ -4,7 +4,6 @@
 package testbench
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -28,7 +27,7 @@ type Suspect struct {
 
 // Cluster is a cluster of the appliance beside the truth.
 type Cluster struct {
-	epoch.Cluster
+	epoch.Group
 	Bots int `json:"bots"`
 }
 
@@ -90,6 +89,8 @@ type DemoResult struct {
 	TPR     float64 `json:"tpr"`     // share of the bots that are suspects
 	FPR     float64 `json:"fpr"`     // share of the other hosts that are suspects
 	Seconds float64 `json:"seconds"`
+	// EdgeShare is the share of the links between bots that an ISP's edge sees, in either view.
+	EdgeShare float64 `json:"edge_share"`
 	// Found says that nine of ten bots or more are suspects, and that the first
 	// cluster is the botnet: at least 95 % of its hosts are bots. File sharers come
 	// after it.
@@ -99,10 +100,10 @@ type DemoResult struct {
 	Suspects []Suspect `json:"suspects"`
 }
 
-// Demo is a demonstration that has its result. Its appliance goes on until Stop.
+// Demo is a demonstration that has its result. Its appliance goes on until it is stopped.
 type Demo struct {
 	DemoResult
-	appliance *appliance
+	Appliance *Appliance
 }
 
 // RunDemo starts an appliance, hides a botnet in an ISP's traffic, sends the traffic
@@ -121,36 +122,28 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := startAppliance(ctx, c.Progress)
+	a, err := StartAppliance(ctx, c.Progress, 5*time.Second, 500*time.Millisecond)
 	if err != nil {
 		return nil, err
 	}
-	_, _ = fmt.Fprintf(c.Progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.netflow, a.HTTPAddress())
+	_, _ = fmt.Fprintf(c.Progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.NetFlow, a.HTTPAddress())
 	d := &Demo{DemoResult{View: c.View}, a}
 	begun := time.Now()
 	n, err := traffic.Generate(network, c.Seed)
 	if err == nil {
+		d.EdgeShare = edgeShare(n)
 		if c.View == Edge {
 			n = edge(n)
 		}
 		err = d.play(ctx, c, n, a)
 	}
 	if err != nil {
-		return nil, errors.Join(err, a.stop())
+		return nil, errors.Join(err, a.Stop())
 	}
 	d.judge(n, a)
 	d.Seconds = time.Since(begun).Seconds()
 	return d, nil
 }
-
-// HTTPAddress returns the host and port where the appliance answers.
-func (d *Demo) HTTPAddress() string { return d.appliance.HTTPAddress() }
-
-// StateDir returns the directory with the appliance's key.
-func (d *Demo) StateDir() string { return d.appliance.dir }
-
-// Stop ends the appliance and removes all that it wrote.
-func (d *Demo) Stop() error { return d.appliance.stop() }
 
 // edge returns the part of a network in which a subscriber is one of the two hosts.
 func edge(n *traffic.Network) *traffic.Network {
@@ -159,6 +152,24 @@ func edge(n *traffic.Network) *traffic.Network {
 		return !n.Subscriber(c.Client) && !n.Subscriber(c.Server)
 	})
 	return &part
+}
+
+// edgeShare returns the share of the calls between bots that [edge] keeps.
+func edgeShare(n *traffic.Network) float64 {
+	bots := make([]bool, n.Config.Hosts)
+	for _, b := range n.Bots {
+		bots[b] = true
+	}
+	all, seen := 0, 0
+	for _, c := range n.Calls {
+		if bots[c.Client] && bots[c.Server] {
+			all++
+			if n.Subscriber(c.Client) || n.Subscriber(c.Server) {
+				seen++
+			}
+		}
+	}
+	return float64(seen) / float64(max(1, all))
 }
 
 // leastIPv6 is the number of hosts below which all have IPv4: a tenth of fewer
@@ -194,9 +205,9 @@ func (c DemoConfig) network() (traffic.Config, error) {
 }
 
 // play sends the network's flows and waits until they are ranked.
-func (r *DemoResult) play(ctx context.Context, c DemoConfig, n *traffic.Network, a *appliance) error {
+func (r *DemoResult) play(ctx context.Context, c DemoConfig, n *traffic.Network, a *Appliance) error {
 	protocols := []exporter.Protocol{exporter.NetFlow5, exporter.NetFlow9, exporter.IPFIX}
-	t, err := openRouters(a.netflow, protocols, exporter.NewPace(demoRate))
+	t, err := openRouters(a.NetFlow, protocols, exporter.NewPace(demoRate))
 	if err != nil {
 		return err
 	}
@@ -207,10 +218,10 @@ func (r *DemoResult) play(ctx context.Context, c DemoConfig, n *traffic.Network,
 		bar.At(sent)
 		// Nothing for a while means that packets were lost: go on without.
 		want := sent - min(sent, demoAhead+missing)
-		if err := awaitProgress(ctx, a.received, want, 100*time.Millisecond); err != nil {
+		if err := AwaitProgress(ctx, a.Received, want, 100*time.Millisecond); err != nil {
 			return err
 		}
-		if received := a.received(); received < want {
+		if received := a.Received(); received < want {
 			missing = sent - received
 		}
 		return nil
@@ -219,23 +230,21 @@ func (r *DemoResult) play(ctx context.Context, c DemoConfig, n *traffic.Network,
 		return err
 	}
 	r.Flows, r.Packets = t.sent, t.packets()
-	if err := awaitProgress(ctx, a.received, t.sent, 2*time.Second); err != nil {
+	if err := AwaitProgress(ctx, a.Received, t.sent, 2*time.Second); err != nil {
 		return err
 	}
-	r.Lost = t.sent - min(t.sent, a.received())
+	r.Lost = t.sent - min(t.sent, a.Received())
 	_, _ = fmt.Fprintln(c.Progress, "all flows sent, waiting for the epoch that covers them")
-	return a.awaitEpoch(ctx)
+	return a.AwaitEpoch(ctx)
 }
 
-// awaitProgress waits until received reaches want, or does not move for the
+// AwaitProgress waits until received reaches want, or does not move for the
 // patience.
-func awaitProgress(ctx context.Context, received func() uint64, want uint64, patience time.Duration) error {
+func AwaitProgress(ctx context.Context, received func() uint64, want uint64, patience time.Duration) error {
 	last, since := received(), time.Now()
 	for last < want && time.Since(since) < patience {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Millisecond):
+		if err := again.Sleep(ctx, time.Millisecond); err != nil {
+			return err
 		}
 		if now := received(); now != last {
 			last, since = now, time.Now()
@@ -245,7 +254,7 @@ func awaitProgress(ctx context.Context, received func() uint64, want uint64, pat
 }
 
 // judge compares what the appliance found with the truth.
-func (r *DemoResult) judge(n *traffic.Network, a *appliance) {
+func (r *DemoResult) judge(n *traffic.Network, a *Appliance) {
 	e, _ := a.Detector().Epoch()
 	bots := make(map[string]bool, len(n.Bots)) // with whether it is to be found
 	for _, b := range n.Bots {
@@ -261,7 +270,7 @@ func (r *DemoResult) judge(n *traffic.Network, a *appliance) {
 	r.Hosts, r.Links = len(slices.Compact(seen)), len(src)
 	r.Clusters = make([]Cluster, len(e.Groups))
 	for i, g := range e.Groups {
-		r.Clusters[i].Cluster = e.Cluster(i + 1)
+		r.Clusters[i].Group = e.Group(i + 1)
 		for _, x := range g.Hosts {
 			if _, bot := bots[e.Pseudonym(x)]; bot {
 				r.Clusters[i].Bots++
@@ -280,22 +289,17 @@ func (r *DemoResult) judge(n *traffic.Network, a *appliance) {
 			wrong++
 		}
 	}
-	r.Cases = judgeCases(a.Detector().Cases(), bots)
+	r.Cases = judgeCases(a.Found(), bots)
 	r.TPR = float64(found) / float64(max(1, r.Bots))
 	r.FPR = float64(wrong) / float64(max(1, r.Hosts-len(bots)))
 	r.Found = r.TPR >= .9 && float64(r.Clusters[0].Bots) >= .95*float64(r.Clusters[0].Hosts)
 }
 
-// judgeCases returns the cases of the newest epoch, the surest botnet first, with the
-// number of bots in each.
-func judgeCases(known *cases.Cases, bots map[string]bool) []Case {
-	judged, sure := []Case{}, map[uint32]signs.Judgement{}
-	for _, x := range known.All() {
-		if x.Seen < known.At {
-			continue
-		}
-		sure[x.Number] = x.Judge()
-		c := Case{Number: x.Number, Kind: x.Kind, Hosts: x.Hosts, Gain: x.Gain, Summary: sure[x.Number].Summary}
+// judgeCases counts the bots in each case of the newest epoch.
+func judgeCases(found []Found, bots map[string]bool) []Case {
+	judged := []Case{}
+	for _, x := range found {
+		c := Case{Number: x.Number, Kind: x.Kind, Hosts: x.Hosts, Gain: x.Gain, Summary: x.Summary}
 		for _, m := range x.Members {
 			if _, bot := bots[m.Host.Pseudonym.Text(m.Generation)]; bot {
 				c.Bots++
@@ -303,9 +307,5 @@ func judgeCases(known *cases.Cases, bots map[string]bool) []Case {
 		}
 		judged = append(judged, c)
 	}
-	slices.SortStableFunc(judged, func(a, b Case) int {
-		j, k := sure[a.Number], sure[b.Number]
-		return cmp.Or(j.Compare(&k), cmp.Compare(b.Gain, a.Gain))
-	})
 	return judged
 }

@@ -27,11 +27,11 @@ func TestDemoFindsTheBotnet(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := r.Stop(); err != nil {
+		if err := r.Appliance.Stop(); err != nil {
 			t.Error(err)
 		}
-		if _, err := os.Stat(r.StateDir()); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s is left: %v", r.StateDir(), err)
+		if _, err := os.Stat(r.Appliance.StateDir); !errors.Is(err, fs.ErrNotExist) {
+			t.Errorf("%s is left: %v", r.Appliance.StateDir, err)
 		}
 	}()
 	if !r.Found || r.TPR < .99 || r.FPR > .01 || r.Bots != 120 || r.Hosts != 12_000 {
@@ -66,7 +66,7 @@ func TestDemoAtTheEdge(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = r.Stop() }()
+	defer func() { _ = r.Appliance.Stop() }()
 	n, err := c.network()
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +163,7 @@ func TestTrafficArrives(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := awaitProgress(t.Context(), to.count, r.Flows, time.Second); err != nil {
+	if err := AwaitProgress(t.Context(), to.count, r.Flows, time.Second); err != nil {
 		t.Fatal(err)
 	}
 	if r.Flows == 0 || to.count() != r.Flows || r.Bots != 50 || len(r.BotAddresses) != 50 {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -27,7 +25,7 @@ import (
 type appliance struct {
 	t    *testing.T
 	cmd  *exec.Cmd
-	log  *lockedBuffer
+	log  *peer.Said
 	http string         // host:port
 	udp  netip.AddrPort // where it listens for export packets
 }
@@ -77,28 +75,36 @@ func startConfigured(t *testing.T, dir string, change func(string) string) *appl
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &appliance{t: t, log: new(lockedBuffer), http: httpAddress, udp: udp}
-	a.cmd = exec.Command("flowhound", "run", "--config", config)
-	a.cmd.Stderr = a.log
-	if err := a.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = a.cmd.Process.Kill()
-		_ = a.cmd.Wait()
-		if t.Failed() {
-			t.Logf("log of the appliance:\n%s", a.log)
-		}
-	})
-	a.await("readiness", 20*time.Second, func() bool {
-		resp, err := http.Get("http://" + a.http + "/readyz")
-		if err != nil {
-			return false
-		}
-		resp.Body.Close()
-		return resp.StatusCode == http.StatusOK
-	})
+	a := &appliance{t: t, http: httpAddress, udp: udp}
+	a.start(exec.Command("flowhound", "run", "--config", config))
+	a.await("readiness", 20*time.Second, a.ready)
 	return a
+}
+
+// start runs a command that is the appliance or a role of it. The test's end kills it.
+func (a *appliance) start(cmd *exec.Cmd) {
+	a.t.Helper()
+	a.cmd, a.log = cmd, new(peer.Said)
+	cmd.Stderr = a.log
+	if err := cmd.Start(); err != nil {
+		a.t.Fatal(err)
+	}
+	a.t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+		if a.t.Failed() {
+			a.t.Logf("log of %s:\n%s", cmd, a.log)
+		}
+	})
+}
+
+func (a *appliance) ready() bool {
+	resp, err := http.Get("http://" + a.http + "/readyz")
+	if err != nil {
+		return false
+	}
+	resp.Body.Close()
+	return resp.StatusCode == http.StatusOK
 }
 
 // await polls until done, or fails the test.
@@ -217,24 +223,6 @@ func (a *appliance) sendAt(ctx context.Context, pace float64, source string, rec
 		_ = out.Flush(ctx)
 	}
 	return enc.Sent().Records
-}
-
-// lockedBuffer is a buffer that a process may write while a test reads it.
-type lockedBuffer struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }
 
 // lastLine returns the last line of a program's complaint.

@@ -7,14 +7,16 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -25,7 +27,8 @@ func newSuspectsCommand() *cobra.Command {
 		Long: `Lists the suspects of the newest epoch, the highest score first. Ranks are
 multiples of the average host's; flowhound case tells about the CASE, the group of
 hosts that one is in. Hosts are pseudonymised: flowhound reveal names them, with
-the key.`,
+the key. The SCORE of a host is the gain of its case.
+` + gainText,
 		Example: "  flowhound suspects --top 20\n  flowhound suspects --output json | jq .suspects[].pseudonym",
 		Args:    cobra.NoArgs,
 	})
@@ -43,9 +46,30 @@ func newListCommand[T any](path, limit, what string, list func(*T) cli.Listing, 
 		for _, a := range args {
 			path += "/" + url.PathEscape(a)
 		}
-		return printAnswer(cmd, ask(), path+"?"+limit+"="+strconv.Itoa(*n), *output, list)
+		c := ask()
+		if err := printAnswer(cmd, c, path+"?"+limit+"="+strconv.Itoa(*n), *output, list); err != nil || *output != cli.Table {
+			return err
+		}
+		if s, err := getStanding(cmd.Context(), c); err == nil {
+			fmt.Fprint(cmd.ErrOrStderr(), s.unheard(), troubledRouters(cmd.Context(), c))
+		}
+		return nil
 	}
 	return cmd
+}
+
+// troubledRouters says how many routers are silent, broken or sample too little, "" if none
+// is: a list without cases is no all clear then.
+func troubledRouters(ctx context.Context, c *client) string {
+	var all []heardExporter
+	if c.get(ctx, "/api/v1/exporters", &all) != nil { // a detector alone has none
+		return ""
+	}
+	troubled := slices.DeleteFunc(all, func(e heardExporter) bool { return e.Problem == "" && e.Advice == "" })
+	if len(troubled) == 0 {
+		return ""
+	}
+	return signs.Plural(len(troubled), "router") + " to look at, so bots may be missed: see flowhound exporters\n"
 }
 
 // noFlows is what lists say of an epoch without hosts.
@@ -56,14 +80,14 @@ func listSuspects(l *api.Suspects) cli.Listing {
 	for _, s := range l.Suspects {
 		list.Rows = append(list.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.Evidence[0]})
 	}
-	window := epoch.English.Sprintf("among %d hosts, window to %s", l.Epoch.Hosts, cli.Minute(l.Epoch.End))
+	window := signs.English.Sprintf("among %d hosts, window to %s", l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	switch {
 	case l.Epoch.Hosts == 0:
 		list.Outro = noFlows
 	case l.Total == 0:
 		list.Outro = "nobody stands out " + window + "\n"
 	default:
-		list.Outro = epoch.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total, window)
+		list.Outro = signs.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total, window)
 	}
 	return list
 }
@@ -127,6 +151,9 @@ func listHost(h *api.Host) cli.Listing {
 		for _, e := range s.Evidence {
 			fmt.Fprintf(&b, "  - %s\n", e)
 		}
+		if s.Group.ID > 0 {
+			say(&b, "\nits group", s.Group.Summary)
+		}
 	}
 	if h.Seed && h.Suspect == nil {
 		fmt.Fprintf(&b, "  - is a known bot%s\n", epoch.ListedBy(h.Feeds))
@@ -136,10 +163,10 @@ func listHost(h *api.Host) cli.Listing {
 		list.Intro = b.String() + "not in the window any more\n"
 		return list
 	}
-	epoch.English.Fprintf(&b, "\nscore        %.0f\n", h.Score)
+	signs.English.Fprintf(&b, "\nscore        %.0f\n", h.Score)
 	fmt.Fprintf(&b, "client rank  %.2f × the average (in the top %s %%)\n", h.ClientRank, percent(h.ClientShare))
 	fmt.Fprintf(&b, "server rank  %.2f × the average (in the top %s %%)\n", h.ServerRank, percent(h.ServerShare))
-	epoch.English.Fprintf(&b, "links        %d out, %d in\n", h.Out, h.In)
+	signs.English.Fprintf(&b, "links        %d out, %d in\n", h.Out, h.In)
 	if len(h.Beats) > 0 {
 		fmt.Fprintf(&b, "\non a clock, as many harmless programs are too:\n")
 	}
@@ -147,7 +174,7 @@ func listHost(h *api.Host) cli.Listing {
 		call := map[bool]string{true: "calls ", false: "is called by "}[x.Calls]
 		fmt.Fprintf(&b, "  - %s%s, %s, %s\n", call, x.Peer, service(x.Proto, x.Port), x.Says)
 	}
-	epoch.English.Fprintf(&b, "\n%d of %d peers:\n", len(h.Peers), h.PeersTotal)
+	signs.English.Fprintf(&b, "\n%d of %d peers:\n", len(h.Peers), h.PeersTotal)
 	list.Intro = b.String()
 	for _, p := range h.Peers {
 		links := map[[2]bool]string{{true, true}: "both", {true, false}: "out", {false, true}: "in"}[[2]bool{p.Out, p.In}]
@@ -186,15 +213,24 @@ An exporter that the configuration does not name shows as its address.`,
 	ask := addServerFlag(cmd)
 	output := cli.AddOutputFlag(cmd, cli.CSV)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		unready, err := whyUnready(cmd.Context(), ask())
+		s, err := getStanding(cmd.Context(), ask())
 		if err != nil {
 			return err
 		}
-		return printAnswer(cmd, ask(), "/api/v1/exporters", *output, func(all *[]heardExporter) cli.Listing {
+		elsewhere := s.elsewhere()
+		err = printAnswer(cmd, ask(), "/api/v1/exporters", *output, func(all *[]heardExporter) cli.Listing {
 			list := listExporters(*all)
-			list.Intro = unready
+			list.Intro = s.remarks()
+			if len(*all) == 0 && elsewhere != "" {
+				list.Outro = "no export packet has arrived at this machine; " + elsewhere + "\n"
+			}
 			return list
 		})
+		if err != nil && elsewhere != "" { // a detector alone
+			fmt.Fprint(cmd.ErrOrStderr(), s.unheard())
+			return fmt.Errorf("%w; %s", err, elsewhere)
+		}
+		return err
 	}
 	return cmd
 }
@@ -246,22 +282,57 @@ func protocols(versions []int) string {
 	return strings.Join(names, " ")
 }
 
-// whyUnready says why the appliance is not ready, if it is not, and what else an
-// operator should know: a port that it cannot open explains why a router is not in the
-// list.
-func whyUnready(ctx context.Context, c *client) (text string, err error) {
-	var status struct {
-		Reason  string   `json:"reason"`
-		Notices []string `json:"notices"`
+// standing is what commands read of /api/v1/status.
+type standing struct {
+	Reason  string   `json:"reason"`
+	Notices []string `json:"notices"`
+	Roles   struct {
+		Collector struct{ Name string }
+		Detector  struct{ Collectors []api.Collector }
+	} `json:"roles"`
+}
+
+func getStanding(ctx context.Context, c *client) (*standing, error) {
+	s := new(standing)
+	return s, c.get(ctx, "/api/v1/status", s)
+}
+
+// remarks says why the appliance is not ready, if it is not, and what else an operator
+// should know: a port that it cannot open explains why a router is not in the list.
+func (s *standing) remarks() (text string) {
+	if s.Reason != "" {
+		text = "not ready: " + s.Reason + "\n\n"
 	}
-	if err := c.get(ctx, "/api/v1/status", &status); err != nil {
-		return "", err
-	}
-	if status.Reason != "" {
-		text = "not ready: " + status.Reason + "\n\n"
-	}
-	for _, notice := range status.Notices {
+	for _, notice := range s.Notices {
 		text += notice + "\n\n"
 	}
-	return text, nil
+	if unheard := s.unheard(); unheard != "" {
+		text += unheard + "\n"
+	}
+	return text
+}
+
+// unheard names the collectors for which no slice waits, each in a line.
+func (s *standing) unheard() (text string) {
+	for _, c := range s.Roles.Detector.Collectors {
+		if c.LeftOut {
+			text += "collector " + c.Name + " is not heard, and bots behind it are not found: see flowhound exporters there\n"
+		}
+	}
+	return text
+}
+
+// elsewhere says where the routers of other machines' collectors are listed, "" if there
+// are none.
+func (s *standing) elsewhere() string {
+	var names []string
+	for _, c := range s.Roles.Detector.Collectors {
+		if c.Name != s.Roles.Collector.Name {
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "for the routers of " + strings.Join(names, ", ") + ", say flowhound exporters there"
 }

@@ -6,13 +6,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -41,14 +40,7 @@ func TestDetectBeats(t *testing.T) {
 	call(7, 99, 8080, func() float64 { return 300 * (1 + .05*rng.NormFloat64()) })
 	slices.SortStableFunc(records, func(a, b flow.Record) int { return cmp.Compare(a.EndMS, b.EndMS) })
 	path := filepath.Join(t.TempDir(), "day.pcap")
-	file, err := os.Create(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := exporter.WriteTraffic(file, slices.Values(records), 1); err != nil {
-		t.Fatal(err)
-	}
-	if err := file.Close(); err != nil {
+	if _, err := exporter.WriteTraffic(path, records, 1); err != nil {
 		t.Fatal(err)
 	}
 	detect := func(output ...string) string {

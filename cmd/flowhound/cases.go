@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,12 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 func newCasesCommand() *cobra.Command {
@@ -29,37 +29,58 @@ from epoch to epoch. HOW SURE says whether it is a botnet:
   unclear            as many for it as against it, or nothing is known
   probably harmless  it looks like file sharing or the like: one line for all of them
 
-flowhound case N has the signs. As CSV or JSON the list has all cases and their numbers:
-GAIN says how sure it is that a case is no accident, not that it is harmful. A case that
-is gone is remembered for 90 days.`,
+flowhound case N has the signs. As CSV or JSON the list has all cases and their numbers.
+A case that is gone is remembered for 90 days. KIND says why hosts are a case:
+
+` + kindsText() + "\n" + gainText,
 		Example: "  flowhound cases\n  flowhound cases --top 1000 --output csv\n  flowhound cases --output json | jq .cases[].number",
 		Args:    none("flowhound case %s tells about one case"),
 	})
 }
 
+// gainText explains the gain wherever a command shows it.
+const gainText = "GAIN says how sure it is that a case is no accident, not that it is harmful."
+
 func listCases(l *api.Cases) cli.Listing {
-	list := cli.Listing{Columns: []string{"case", "state", "kind", "hosts", "seeds", "gain", "life", "since", "seen", "level", "says"}}
+	list := cli.Listing{Columns: []string{"case", "state", "kind", "hosts", "seeds", "gain", "life", "since", "seen", "level", "says", "centre", "last_active"}}
 	short := cli.Listing{Columns: []string{"case", "how sure", "state", "since", "what"}, Sentences: true}
 	for _, c := range l.Cases {
-		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says})
+		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive})
 		if c.State != cases.Open || c.Level != signs.Harmless {
 			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, c.Says})
 		}
 	}
-	short.Outro = "\n"
+	short.Outro = "\n" + confirmed(l)
 	if f := l.Folded; len(f.Cases) > 0 {
 		short.Outro += folded(len(f.Cases), "case", f.Hosts, f.Looks) +
-			"\n  flowhound judge " + ranges(f.Cases) + " harmless --reason file-sharing    says so for good\n\n"
+			"\n  flowhound judge " + ranges(f.Cases) + " harmless --reason file-sharing    # if you agree; it can be taken back\n\n"
 	}
-	short.Outro += epoch.English.Sprintf("%d open of %d cases among %d hosts, window to %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
+	short.Outro += signs.English.Sprintf("%d open of %d cases among %d hosts, window to %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	if l.LeftOut > 0 {
-		short.Outro += epoch.English.Sprintf("%d more groups are no cases: there is no room for so many. They are weaker than those listed.\n", l.LeftOut)
+		short.Outro += signs.English.Sprintf("%d more groups are no cases: there is no room for so many. They are weaker than those listed.\n", l.LeftOut)
 	}
 	if l.Total == 0 && l.Epoch.Hosts == 0 {
 		short.Outro = noFlows
 	}
 	list.Short = &short
 	return list
+}
+
+// confirmed says of each confirmed botnet whether it is over, however many open cases come
+// before it in the list.
+func confirmed(l *api.Cases) (text string) {
+	for _, c := range l.Confirmed {
+		active := "last active " + cli.Minute(cmp.Or(c.LastActive, c.Seen))
+		if l.Active(c) {
+			active = "active now"
+		}
+		text += fmt.Sprintf("case %d is a confirmed botnet: %s, ", c.Number, active) +
+			signs.English.Sprintf("%d hosts, %d new since yesterday\n", c.Hosts, c.JoinedLately)
+	}
+	if text != "" {
+		text += "\n"
+	}
+	return text
 }
 
 // kindOf says what a case looks like, or else which detector found it.
@@ -77,7 +98,10 @@ func newCaseCommand() *cobra.Command {
 		Long: `Tells what the hosts of a case do, how sure it is that they are a botnet, and the signs
 for (+) and against (-) it. Then come the numbers, its past and its hosts. The ROLE of
 one host is that of the server that all others call at the same interval, or of the
-caller of all others.`,
+caller of all others. PARTNERS are the hosts of the case that a host is linked with.
+The table has the columns that fit; CSV and JSON have all.
+
+` + contactsText,
 		Example: "  flowhound case 7\n  flowhound case 7 --top 100000 --output json | jq -r .members[].pseudonym",
 		Args:    wantOne("the number of a case"),
 	})
@@ -179,16 +203,13 @@ func listCase(c *api.CaseDetails) cli.Listing {
 	say(&b, "how sure", c.Summary)
 	fmt.Fprintln(&b, "\nthe numbers, which say that the group is no accident, not that it is harmful:")
 	for _, e := range c.Evidence {
-		if slices.ContainsFunc(c.Signs, func(s signs.Sign) bool { return s.Text == e }) {
-			continue
-		}
-		fmt.Fprintf(&b, "  - %s\n", e)
+		fmt.Fprintf(&b, "  %s\n", e)
 	}
 	for i, p := range c.Ports {
 		if p.Share >= leastShare {
-			fmt.Fprintf(&b, "  - %s %% of the links use %s\n", percent(p.Share), service(p.Proto, p.Port))
+			fmt.Fprintf(&b, "  %s %% of the links use %s\n", percent(p.Share), service(p.Proto, p.Port))
 		} else if i == 0 {
-			fmt.Fprintf(&b, "  - the links use many ports, each for less than %g %% of them\n", 100*leastShare)
+			fmt.Fprintf(&b, "  the links use many ports, each for less than %g %% of them\n", 100*leastShare)
 		}
 	}
 	if c.Clears != "" {
@@ -208,17 +229,44 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		fmt.Fprintf(&b, "  %s  %s\n", cli.Minute(e.Time), what)
 	}
 	fmt.Fprintf(&b, "\nsize: %s\n", sizes(c.Sizes))
-	epoch.English.Fprintf(&b, "\n%d of %d hosts, the newest members first", len(c.Members), c.Hosts)
+	signs.English.Fprintf(&b, "\n%d of %d hosts, the newest members first", len(c.Members), c.Hosts)
 	if len(c.Former) > 0 {
 		fmt.Fprintf(&b, ", and %d that left in the last week", len(c.Former))
 	}
 	fmt.Fprintln(&b, ":")
-	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role"}}
+	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role", "partners", "first_contact", "last_contact"}}
 	for _, m := range slices.Concat(c.Members, c.Former) {
-		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role})
+		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role, unlessZero(m.Partners), m.FirstContact, m.LastContact})
+	}
+	list.Short = shortMembers(c, list.Intro)
+	return list
+}
+
+// shortMembers lists the members of a case within 100 columns. Where one has a role, the
+// others have it as their only partner, so that roles stand in place of partners.
+func shortMembers(c *api.CaseDetails, intro string) *cli.Listing {
+	column, cell := "partners", func(m api.CaseMember) any { return unlessZero(m.Partners) }
+	if signs.KindOf(c.Kind).Role != "" {
+		column, cell = "role", func(m api.CaseMember) any { return m.Role }
+	}
+	list := &cli.Listing{Intro: intro, Columns: []string{"pseudonym", "since", "until", column, "last_contact"}}
+	for _, m := range slices.Concat(c.Members, c.Former) {
+		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, cell(m), m.LastContact})
 	}
 	return list
 }
+
+// unlessZero returns a number as a cell of a listing, which is empty for 0: not known.
+func unlessZero(n int) any {
+	if n == 0 {
+		return nil
+	}
+	return n
+}
+
+// contactsText explains the times in a list of members.
+const contactsText = `SINCE is when a host joined the case. FIRST_CONTACT is its earliest known contact with
+others of the case, LAST_CONTACT its newest one, each to the end of a slice (5 minutes).`
 
 // service names a port as people write it.
 func service(proto uint8, port uint16) string {
@@ -233,7 +281,7 @@ func service(proto uint8, port uint16) string {
 func sizes(all []api.CaseSize) string {
 	var texts []string
 	for _, s := range all[max(0, len(all)-8):] {
-		texts = append(texts, epoch.English.Sprint(s.Hosts))
+		texts = append(texts, signs.English.Sprint(s.Hosts))
 	}
 	return strings.Join(texts, " → ") + " hosts"
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/prometheus/common/config"
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/app"
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 )
 
 // maxAnswer bounds what is read of one API answer, in bytes. The longest one lists two
@@ -91,6 +91,20 @@ type refusal struct {
 
 func (r *refusal) Error() string { return r.text }
 
+// isMissing reports whether the appliance answered that it does not know what was asked for.
+func isMissing(err error) bool {
+	no := new(refusal)
+	return errors.As(err, &no) && no.status == http.StatusNotFound
+}
+
+// ignoreMissing returns any other error.
+func ignoreMissing(err error) error {
+	if isMissing(err) {
+		return nil
+	}
+	return err
+}
+
 // do sends a request and decodes the answer into v.
 func (c *client) do(ctx context.Context, method, path string, body io.Reader, v any) error {
 	answer, err := c.open(ctx, method, path, body)
@@ -141,11 +155,14 @@ func (c *client) open(ctx context.Context, method, path string, body io.Reader) 
 // refused returns the error that an error answer tells.
 func (c *client) refused(path string, status int, answer io.Reader) error {
 	if status == http.StatusUnauthorized {
-		return fmt.Errorf("%s wants a user and a password: name a file that has them with --http-config", c.base)
+		return fmt.Errorf("%s wants a user and a password: name a file that has them with --http-config or FLOWHOUND_HTTP_CONFIG", c.base)
 	}
 	text, err := io.ReadAll(io.LimitReader(answer, maxAnswer))
 	if err != nil {
 		return fmt.Errorf("ask %s%s: %w", c.base, path, err)
+	}
+	if status == http.StatusBadRequest && bytes.Contains(text, []byte("HTTP request to an HTTPS server")) { // net/http says so
+		return fmt.Errorf("%s speaks HTTPS: say --server https://NAME:PORT, with the name in its certificate, and --http-config FILE or FLOWHOUND_HTTP_CONFIG if it wants a login", c.base)
 	}
 	var why struct {
 		Error string `json:"error"`

@@ -43,4 +43,8 @@ func TestHTTPConfig(t *testing.T) {
 	f("{basic_auth: {username: admin, password: hound}}", "ca_file")
 	f("{tls_config: {ca_file: no.crt}}", "no.crt")
 	f("{password: hound}", "login.yml")
+	plain := "http://" + server.Listener.Addr().String()
+	if err := newClient(plain, "").get(t.Context(), "/api/v1/status", new(any)); err == nil || !strings.Contains(err.Error(), "--server https://") {
+		t.Errorf("HTTP to an HTTPS port: got %v, want an error that names the flag", err)
+	}
 }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/decode/capture"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 

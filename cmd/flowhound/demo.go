@@ -10,8 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
@@ -33,7 +34,7 @@ is theirs. File sharers make cases too, further down.`,
 	c := testbench.DefaultDemoConfig()
 	cmd.Flags().IntVar(&c.Hosts, "hosts", c.Hosts, "`number` of hosts in the ISP's traffic")
 	cmd.Flags().Float64Var(&c.Share, "bots", c.Share, "`share` of the hosts that are bots")
-	cmd.Flags().StringVar((*string)(&c.Botnet), "botnet", string(c.Botnet), "`overlay` of the bots: "+strings.Join(overlays(), ", "))
+	cmd.Flags().StringVar((*string)(&c.Botnet), "botnet", string(c.Botnet), "`overlay` of the bots, the way in which they are linked with each other: "+strings.Join(overlays(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("botnet", cobra.FixedCompletions(overlays(), cobra.ShellCompDirectiveNoFileComp))
 	cmd.Flags().Uint64Var(&c.Seed, "seed", c.Seed, "`number` that the network is drawn from")
 	cmd.Flags().StringVar((*string)(&c.View), "view", string(c.View), "`full|edge`: all traffic, or what an ISP's edge sees of it: only links that touch a subscriber")
@@ -53,19 +54,19 @@ is theirs. File sharers make cases too, further down.`,
 		if err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, demo.Stop()) }()
+		defer func() { err = errors.Join(err, demo.Appliance.Stop()) }()
 		next := cmd.OutOrStdout()
 		if *output == cli.JSON {
 			next = cmd.ErrOrStderr()
 			err = cli.PrintJSON(cmd.OutOrStdout(), demo.DemoResult)
 		} else {
 			var seen api.Cases
-			if err = newClient(demo.HTTPAddress(), "").get(ctx, "/api/v1/cases?top=20", &seen); err == nil {
+			if err = newClient(demo.Appliance.HTTPAddress(), "").get(ctx, "/api/v1/cases?top=20", &seen); err == nil {
 				err = errors.Join(listCases(&seen).Print(cmd.OutOrStdout(), *output), listDemo(&demo.DemoResult).Print(cmd.OutOrStdout(), *output))
 			}
 		}
 		if *keep {
-			fmt.Fprintf(next, lookAround, os.Args[0], demo.HTTPAddress(), demo.StateDir())
+			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir)
 			<-ctx.Done()
 		} else {
 			fmt.Fprintf(next, whatNext, os.Args[0])
@@ -120,6 +121,9 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 	if more := len(r.Cases) - shownCases; more > 0 {
 		fmt.Fprintf(&b, "… and %d more\n", more)
 	}
+	if len(r.Cases) > 0 {
+		fmt.Fprintf(&b, "\n%s: %s\n%s\n", signs.Overlay, signs.KindOf(signs.Overlay).Is, gainText)
+	}
 	fmt.Fprintf(&b, "\n%d flow records in %d packets about %d hosts, in %.0f s\n", r.Flows, r.Packets, r.Hosts, r.Seconds)
 	if r.Lost > 0 {
 		fmt.Fprintf(&b, "%d flow records were lost on the way: the receiver's buffer was too small for this machine\n", r.Lost)
@@ -129,6 +133,11 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 		r.TPR*float64(r.Bots), r.Bots, whose, 100*r.TPR, beside, map[bool]string{true: "found", false: "NOT found"}[r.Found])
 	if apart > 0 {
 		fmt.Fprintf(&b, "%d hosts are in other cases: file sharing\n", apart)
+	}
+	if r.View == testbench.Full {
+		fmt.Fprintf(&b, "\nThese routers saw all links between bots. An ISP's edge alone sees %s %% of them:\n--view edge shows what is found then.\n", percent(r.EdgeShare))
+	} else {
+		fmt.Fprintf(&b, "\nThat is by an ISP's edge alone, which sees %s %% of the links between bots.\n", percent(r.EdgeShare))
 	}
 	list.Outro = b.String()
 	return list

@@ -3,10 +3,14 @@ package main
 import (
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // A demonstration that is kept says what to type, that works as it is printed, and
@@ -16,7 +20,7 @@ func TestDemoKeep(t *testing.T) {
 		t.Skip("an end-to-end test")
 	}
 	dir := t.TempDir()
-	out := new(lockedBuffer)
+	out := new(peer.Said)
 	cmd := exec.Command("flowhound", "demo", "--keep", "--hosts", "5000")
 	cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	cmd.Stdout, cmd.Stderr = out, out
@@ -41,5 +45,20 @@ func TestDemoKeep(t *testing.T) {
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v", left, err)
+	}
+}
+
+// A demonstration with 100,000 hosts shows a botnet beside harmless cases as an operator sees
+// them, then the truth with its words, and how little of it an ISP's edge sees.
+func TestDemoTeaches(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an end-to-end test")
+	}
+	var out, said peer.Said
+	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000"}, nil, &out, &said)
+	want := regexp.MustCompile(`(?s)1  likely a botnet.*probably harmless: file sharing.*The truth is.*` +
+		`overlay: hosts that.*GAIN says.*the botnet was found.*edge alone sees 1?\d(\.\d)? % of them`)
+	if code != 0 || !want.MatchString(out.String()) {
+		t.Errorf("exit status %d, want %v in\n%s%s", code, want, out.String(), said.String())
 	}
 }

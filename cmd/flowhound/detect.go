@@ -12,14 +12,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/history"
 	"github.com/flowhound/flowhound/detector/signs"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 // dateOrders are the values of --dates.
@@ -31,18 +30,14 @@ func newDetectCommand() *cobra.Command {
 		Short: "find groups in files: captures, Argus, Zeek, nfdump, edge lists",
 		Long: `Judges the hosts of files as the detector judges those of its window, and lists the
 groups of hosts that are no accident: first what each looks like and the signs for (+)
-and against (-) a botnet, the surest one first, then the numbers. KIND says what holds
-a group together:
+and against (-) a botnet, the surest one first, then the numbers. KIND says why hosts
+are a group:
 
-  overlay  hosts linked with each other more than chance allows
-  seeded   hosts around known bots
-  star     many hosts that call one server at the same interval, its CLOCK
-  fan      one host that calls many others at the same interval
-  beat     one host that calls one server so, as many harmless programs do; up to 20
+` + kindsText() + `  beat     one host that calls one server so, as many harmless programs do; up to 20
 
-GAIN says how sure it is that a group is no accident, not that it is harmful: chance
-has one like it with a probability of at most e^-GAIN. What a file is, its content
-tells; each may be packed with gzip:
+CLOCK is that interval. GAIN says how sure it is that a group is no accident, not that
+it is harmful: the probability that chance alone makes one like it is at most e^-GAIN.
+What a file is, its content tells; each may be packed with gzip:
 
   pcap, pcapng     of export packets (NetFlow, IPFIX, sFlow), or of the traffic itself
   raw exports      export packets one behind the other, with their templates
@@ -140,6 +135,16 @@ the hosts.`,
 		return errors.Join(err, damaged)
 	}
 	return cmd
+}
+
+// kindsText lists the kinds of groups that files can show.
+func kindsText() (text string) {
+	for _, k := range signs.Kinds {
+		if k.Name != signs.League {
+			text += fmt.Sprintf("  %-8s %s\n", k.Name, k.Is)
+		}
+	}
+	return text
 }
 
 // noPorts says how sure the groups of an edge list can be.
@@ -257,13 +262,14 @@ type detected struct {
 
 // Hosts are numbers in edge lists, else addresses.
 type detectedGroup struct {
-	epoch.Cluster
+	epoch.Group
 	Ports   []api.CasePort `json:"ports,omitempty"` // that its members use among them; no edge list tells
 	Thing   int            `json:"thing"`           // the first group of those that are pieces of one thing, see [things]
 	Members []any          `json:"members"`         // one that has a role first
 	Role    string         `json:"role,omitempty"`  // of the first member: the server of a star, the caller of a fan
 
 	hosts []graph.Vertex // the Members
+	kept  *cases.Group   // the same as a case would keep it
 }
 
 type detectedHost struct {
@@ -290,7 +296,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 	for i, v := range order {
 		h := detectedHost{ID: g.name(v), Score: e.Score(v), ClientRank: e.Ranks.Client[v] * float64(n), ServerRank: e.Ranks.Server[v] * float64(n)}
 		if place, ok := e.Place(v); ok {
-			h.Suspect, h.Cluster, h.Evidence = true, e.Suspects[place].Cluster, e.Suspects[place].Evidence
+			h.Suspect, h.Cluster, h.Evidence = true, e.Suspects[place].Group, e.Suspects[place].Evidence
 		}
 		hosts[i] = h
 	}
@@ -311,24 +317,21 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 
 // groups returns the groups of an epoch, best first, with the names of their hosts.
 func groups(g *loadedGraph, e *epoch.Epoch) []detectedGroup {
-	all := make([]detectedGroup, len(e.Groups))
-	for i, x := range e.Groups {
-		all[i].Cluster = e.Cluster(i + 1)
-		for _, p := range history.Ports(x.Pairs) {
-			all[i].Ports = append(all[i].Ports, api.CasePort{Port: p.Number, Proto: p.Proto, Share: float64(p.Links) / float64(len(x.Pairs))})
+	kept, _ := e.CaseGroups()
+	all := make([]detectedGroup, len(kept))
+	for i := range kept {
+		found := e.Groups[i].Hosts
+		x := detectedGroup{Group: e.Group(i + 1), Ports: api.Ports(&kept[i]), hosts: slices.Clone(found), kept: &kept[i]}
+		for place, m := range x.kept.Members {
+			if role := x.kept.Role(m); role != "" {
+				x.Role, x.hosts[0] = role, found[place]
+				copy(x.hosts[1:], found[:place])
+			}
 		}
-		hosts := slices.Clone(x.Hosts)
-		if x.Clock != nil {
-			centre, _ := e.View.Find(x.Clock.Centre.Host)
-			slices.SortStableFunc(hosts, func(a, b graph.Vertex) int {
-				return map[bool]int{true: 0, false: 1}[a == centre] - map[bool]int{true: 0, false: 1}[b == centre]
-			})
-			all[i].Role = map[string]string{epoch.Star: cases.Server, epoch.Fan: cases.Caller}[x.Kind]
+		for _, v := range x.hosts {
+			x.Members = append(x.Members, g.name(v))
 		}
-		all[i].hosts = hosts
-		for _, v := range hosts {
-			all[i].Members = append(all[i].Members, g.name(v))
-		}
+		all[i] = x
 	}
 	for _, thing := range things(all) {
 		for _, x := range thing {

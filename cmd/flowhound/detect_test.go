@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,10 +21,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
-	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -31,16 +32,8 @@ import (
 // behind it of its answer.
 func infected(t *testing.T) []flow.Record {
 	t.Helper()
-	c, err := traffic.Background("isp", 3000)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n, err := traffic.Generate(c.Infect(botnet.Kademlia, 0.02), 7)
-	if err != nil {
-		t.Fatal(err)
-	}
 	now := time.Now().UnixMilli()
-	return slices.Collect(n.Records(traffic.Span{FromMS: now - 60_000, ToMS: now}))
+	return slices.Collect(smallISP(t, 3000).Records(traffic.Span{FromMS: now - 60_000, ToMS: now}))
 }
 
 // groupsOf returns what detect finds in a file, a line for each group. It says nothing else but said.
@@ -75,14 +68,7 @@ func TestGroupsOfAllFormats(t *testing.T) {
 	records := infected(t)
 	dir := t.TempDir()
 	packets := filepath.Join(dir, "traffic.pcap")
-	file, err := os.Create(packets)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := exporter.WriteTraffic(file, slices.Values(records), 1); err != nil {
-		t.Fatal(err)
-	}
-	if err := file.Close(); err != nil {
+	if _, err := exporter.WriteTraffic(packets, records, 1); err != nil {
 		t.Fatal(err)
 	}
 	want := groupsOf(t, packets, "")
@@ -215,4 +201,35 @@ func listens(t *testing.T, at netip.AddrPort) bool {
 		t.Fatal(err)
 	}
 	return strings.Contains(string(open), fmt.Sprintf(":%04X ", at.Port()))
+}
+
+// A file that many processors share gives the same bytes as one that a single one reads.
+func TestDetectOnAllProcessors(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	file := []byte("StartTime,Dur,Proto,SrcAddr,Sport,Dir,DstAddr,Dport,State,sTos,dTos,TotPkts,TotBytes,SrcBytes,Label\n")
+	for i := range 2 * share {
+		from, to := rng.IntN(200), rng.IntN(200) // most pairs recur, in either direction
+		at := time.UnixMilli(1_790_000_000_000 + int64(i)*1000).UTC().Format("2006/01/02 15:04:05.000000")
+		file = fmt.Appendf(file, "%s,%d,%s,10.0.0.%d,%d,%s,10.0.1.%d,%d,CON,0,0,%d,%d,%d,\n", at, rng.IntN(90), []string{"tcp", "udp"}[i%2],
+			from, 1024+rng.IntN(9), []string{"<->", " ->", "<?>"}[rng.IntN(3)], to, []int{53, 443, 6881}[rng.IntN(3)], 2+rng.IntN(9), 2000, 1000)
+	}
+	path := filepath.Join(t.TempDir(), "flows.binetflow")
+	if err := os.WriteFile(path, file, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	var first []byte
+	for _, processors := range []int{1, 2, 5} {
+		runtime.GOMAXPROCS(processors)
+		var out, said bytes.Buffer
+		if code := cli.Run(t.Context(), newRoot(), []string{"detect", path, "--output", "json"}, nil, &out, &said); code != 0 {
+			t.Fatalf("%d processors: exit %d: %s", processors, code, said.String())
+		}
+		if first == nil {
+			first = out.Bytes()
+		}
+		if !bytes.Equal(out.Bytes(), first) || len(first) < 10_000 {
+			t.Errorf("%d processors: %d bytes, want the %d of one: %.300s", processors, out.Len(), len(first), out.String())
+		}
+	}
 }

@@ -27,11 +27,10 @@ import (
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
-// ispDay returns a small ISP with a botnet in it, its flow records of the last
-// seconds, and the size of its graph.
-func ispDay(t *testing.T) (records []flow.Record, hosts, links int) {
+// smallISP returns a network of so many hosts, of which one in fifty is a bot.
+func smallISP(t *testing.T, hosts int) *traffic.Network {
 	t.Helper()
-	cfg, err := traffic.Background("isp", 2000)
+	cfg, err := traffic.Background("isp", hosts)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +38,14 @@ func ispDay(t *testing.T) (records []flow.Record, hosts, links int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := time.Now().UnixMilli()
+	return n
+}
+
+// ispDay returns a small ISP with a botnet in it, its flow records of the last
+// seconds, and the size of its graph.
+func ispDay(t *testing.T) (records []flow.Record, hosts, links int) {
+	t.Helper()
+	n, now := smallISP(t, 2000), time.Now().UnixMilli()
 	records = slices.Collect(n.Records(traffic.Span{FromMS: now - 10_000, ToMS: now}))
 	src, dst := n.Links()
 	seen := map[uint32]bool{}
@@ -57,13 +63,9 @@ func TestRealExporter(t *testing.T) {
 	records = slices.DeleteFunc(records, func(r flow.Record) bool { return r.Proto != 6 && r.Proto != 17 })
 	dir := t.TempDir()
 	file := filepath.Join(dir, "traffic.pcap")
-	f, err := os.Create(file)
+	written, err := exporter.WriteTraffic(file, records, 3)
 	if err != nil {
 		t.Fatal(err)
-	}
-	written, err := exporter.WriteTraffic(f, slices.Values(records), 3)
-	if err != nil || f.Close() != nil {
-		t.Fatalf("write traffic: %v", err)
 	}
 	a := startAppliance(t, t.TempDir())
 	for i, version := range []string{"9", "10"} {
@@ -231,11 +233,11 @@ func TestNoPlainAddressElsewhere(t *testing.T) {
 	for _, dir := range []string{p.popDir, p.ringDir, second} {
 		seen.Write(filesIn(t, dir))
 	}
-	said := wire.Bytes()
+	said := wire.String()
 	if len(said) < 10_000 {
 		t.Errorf("%d bytes went over the wire only", len(said))
 	}
-	seen.Write(said)
+	seen.WriteString(said)
 	if n := plainHosts(seen.Bytes(), records); n > 0 {
 		t.Errorf("the addresses of %d hosts show", n)
 	}
@@ -434,7 +436,20 @@ func (a *appliance) keyHolder(keys, suspect string) {
 		out, _ := exec.Command("flowhound", append(args, "--key", keys)...).CombinedOutput()
 		return strings.TrimSpace(string(out))
 	}
-	address := run("reveal", suspect, "--case", "7", "--reason", "test")
+	one := func(host, number string) string {
+		return run("reveal", host, "--case", number, "--reason", "to warn", "--server", a.http)
+	}
+	address := one(suspect, "1")
+	if history := string(a.get("/api/v1/cases/1")); !strings.Contains(history, `"what":"revealed"`) || !strings.Contains(history, `"note":"to warn"`) {
+		a.t.Errorf("after a host of case 1 was named, its history does not tell: %s", history)
+	}
+	harmless := lowest(a.t, a.get("/api/v1/scores"))
+	if out := one(harmless, "1"); !strings.Contains(out, harmless+" is not in case 1") {
+		a.t.Errorf("reveal of a host that is not in case 1: got %q", out)
+	}
+	if out := one(suspect, "777"); !strings.Contains(out, "is not in case 777") {
+		a.t.Errorf("reveal for a case that never was: got %q", out)
+	}
 	run("keys", "rotate", "--server", a.http)
 	reveal := func(output string) string {
 		return run("reveal", "--case", "1", "--reason", "test", "--server", a.http, "--output", output, "--reporter", "Example ISP <abuse@isp.example>")
@@ -460,12 +475,15 @@ func (a *appliance) keyHolder(keys, suspect string) {
 	if out := run("reveal", "--case", "99", "--reason", "test", "--server", a.http); out != "flowhound: there is no case 99" {
 		a.t.Errorf("reveal of a case that never was: got %q", out)
 	}
-	lines := fmt.Sprintf(": %d lines, chain whole", 1+3*len(reports))
+	if out := one(suspect, "1"); out != address {
+		a.t.Errorf("reveal by the name before the rotation: got %q, want %s", out, address)
+	}
+	lines := fmt.Sprintf(": %d lines, chain whole", 4+3*len(reports))
 	if out := run("reveal", "--verify"); !strings.Contains(out, lines) {
 		a.t.Errorf("reveal --verify: got %q, want %q", out, lines)
 	}
-	want := suspect + ": in case 1 (flowhound case 1 tells more)"
-	if out := run("lookup", address, "--server", a.http); !strings.HasPrefix(out, "p1.2.") || !strings.HasSuffix(out, want) {
+	want := suspect + ": in case 1 (flowhound case 1 tells more)\n  revealed "
+	if out := run("lookup", address, "--server", a.http); !strings.HasPrefix(out, "p1.2.") || !strings.Contains(out, want) {
 		a.t.Errorf("lookup of %s: got %q, want its new pseudonym, then %q", address, out, want)
 	}
 	if out := run("lookup", "2001:db8::1", "--server", a.http); !strings.Contains(out, "does not know this host, by any generation of") {

@@ -18,9 +18,9 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/atomicfile"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 // exportedLink is a row of links.parquet.

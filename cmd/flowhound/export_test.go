@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -21,6 +23,13 @@ import (
 // checkExport compares the exported files with the API, line by line.
 func (a *appliance) checkExport(ask func(args ...string) string) {
 	a.t.Helper()
+	var settled []byte // some flows come a flush later than the links that they belong to
+	a.await("flows that stay the same", 10*time.Second, func() bool {
+		before := settled
+		time.Sleep(500 * time.Millisecond)
+		settled = a.get("/api/v1/links")
+		return bytes.Equal(settled, before)
+	})
 	dir := filepath.Join(a.t.TempDir(), "window")
 	if out := ask("export", dir); strings.Count(out, "\n") != 3 {
 		a.t.Errorf("export: want a line for each file, got\n%s", out)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 

@@ -6,11 +6,14 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"runtime"
+	"sync"
 	"time"
 
 	"github.com/gaissmai/bart"
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/flowfile"
@@ -18,7 +21,6 @@ import (
 	"github.com/flowhound/flowhound/detector/family"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/graph/edgelist"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -30,6 +32,7 @@ type flowGraph struct {
 	table  *contact.Table
 	graph  *graph.Graph
 
+	kept     []flow.Record
 	slices   []flow.Slice
 	contacts []flow.Contact
 	bots     map[flow.Addr]bool // by labels
@@ -76,20 +79,41 @@ func (addresses) Name(h *flow.Host, a *flow.Addr) {
 	}
 }
 
-// add takes the flow records of a file.
-func (g *flowGraph) add(records []flow.Record) error {
-	if len(records) == 0 {
-		return nil
-	}
-	g.open.Mark(records)
-	for _, r := range records {
+// share is how many flow records the processors share among them at a time.
+const share = 1 << 14
+
+// records are flow records on their way from a file into the graph.
+type records struct {
+	list []flow.Record
+	ends []int // of the parts in which the file gave them
+}
+
+// take takes the flow records of a file.
+func (g *flowGraph) take(b *records) {
+	g.open.Mark(b.list)
+	g.kept = append(g.kept[:0], b.list...) // the filter changes them, and wants whole addresses
+	for i := range b.list {
+		r := &b.list[i]
 		r.Src, r.Dst = hostOf(r.Src), hostOf(r.Dst)
-		g.chains.Add(&r)
 		if r.StartMS > 0 && (g.from == 0 || r.StartMS < g.from) {
 			g.from = r.StartMS
 		}
 		g.to = max(g.to, r.EndMS)
 	}
+	var collecting sync.WaitGroup
+	collecting.Go(func() {
+		begin := 0
+		for _, end := range b.ends {
+			g.collect(g.kept[begin:end])
+			begin = end
+		}
+	})
+	g.chains.AddAll(b.list, runtime.GOMAXPROCS(0))
+	collecting.Wait()
+}
+
+// collect makes contacts of flow records.
+func (g *flowGraph) collect(records []flow.Record) {
 	spans := []flow.Span{{End: len(records)}}
 	// The filter mends times that are far from now. Here no time matters.
 	records, g.slices = g.filter.Apply(records, spans, g.slices[:0], records[0].EndMS)
@@ -99,18 +123,44 @@ func (g *flowGraph) add(records []flow.Record) error {
 			g.flush()
 		}
 	}
-	return nil
 }
 
 // flush moves the contacts into the graph.
 func (g *flowGraph) flush() {
 	g.contacts = g.table.Drain(g.contacts[:0], addresses{})
+	for i := range g.contacts {
+		g.contacts[i].Bits |= flow.BitContinues // no call: g.chains has those
+	}
 	g.graph.Apply(0, g.contacts)
 }
 
-// read reads one file. What is wrong with single lines goes to w.
+// read reads one file, while others take what was read before. What is wrong with single
+// lines goes to w.
 func (g *flowGraph) read(f *flowfile.File, progress *cli.Progress, w io.Writer) error {
-	err := f.Read(g.add)
+	full, empty := make(chan *records), make(chan *records, 2)
+	empty <- new(records)
+	b := new(records)
+	var taking sync.WaitGroup
+	taking.Go(func() {
+		for b := range full {
+			g.take(b)
+			b.list, b.ends = b.list[:0], b.ends[:0]
+			empty <- b
+		}
+	})
+	err := f.Read(func(list []flow.Record) error {
+		if len(list) > 0 {
+			b.list, b.ends = append(b.list, list...), append(b.ends, len(b.list)+len(list))
+		}
+		if len(b.list) >= share {
+			full <- b
+			b = <-empty
+		}
+		return nil
+	})
+	full <- b
+	close(full)
+	taking.Wait()
 	progress.Done()
 	for _, fault := range f.Faults() {
 		fmt.Fprintln(w, fault)

@@ -17,7 +17,9 @@ func TestHeadline(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	f(api.Case{State: "open", Seeds: 3}, "case 7: open, steady, 20 hosts, 3 of them known bots")
+	seeded := api.Case{State: "open"}
+	seeded.Seeds = 3
+	f(seeded, "case 7: open, steady, 20 hosts, 3 of them known bots")
 	f(api.Case{State: "later", Until: time.Unix(0, 0)}, "case 7: later (open again on 1970-01-01 00:00 UTC), steady, 20 hosts, 0 of them known bots")
 	f(api.Case{State: "harmless", Rule: "application"}, "case 7: harmless (collector.harmless: application), steady, 20 hosts, 0 of them known bots")
 }

@@ -17,7 +17,6 @@ import (
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/testbench/exporter"
-	"github.com/flowhound/flowhound/testbench/load"
 )
 
 // hostilePackets is how much of the mix the live socket gets: some seconds'
@@ -68,14 +67,15 @@ func TestHostilePackets(t *testing.T) {
 	if after := a.residentBytes(); after > bound {
 		t.Errorf("seed %d: memory grew from %d to %d MB, want at most %d", seed, before>>20, after>>20, bound>>20)
 	}
-	m := a.metrics()
-	accounted := m["flowhound_collector_datagrams_dropped_total"]
-	for _, e := range a.exporters() {
-		accounted += e.Packets
-	}
-	if got := m["flowhound_collector_datagrams_total"]; got != accounted {
-		t.Errorf("seed %d: %v datagrams received, %v accounted for", seed, got, accounted)
-	}
+	var m map[string]float64
+	a.await("every datagram to be accounted for", 20*time.Second, func() bool { // some may still wait in a socket
+		m = a.metrics()
+		accounted := m["flowhound_collector_datagrams_dropped_total"]
+		for _, e := range a.exporters() {
+			accounted += e.Packets
+		}
+		return m["flowhound_collector_datagrams_total"] == accounted
+	})
 	if m["flowhound_collector_datagrams_dropped_total"] == 0 || m["flowhound_collector_decode_drops_total"] == 0 {
 		t.Errorf("seed %d: nothing was dropped: the mix was not hostile", seed)
 	}
@@ -85,18 +85,18 @@ func TestHostilePackets(t *testing.T) {
 // sendHostile sends count datagrams from addresses of their own, each a bomb,
 // noise, or a real export packet cut or flipped somewhere.
 func sendHostile(ctx context.Context, target netip.AddrPort, r *rand.Rand, count int) error {
-	var real [][]byte
+	var packets [][]byte
 	for _, p := range exporter.Protocols {
 		enc, err := exporter.New(exporter.Config{Protocol: p, Domain: 9})
 		if err != nil {
 			return err
 		}
-		keep := func(packet []byte) error { real = append(real, bytes.Clone(packet)); return nil }
+		keep := func(packet []byte) error { packets = append(packets, bytes.Clone(packet)); return nil }
 		if err := enc.Flush(0, keep); err != nil {
 			return err
 		}
 	}
-	bombs := load.Bombs()
+	bombs := bombs()
 	pace := exporter.NewPace(20_000)
 	senders := make([]*exporter.Sender, 16)
 	for i := range senders {
@@ -108,7 +108,7 @@ func sendHostile(ctx context.Context, target netip.AddrPort, r *rand.Rand, count
 		defer senders[i].Close()
 	}
 	for range count {
-		if err := senders[r.IntN(len(senders))].Send(ctx, hostile(r, bombs, real)); err != nil {
+		if err := senders[r.IntN(len(senders))].Send(ctx, hostile(r, bombs, packets)); err != nil {
 			return fmt.Errorf("send: %w", err)
 		}
 	}
@@ -116,7 +116,7 @@ func sendHostile(ctx context.Context, target netip.AddrPort, r *rand.Rand, count
 }
 
 // hostile draws one datagram.
-func hostile(r *rand.Rand, bombs, real [][]byte) []byte {
+func hostile(r *rand.Rand, bombs, packets [][]byte) []byte {
 	noise := func(n int) []byte {
 		b := make([]byte, n)
 		for i := range b {
@@ -137,7 +137,7 @@ func hostile(r *rand.Rand, bombs, real [][]byte) []byte {
 		b := bombs[r.IntN(len(bombs))]
 		return b[:1+r.IntN(len(b))]
 	case 2:
-		b := slices.Clone(append(bombs, real...)[r.IntN(len(bombs)+len(real))])
+		b := slices.Clone(append(bombs, packets...)[r.IntN(len(bombs)+len(packets))])
 		if len(b) > 0 {
 			b[r.IntN(len(b))] ^= byte(1 << r.IntN(8))
 		}

@@ -6,9 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/signs"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 // say writes how sure it is that a group is a botnet: first the sentence, then the signs.
@@ -29,7 +28,7 @@ func folded(groups int, what string, hosts int, looks []signs.Looks) string {
 	for i, l := range looks {
 		names[i] = string(l)
 	}
-	return epoch.English.Sprintf("%d %s with %d hosts %s probably harmless: %s",
+	return signs.English.Sprintf("%d %s with %d hosts %s probably harmless: %s",
 		groups, what, hosts, map[bool]string{true: "is", false: "are"}[groups == 1], strings.Join(names, ", "))
 }
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/signs"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 func TestRanges(t *testing.T) {
@@ -59,7 +59,7 @@ func TestListCases(t *testing.T) {
 		!strings.Contains(text, "3 cases with 1,234 hosts are probably harmless: file sharing\n  flowhound judge 2-3 5 harmless --reason file-sharing") {
 		t.Errorf("people see\n%s", text)
 	}
-	if text := programs.String(); strings.Count(text, "they do something") != 5 || !strings.HasPrefix(text, "case,state,kind,hosts,seeds,gain,life,since,seen,level,says\r\n") {
+	if text := programs.String(); strings.Count(text, "they do something") != 5 || !strings.HasPrefix(text, "case,state,kind,hosts,seeds,gain,life,since,seen,level,says,centre,last_active\r\n") {
 		t.Errorf("programs see\n%s", text)
 	}
 }
@@ -79,8 +79,8 @@ func TestReported(t *testing.T) {
 		}
 	}
 	f("", 3, "")
-	f(cases.Server, 2, "192.0.2.0")
-	f(cases.Caller, 1, "")
+	f(signs.Server, 2, "192.0.2.0")
+	f(signs.Caller, 1, "")
 }
 
 // One verdict is for several cases. Where one of them is refused, the others are judged all

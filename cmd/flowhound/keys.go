@@ -1,23 +1,34 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/internal/app"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // addKeyFlag gives cmd the flag that names the key file.
 func addKeyFlag(cmd *cobra.Command) *string {
 	return cmd.Flags().String("key", app.DefaultKeyFile(), "the key `file`")
+}
+
+// openKeys reads the key file. Where there is none, the error says how to name it.
+func openKeys(path string) (*pseudonym.KeyFile, error) {
+	keys, err := pseudonym.ReadKeyFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%w; it is in the collector's state directory: name it with --key DIR/keys, or set FLOWHOUND_STATE_DIR=DIR (the service's needs root)", err)
+	}
+	return keys, err
 }
 
 func newKeysCommand() *cobra.Command {
@@ -67,7 +78,7 @@ func newKeysListCommand() *cobra.Command {
 	key := addKeyFlag(cmd)
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		keys, err := pseudonym.ReadKeyFile(*key)
+		keys, err := openKeys(*key)
 		if err != nil {
 			return err
 		}
@@ -103,7 +114,7 @@ are not sent. Restart the collectors right after it.`,
 	ask := addServerFlag(cmd)
 	forget := cmd.Flags().Bool("forget-cases", false, "ask no appliance: all groups become new cases, without verdicts")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		keys, err := pseudonym.ReadKeyFile(*key)
+		keys, err := openKeys(*key)
 		if err != nil {
 			return err
 		}
@@ -143,7 +154,7 @@ func newKeysEraseCommand() *cobra.Command {
 		if !*sure {
 			return fmt.Errorf("erasing generation %d cannot be undone, and a collector that has run since before the last rotation still uses the old one: restart it first, then say --yes", g)
 		}
-		keys, err := pseudonym.ReadKeyFile(*key)
+		keys, err := openKeys(*key)
 		if err != nil {
 			return err
 		}

@@ -1,19 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"net/netip"
 	"net/url"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -23,20 +21,27 @@ type lookedUp struct {
 	Suspect   bool   `json:"suspect"`
 	Case      uint32 `json:"case"` // that it is in, or was in last; 0 for none
 
-	in string // the same in words
+	Revealed []disclosure `json:"revealed,omitempty"` // who was told its address
+
+	in string // the case in words
 }
 
 func newLookupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lookup ADDRESS",
-		Short: "in which case the host with this address is",
+		Short: "in which case the host with this address is, and who was told the address",
 		Long: `Makes the address's pseudonyms, one by each generation of the key file, and asks
 the running appliance about them. The address itself is not sent. After a rotation
-of the keys a host can have two pseudonyms in the graph, and then has two lines.`,
+of the keys a host can have two pseudonyms in the graph, and then has two lines.
+
+Below each pseudonym it lists from the audit file who was told the address, when, for
+which case and why, also when the graph does not know the host any more. Only what was
+revealed by a generation of keys that is erased since cannot be found.`,
 		Example: "  flowhound lookup 100.64.1.1",
 		Args:    wantOne("one address"),
 	}
 	key := addKeyFlag(cmd)
+	audit := addAuditFlag(cmd, key)
 	ask := addServerFlag(cmd)
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -48,28 +53,34 @@ of the keys a host can have two pseudonyms in the graph, and then has two lines.
 		if err != nil {
 			return err
 		}
-		found, err := lookUp(cmd.Context(), ask(), names)
+		told, err := disclosures(audit())
 		if err != nil {
+			fmt.Fprintln(cmd.ErrOrStderr(), "who was told the address may be incomplete:", err)
+		}
+		found, err := lookUp(cmd.Context(), ask(), names, told)
+		switch {
+		case len(found) == 0 && err == nil:
+			return fmt.Errorf("lookup %s: the graph does not know this host, by any generation of %s, and nobody was told its address, by %s", address, *key, audit())
+		case len(found) == 0:
 			return err
-		}
-		if len(found) == 0 {
-			return fmt.Errorf("lookup %s: the graph does not know this host, by any generation of %s", address, *key)
-		}
-		if *output == cli.JSON {
-			return cli.PrintJSON(cmd.OutOrStdout(), found)
+		case *output == cli.JSON:
+			return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), found), err)
 		}
 		for _, h := range found {
 			fmt.Fprintln(cmd.OutOrStdout(), h)
+			for _, d := range h.Revealed {
+				fmt.Fprintln(cmd.OutOrStdout(), " ", d)
+			}
 		}
-		return nil
+		return err
 	}
 	return cmd
 }
 
-// String tells it in one line.
+// String tells the case in one line.
 func (h lookedUp) String() string {
 	if h.Case == 0 {
-		return h.Pseudonym + ": in no case"
+		return h.Pseudonym + ": " + h.in
 	}
 	return fmt.Sprintf("%s: %s (flowhound case %d tells more)", h.Pseudonym, h.in, h.Case)
 }
@@ -77,7 +88,7 @@ func (h lookedUp) String() string {
 // pseudonymsOf returns the pseudonyms of an address by all generations of a key
 // file, the newest first.
 func pseudonymsOf(address netip.Addr, keyFile string) ([]string, error) {
-	keys, err := pseudonym.ReadKeyFile(keyFile)
+	keys, err := openKeys(keyFile)
 	if err != nil {
 		return nil, err
 	}
@@ -93,19 +104,25 @@ func pseudonymsOf(address netip.Addr, keyFile string) ([]string, error) {
 	return names, nil
 }
 
-// lookUp asks about each pseudonym and leaves out those that are not in the graph.
-func lookUp(ctx context.Context, c *client, names []string) (found []lookedUp, err error) {
+// lookUp asks about each pseudonym and leaves out those that are not in the graph, unless
+// somebody was told their address: for that no appliance needs to answer.
+func lookUp(ctx context.Context, c *client, names []string, told map[string][]disclosure) (found []lookedUp, failed error) {
 	for _, name := range names {
-		var h api.Host
-		err := c.get(ctx, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", &h)
-		var no *refusal
-		if errors.As(err, &no) && no.status == http.StatusNotFound {
-			continue
+		h := api.Host{Pseudonym: name}
+		err := failed
+		if err == nil {
+			err = c.get(ctx, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", &h)
 		}
-		if err != nil {
-			return nil, err
+		one := lookedUp{Pseudonym: name, Suspect: h.Suspect != nil, Case: h.Case, Revealed: told[name], in: caseOf(&h)}
+		switch {
+		case isMissing(err):
+			one.in = "not in the graph"
+		case err != nil:
+			failed, one.in = err, "nobody says whether it is in a case"
 		}
-		found = append(found, lookedUp{Pseudonym: name, Suspect: h.Suspect != nil, Case: h.Case, in: caseOf(&h)})
+		if err == nil || len(one.Revealed) > 0 {
+			found = append(found, one)
+		}
 	}
-	return found, nil
+	return found, failed
 }

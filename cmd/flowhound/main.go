@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/crash"
 )
 
@@ -61,7 +61,7 @@ Start here:
 	add("appliance", newRunCommand(), newCollectorCommand(), newDetectorCommand(), newInviteCommand(), newDemoCommand(), newCheckCommand())
 	add("ask", newCasesCommand(), newCaseCommand(), newJudgeCommand(), newSuspectsCommand(), newExplainCommand(), newExportersCommand(), newMembersCommand(), newExportCommand())
 	add("files", newDecodeCommand(), newRankCommand(), newDetectCommand())
-	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand())
+	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newLeagueCommand())
 	root.AddCommand(newVersionCommand(), newManCommand())
 	return root
 }

@@ -9,8 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 func newMembersCommand() *cobra.Command {
@@ -50,10 +51,8 @@ func drainMember(ctx context.Context, c *client, name string) error {
 	}
 	owns := func(m api.Member) bool { return m.Name == name && m.Shards > 0 }
 	for all := (api.Members{Members: []api.Member{m}}); slices.ContainsFunc(all.Members, owns); {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Second):
+		if err := again.Sleep(ctx, time.Second); err != nil {
+			return err
 		}
 		all = api.Members{}
 		if err := c.get(ctx, "/api/v1/members", &all); err != nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io"
 	"net"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,9 +11,6 @@ import (
 
 	"github.com/maxmind/mmdbwriter"
 	"github.com/maxmind/mmdbwriter/mmdbtype"
-
-	"github.com/flowhound/flowhound/collector/pseudonym"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Whose address it is stands in databases of autonomous systems and of providers, which
@@ -45,28 +41,19 @@ func TestNetworks(t *testing.T) {
 	if err := os.WriteFile(path, b.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	keyFile := filepath.Join(t.TempDir(), "keys")
-	keys, err := pseudonym.CreateKeyFile(keyFile, pseudonym.DefaultRealm, pseudonym.DefaultIPv6Prefix)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := keys.Permuter(keys.Newest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	keyFile, name := newKeys(t)
 	reveal := func(address string) (string, error) {
-		h := p.Host(flow.AddrFrom(netip.MustParseAddr(address)))
 		cmd, out := newRevealCommand(), new(strings.Builder)
 		cmd.SetOut(out)
 		cmd.SetErr(io.Discard)
-		cmd.SetArgs([]string{h.Pseudonym.Text(p.Generation()), "--key", keyFile, "--case", "7", "--reason", "test", "--networks", path, "--output", "csv"})
+		cmd.SetArgs([]string{name(address), "--key", keyFile, "--case", "7", "--reason", "test", "--networks", path, "--output", "csv"})
 		err := cmd.Execute()
 		return out.String(), err
 	}
 	for address, want := range map[string]string{
 		"192.0.2.7": "AS64500 EXAMPLE-AS", "198.51.100.1": "AS64501 Example ISP", "2001:db8:1:2::": "Example IPv6", "203.0.113.1": "",
 	} {
-		if got, err := reveal(address); err != nil || !strings.HasPrefix(got, "address,pseudonym,since,until,network,last_contact\r\n"+address+",") || !strings.HasSuffix(got, ","+want+",\r\n") {
+		if got, err := reveal(address); err != nil || !strings.HasPrefix(got, "address,pseudonym,since,until,network,last_contact,first_contact,own_port\r\n"+address+",") || !strings.HasSuffix(got, ","+want+",,,\r\n") {
 			t.Errorf("%s: got %q, %v, want %q", address, got, err, want)
 		}
 	}

@@ -7,11 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/report"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 // html is a page for a colleague, in one file.
@@ -55,30 +54,20 @@ func first(top int, all []detectedGroup) []detectedGroup {
 
 // pageGroup returns a group as the page shows it.
 func pageGroup(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) report.Group {
-	found := &e.Groups[x.ID-1]
-	r := report.Group{ID: x.ID, Kind: x.Kind, Summary: x.Summary, Hosts: x.Hosts, Links: x.Links, Gain: x.Gain}
-	if e.Facts != nil {
-		r.Partners, r.Bytes = e.Facts[x.ID-1].Partners, e.Facts[x.ID-1].Bytes
-	}
+	r := report.Group{ID: x.ID, Summary: x.Summary, Members: pageMembers(g, e, x)}
 	if len(x.Ports) > 0 {
 		r.Services = services(x.Ports)
 	}
 	if x.PeriodSeconds > 0 {
 		r.Clock = epoch.Every(x.PeriodSeconds, x.Jitter)
 	}
-	r.Members = pageMembers(g, e, x)
-	place := make(map[string]uint32, len(r.Members)) // in the list, where one with a role comes first
-	for i, m := range r.Members {
-		place[m.Name] = uint32(i)
+	place := make(map[graph.Vertex]uint32, len(x.hosts)) // in the list, where one with a role comes first
+	for i, v := range x.hosts {
+		place[v] = uint32(i)
 	}
-	part := cases.Case{Group: cases.Group{Members: make(cases.Members, len(found.Members))}}
-	for _, p := range found.Pairs {
-		part.Pairs = append(part.Pairs, p.Members)
-	}
-	r.Drawn, r.Pairs = part.Part(drawnHosts)
+	r.Drawn, r.Pairs = x.kept.Part(drawnHosts)
 	for i, at := range r.Drawn {
-		v, _ := e.View.Find(found.Members[at].Host)
-		r.Drawn[i] = place[fmt.Sprint(g.name(v))]
+		r.Drawn[i] = place[e.Groups[x.ID-1].Hosts[at]]
 	}
 	return r
 }

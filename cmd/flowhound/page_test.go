@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -24,14 +23,7 @@ func TestPage(t *testing.T) {
 	browser := peer.Browse(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, `<img src=x onerror=alert(1)>.pcap`)
-	file, err := os.Create(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := exporter.WriteTraffic(file, slices.Values(infected(t)), 1); err != nil {
-		t.Fatal(err)
-	}
-	if err := file.Close(); err != nil {
+	if _, err := exporter.WriteTraffic(path, infected(t), 1); err != nil {
 		t.Fatal(err)
 	}
 	detect := func(output string) string {
@@ -67,9 +59,10 @@ func TestPage(t *testing.T) {
 		for what, is := range map[string]any{
 			"document.querySelectorAll('article').length":                                           float64(len(want.Groups)),
 			"document.querySelectorAll('article tbody tr').length":                                  float64(hosts),
-			"document.querySelectorAll('svg .dot').length":                                          float64(len(want.Groups)),
+			"document.querySelectorAll('.chart a').length":                                          float64(len(want.Groups)),
 			"document.querySelectorAll('img, script, link').length":                                 0.,
 			"performance.getEntriesByType('resource').length":                                       0.,
+			"document.body.innerText.includes('chance alone')":                                      false,
 			"document.documentElement.scrollWidth <= innerWidth":                                    true,
 			"document.body.textContent.includes('<img src=x onerror=alert(1)>.pcap')":               true,
 			fmt.Sprintf("document.body.textContent.includes(%q)", want.Groups[0].Says):              true,
@@ -78,6 +71,9 @@ func TestPage(t *testing.T) {
 			if got := browser.Eval(what); got != is {
 				t.Errorf("%s: %s is %v, want %v", scheme, what, got, is)
 			}
+		}
+		if found := browser.Axe(); found != "" {
+			t.Errorf("%s: axe finds\n%s", scheme, found)
 		}
 	}
 	if len(browser.Faults) > 0 {
@@ -89,7 +85,8 @@ func TestPage(t *testing.T) {
 // unusual port, or call on the same clock.
 func TestThings(t *testing.T) {
 	group := func(id int, kind string, port uint16, period float64, from, to graph.Vertex) detectedGroup {
-		x := detectedGroup{Cluster: epoch.Cluster{ID: id, Kind: kind, Hosts: int(to - from), PeriodSeconds: period}, Ports: []api.CasePort{{Port: port, Proto: 6, Share: .9}}}
+		x := detectedGroup{Group: epoch.Group{ID: id}, kept: &cases.Group{Pairs: make(cases.Pairs, 10), Ports: []cases.Port{{Number: port, Proto: 6, Links: 9}}}}
+		x.Hosts, x.kept.Kind, x.kept.Period = int(to-from), kind, period
 		for v := from; v < to; v++ {
 			x.hosts = append(x.hosts, v)
 		}

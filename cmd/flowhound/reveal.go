@@ -6,11 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/netip"
+	"io"
 	"net/url"
 	"os"
 	"os/user"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,10 +17,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 func newRevealCommand() *cobra.Command {
@@ -37,14 +36,14 @@ The lines are chained by hash; --verify checks the chain.
 Where the appliance cannot be asked from, --request takes the file that the console
 saves: the hosts' pseudonyms, their case, and why they are asked for.
 
-SINCE is a host's first contact with others of the case, LAST_CONTACT its newest one
-that the appliance still knows, each to the end of a slice (5 minutes). With --since
-only hosts that joined the case since then are named: what is new since yesterday.
+` + contactsText + `
+OWN_PORT is the port on which they call it: it tells customers apart who share an address.
+With --since only hosts that joined the case since then are named.
 
 With --output xarf it prints a report for each host, one a line, as abuse desks take
 them (XARF 4, xarf.org): with its own last contact, the protocol, and its port if others
-call it, which tells customers apart who share an address. Where hosts call on a clock,
-only those that call are reported: the server of a star is no infected customer, and is
+call it, which tells customers apart who share an address. Where hosts call at the same
+interval, only those that call are reported: their server is no infected customer, and is
 named as their command server. With exabgp or gobgp it prints a command for each host
 that announces it as a route to discard (RFC 7999).`,
 		Example: `  flowhound reveal --case 7 --reason "ticket 2026-117"
@@ -61,104 +60,137 @@ that announces it as a route to discard (RFC 7999).`,
 			return cobra.MaximumNArgs(1)(cmd, args)
 		},
 	}
-	key := addKeyFlag(cmd)
-	ask := addServerFlag(cmd)
-	audit := cmd.Flags().String("audit", "", "the audit `file` (default: audit.jsonl beside the key file)")
-	number := cmd.Flags().String("case", "", "reveal all hosts of case `N`, or the one that is named (required)")
-	reason := cmd.Flags().String("reason", "", "`why` the addresses are needed (required)")
-	request := cmd.Flags().String("request", "", "answer the `file` that the console saved, instead of asking the appliance")
-	reporter := cmd.Flags().String("reporter", "", "of xarf: `who` reports, as \"Example ISP <abuse@isp.example>\"")
-	since := cmd.Flags().String("since", "", "name only hosts that joined the case since `then`: 24h, 2026-12-22, or 2026-12-22T03:00:00+01:00")
-	database := cmd.Flags().String("networks", "", "tell whose address it is, by this `file`: GeoLite2-ASN.mmdb, GeoIP2-ISP.mmdb or alike")
+	r := &revealCall{cmd: cmd, key: addKeyFlag(cmd), ask: addServerFlag(cmd)}
+	r.audit = addAuditFlag(cmd, r.key)
+	cmd.Flags().StringVar(&r.number, "case", "", "reveal all hosts of case `N`, or the one that is named (required); for one in no case a ticket of yours, as 2026-117")
+	cmd.Flags().StringVar(&r.reason, "reason", "", "`why` the addresses are needed (required)")
+	cmd.Flags().StringVar(&r.request, "request", "", "answer the `file` that the console saved, instead of asking the appliance")
+	cmd.Flags().StringVar(&r.reporter, "reporter", "", "of xarf: `who` reports, as \"Example ISP <abuse@isp.example>\"")
+	cmd.Flags().StringVar(&r.since, "since", "", "name only hosts that joined the case since `then`: 24h, 2026-12-22, or 2026-12-22T03:00:00+01:00")
+	cmd.Flags().StringVar(&r.database, "networks", "", "tell whose address it is, by this `file`: GeoLite2-ASN.mmdb, GeoIP2-ISP.mmdb or alike")
 	verify := cmd.Flags().Bool("verify", false, "check the chain of the audit file instead")
 	output := cli.AddOutputFlag(cmd, cli.CSV, xarf, exabgp, gobgp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if *audit == "" {
-			*audit = filepath.Join(filepath.Dir(*key), "audit.jsonl")
-		}
 		if *verify {
-			return verifyAudit(cmd, *audit, *output)
+			return verifyAudit(cmd, r.audit(), *output)
 		}
-		var c *api.CaseDetails
-		if *request != "" {
-			if len(args) > 0 || *number != "" {
-				return errors.New("reveal: --request names the hosts and their case: leave them out")
-			}
-			asked, err := readRequest(*request)
-			if err != nil {
-				return err
-			}
-			c, *number, *reason = &asked.CaseDetails, strconv.Itoa(int(asked.Number)), cmp.Or(*reason, asked.Reason)
-		}
-		if strings.TrimSpace(*number) == "" || strings.TrimSpace(*reason) == "" {
-			return fmt.Errorf("reveal: --case and --reason are required: they go into the audit line")
-		}
-		joined, err := parseSince(*since, time.Now())
-		if err != nil {
+		r.named, r.output = args, *output
+		if err := r.check(); err != nil {
 			return err
 		}
-		from, err := parseReporter(*reporter)
-		switch {
-		case *output != xarf:
-		case err != nil:
-			return err
-		case len(args) > 0:
-			return errors.New("--output xarf reports all hosts of a case: leave the pseudonym out")
-		}
-		progress := cli.Watch(cmd.ErrOrStderr(), "naming the hosts", nil)
-		defer progress.Done()
-		if c == nil {
-			if c, err = revealable(cmd.Context(), ask(), *number, args); err != nil {
-				return err
-			}
-		}
-		if c.State == cases.Harmless && (*output == xarf || *output == exabgp || *output == gobgp) {
-			return fmt.Errorf("case %d is harmless: --output %s is for bots", c.Number, *output)
-		}
-		wanted := slices.Concat(c.Members, c.Former)
-		if *output == exabgp || *output == gobgp { // who left may have got another address since
-			wanted = c.Members
-		}
-		if *output == xarf {
-			if wanted, err = toReport(c, wanted, joined); err != nil {
-				return err
-			}
-		} else {
-			wanted = joinedSince(wanted, joined)
-		}
-		if len(wanted) == 0 {
-			progress.Done()
-			_, err = fmt.Fprintf(cmd.ErrOrStderr(), "case %s: no host joined since %s\n", *number, joined.Format(time.RFC3339))
-			return err
-		}
-		networks, err := openNetworks(*database)
-		if err != nil {
-			return err
-		}
-		hosts, refused := revealMembers(*key, *audit, wanted, pseudonym.Request{
-			Time: time.Now(), User: userName(), Case: *number, Reason: *reason,
-		})
-		err = networks.name(hosts)
-		progress.Done()
-		switch {
-		case len(hosts) == 0:
-			return refused
-		case err != nil:
-			return err
-		case *output == xarf:
-			err = printReports(cmd.OutOrStdout(), from, c, hosts)
-		case *output == exabgp || *output == gobgp:
-			err = printRoutes(cmd.OutOrStdout(), *output, hosts)
-		case *output == cli.JSON:
-			err = cli.PrintJSON(cmd.OutOrStdout(), hosts)
-		case *output == cli.Table && len(args) == 1 && *database == "":
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), hosts[0].Address)
-		default:
-			err = listRevealed(hosts, *database != "").Print(cmd.OutOrStdout(), *output)
-		}
-		return cmp.Or(err, refused)
+		return r.run()
 	}
 	return cmd
+}
+
+// revealCall is one call of reveal.
+type revealCall struct {
+	cmd   *cobra.Command
+	key   *string
+	audit func() string
+	ask   func() *client
+
+	// As they were typed.
+	number, reason, request   string
+	reporter, since, database string
+	named                     []string // one pseudonym, or none for all of the case
+	output                    cli.Format
+
+	// What they mean.
+	of     *api.CaseDetails // nil until the request was read, or the appliance asked
+	joined time.Time
+	from   xarfContact
+}
+
+// check reads the flags and the request. Nobody is named unless they make sense.
+func (r *revealCall) check() (err error) {
+	if r.request != "" {
+		if len(r.named) > 0 || r.number != "" {
+			return errors.New("reveal: --request names the hosts and their case: leave them out")
+		}
+		asked, err := readRequest(r.request)
+		if err != nil {
+			return err
+		}
+		r.of, r.number, r.reason = &asked.CaseDetails, strconv.Itoa(int(asked.Number)), cmp.Or(r.reason, asked.Reason)
+	}
+	if strings.TrimSpace(r.number) == "" || strings.TrimSpace(r.reason) == "" {
+		return errors.New("reveal: --case and --reason are required: they go into the audit line")
+	}
+	if r.joined, err = parseSince(r.since, time.Now()); err != nil || r.output != xarf {
+		return err
+	}
+	if r.from, err = parseReporter(r.reporter); err == nil && len(r.named) > 0 {
+		return errors.New("--output xarf reports all hosts of a case: leave the pseudonym out")
+	}
+	return err
+}
+
+// run names the hosts, prints them, and notes that in the history of their case.
+func (r *revealCall) run() error {
+	progress := cli.Watch(r.cmd.ErrOrStderr(), "naming the hosts", nil)
+	defer progress.Done()
+	wanted, err := r.wanted()
+	if err != nil {
+		return err
+	}
+	if len(wanted) == 0 {
+		progress.Done()
+		_, err = fmt.Fprintf(r.cmd.ErrOrStderr(), "case %s: no host joined since %s\n", r.number, r.joined.Format(time.RFC3339))
+		return err
+	}
+	networks, err := openNetworks(r.database)
+	if err != nil {
+		return err
+	}
+	hosts, refused := revealMembers(*r.key, r.audit(), wanted, pseudonym.Request{
+		Time: time.Now(), User: userName(), Case: r.number, Reason: r.reason,
+	})
+	if err := networks.name(hosts); err != nil || len(hosts) == 0 {
+		return cmp.Or(err, refused)
+	}
+	progress.Done()
+	err = r.print(r.cmd.OutOrStdout(), hosts)
+	if len(r.named) == 0 {
+		tellRevealed(r.cmd, r.ask(), r.number, r.reason)
+	} else if ofAppliance(r.number) {
+		tellOneRevealed(r.cmd, r.ask(), r.number, r.reason, r.named[0])
+	}
+	return cmp.Or(err, refused)
+}
+
+// wanted returns the hosts of the case that the output is to have.
+func (r *revealCall) wanted() (_ []api.CaseMember, err error) {
+	if r.of == nil {
+		if r.of, err = revealable(r.cmd.Context(), r.ask(), r.number, r.named); err != nil {
+			return nil, err
+		}
+	}
+	ever := slices.Concat(r.of.Members, r.of.Former)
+	switch {
+	case r.output != xarf && r.output != exabgp && r.output != gobgp:
+		return joinedSince(ever, r.joined), nil
+	case r.of.State == cases.Harmless:
+		return nil, fmt.Errorf("case %d is harmless: --output %s is for bots", r.of.Number, r.output)
+	case r.output == xarf:
+		return toReport(r.of, ever, r.joined)
+	}
+	return joinedSince(r.of.Members, r.joined), nil // who left may have got another address since
+}
+
+func (r *revealCall) print(w io.Writer, hosts []revealedHost) error {
+	switch {
+	case r.output == xarf:
+		return printReports(w, r.from, r.of, hosts)
+	case r.output == exabgp || r.output == gobgp:
+		return printRoutes(w, r.output, hosts)
+	case r.output == cli.JSON:
+		return cli.PrintJSON(w, hosts)
+	case r.output == cli.Table && len(r.named) == 1 && r.database == "":
+		_, err := fmt.Fprintln(w, hosts[0].Address)
+		return err
+	}
+	return listRevealed(hosts, r.database != "").Print(w, r.output)
 }
 
 // revealable returns a case with all its members, or with the one that is named.
@@ -166,8 +198,34 @@ func revealable(ctx context.Context, c *client, number string, named []string) (
 	if len(named) == 1 {
 		return &api.CaseDetails{Members: []api.CaseMember{{Pseudonym: named[0]}}}, nil
 	}
+	return getCase(ctx, c, number)
+}
+
+func getCase(ctx context.Context, c *client, number string) (*api.CaseDetails, error) {
 	answer := new(api.CaseDetails)
 	return answer, c.get(ctx, "/api/v1/cases/"+url.PathEscape(number)+"?top=1000000", answer)
+}
+
+// isMember reports whether the appliance says that a host is in a case, or was. An error
+// means that it does not answer.
+func isMember(ctx context.Context, c *client, number, name string) (bool, error) {
+	in, err := getCase(ctx, c, number)
+	if err != nil {
+		return false, ignoreMissing(err)
+	}
+	if slices.ContainsFunc(slices.Concat(in.Members, in.Former), func(m api.CaseMember) bool { return m.Pseudonym == name }) {
+		return true, nil
+	}
+	var h api.Host // is found also by its name before the keys rotated
+	err = c.get(ctx, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", &h)
+	return h.Case == in.Number, ignoreMissing(err)
+}
+
+// ofAppliance reports whether --case names a case of the appliance, which has a number.
+// Other texts are a ticket of the operator's own, as in release 633de26.
+func ofAppliance(number string) bool {
+	_, err := strconv.ParseUint(number, 10, 32)
+	return err == nil
 }
 
 // revealRequest is what the console saves for the key holder: a case with the members
@@ -190,90 +248,6 @@ func readRequest(path string) (*revealRequest, error) {
 		return nil, fmt.Errorf("request %s: it names no hosts of a case; want a file that the console saved", path)
 	}
 	return r, nil
-}
-
-// revealedHost is a host with its address.
-type revealedHost struct {
-	Address   netip.Addr `json:"address"`
-	Pseudonym string     `json:"pseudonym"`
-	Since     time.Time  `json:"since,omitzero"`    // when it joined the case
-	Until     time.Time  `json:"until,omitzero"`    // when it was a member last, if it left
-	Network   string     `json:"network,omitempty"` // whose address it is, if a database was named
-	Role      string     `json:"role,omitempty"`    // see [api.CaseMember]
-	api.Contact
-
-	route netip.Prefix // the address alone, or the prefix that is one IPv6 host
-}
-
-// revealMembers returns the members that have an address. The error also tells how
-// many have none, as their generation was erased or the key file is another one.
-func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.Request) (hosts []revealedHost, refused error) {
-	keys, err := pseudonym.ReadKeyFile(keyFile)
-	if err != nil {
-		return nil, err
-	}
-	defer keys.Wipe()
-	for _, m := range members {
-		r.Pseudonyms = append(r.Pseudonyms, m.Pseudonym)
-	}
-	answers, err := pseudonym.Reveal(keys.Keys, audit, r)
-	if err != nil {
-		return nil, err
-	}
-	for i, a := range answers {
-		if a.Err != nil {
-			refused = a.Err
-			continue
-		}
-		bits := a.Address.BitLen()
-		if a.Address.Is6() {
-			bits = keys.IPv6Prefix()
-		}
-		hosts = append(hosts, revealedHost{Address: a.Address, Pseudonym: a.Pseudonym, Since: members[i].Since, Until: members[i].Until, Role: members[i].Role, Contact: members[i].Contact,
-			route: netip.PrefixFrom(a.Address, bits)})
-	}
-	if refused != nil {
-		refused = fmt.Errorf("reveal: %d of %d hosts have no address by this key file: %w", len(answers)-len(hosts), len(answers), refused)
-	}
-	return hosts, refused
-}
-
-// listRevealed lists hosts, with their networks if these were asked for, and with their
-// roles in a star or fan.
-func listRevealed(hosts []revealedHost, networks bool) cli.Listing {
-	list := cli.Listing{Columns: []string{"address", "pseudonym", "since", "until"}}
-	roles := slices.ContainsFunc(hosts, func(h revealedHost) bool { return h.Role != "" })
-	if networks {
-		list.Columns = append(list.Columns, "network")
-	}
-	list.Columns = append(list.Columns, "last_contact") // new columns come last: scripts count them
-	if roles {
-		list.Columns = append(list.Columns, "role")
-	}
-	for _, h := range hosts {
-		row := []any{h.Address.String(), h.Pseudonym, h.Since, h.Until}
-		if networks {
-			row = append(row, h.Network)
-		}
-		row = append(row, h.LastContact)
-		if roles {
-			row = append(row, h.Role)
-		}
-		list.Rows = append(list.Rows, row)
-	}
-	return list
-}
-
-func verifyAudit(cmd *cobra.Command, path string, output cli.Format) error {
-	chain, err := pseudonym.VerifyAudit(path)
-	if err != nil {
-		return fmt.Errorf("audit file %s: %w", path, err)
-	}
-	if output == cli.JSON {
-		return cli.PrintJSON(cmd.OutOrStdout(), chain)
-	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %d lines, chain whole, head %s\n", path, chain.Lines, chain.Head)
-	return err
 }
 
 // userName says who asks: the login name, and whose sudo it was.

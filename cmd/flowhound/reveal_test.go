@@ -2,7 +2,7 @@ package main
 
 import (
 	"encoding/json"
-	"io"
+	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -15,13 +15,11 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// revealing returns a function that reveals the hosts of a case, in the order of their
-// addresses in 192.0.2.0/24 from 1 on, and returns what the command prints.
-func revealing(t *testing.T, c api.CaseDetails, change func(i int, m *api.CaseMember), hosts int) func(args ...string) (out, said string) {
+// newKeys makes a key file, and returns its path and the pseudonyms of addresses by it.
+func newKeys(t *testing.T) (path string, name func(address string) string) {
 	t.Helper()
-	dir := t.TempDir()
-	keyFile, request := filepath.Join(dir, "keys"), filepath.Join(dir, "request.json")
-	keys, err := pseudonym.CreateKeyFile(keyFile, pseudonym.DefaultRealm, pseudonym.DefaultIPv6Prefix)
+	path = filepath.Join(t.TempDir(), "keys")
+	keys, err := pseudonym.CreateKeyFile(path, pseudonym.DefaultRealm, pseudonym.DefaultIPv6Prefix)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,12 +27,30 @@ func revealing(t *testing.T, c api.CaseDetails, change func(i int, m *api.CaseMe
 	if err != nil {
 		t.Fatal(err)
 	}
+	return path, func(address string) string {
+		return p.Host(flow.AddrFrom(netip.MustParseAddr(address))).Pseudonym.Text(p.Generation())
+	}
+}
+
+// revealing returns a function that reveals the hosts of a case, in the order of their
+// addresses in 192.0.2.0/24 from 1 on, and returns what the command prints.
+func revealing(t *testing.T, c api.CaseDetails, change func(i int, m *api.CaseMember), hosts int) func(args ...string) (out, said string) {
+	t.Helper()
+	keyFile, name := newKeys(t)
 	for i := range hosts {
-		h := p.Host(flow.AddrFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(i + 1)})))
-		m := api.CaseMember{Pseudonym: h.Pseudonym.Text(p.Generation())}
+		m := api.CaseMember{Pseudonym: name(fmt.Sprintf("192.0.2.%d", i+1))}
 		change(i, &m)
 		c.Members = append(c.Members, m)
 	}
+	return revealCase(t, keyFile, c)
+}
+
+// revealCase returns a function that answers a request for the hosts of a case, and returns
+// what the command prints.
+func revealCase(t *testing.T, keyFile string, c api.CaseDetails) func(args ...string) (out, said string) {
+	t.Helper()
+	listen(t)
+	request := filepath.Join(t.TempDir(), "request.json")
 	b, err := json.Marshal(revealRequest{c, "test"})
 	if err != nil {
 		t.Fatal(err)
@@ -58,7 +74,8 @@ func revealing(t *testing.T, c api.CaseDetails, change func(i int, m *api.CaseMe
 // members can be reported alone, and still have their server.
 func TestReportsStateFacts(t *testing.T) {
 	at := func(hour int) time.Time { return time.Date(2026, 12, 22, hour, 0, 0, 0, time.UTC) }
-	c := api.CaseDetails{Evidence: []string{"3 hosts call one server"}}
+	c := api.CaseDetails{}
+	c.Evidence = []string{"3 hosts call one server"}
 	c.Number, c.Kind, c.State, c.Seen, c.PeriodSeconds, c.Family = 7, "star", "botnet", at(20), 300, "mirai"
 	members := func(i int, m *api.CaseMember) {
 		m.Since, m.Contact = at(i), api.Contact{LastContact: at(10 + i), Port: 8443, Proto: 6}
@@ -125,50 +142,32 @@ func TestReportsStateFacts(t *testing.T) {
 	}
 
 	c.Kind, c.PeriodSeconds = "overlay", 0
-	out, _ = revealing(t, c, func(i int, m *api.CaseMember) {
+	out, _ = revealing(t, c, func(_ int, m *api.CaseMember) {
 		m.Contact = api.Contact{LastContact: at(9), Port: 700, Proto: 17, OwnPort: 600}
 	}, 2)("--output", "xarf")
 	check(reports(out)[0], map[string]any{"source_port": 600., "c2_protocol": "p2p", "c2_server": nil, "c2_port": nil})
 	if !strings.Contains(out, "UDP port 700") {
 		t.Errorf("the evidence does not name the service: %s", out)
 	}
+	out, _ = revealing(t, c, func(_ int, m *api.CaseMember) { m.Until, m.LastContact = at(9), at(2) }, 1)("--output", "xarf")
+	if check(reports(out)[0], map[string]any{"last_seen": "2026-12-22T02:00:00Z"}); !strings.Contains(out, `"last contact with the others until 2026-12-22T02:00:00Z`) {
+		t.Errorf("who left: got %s", out)
+	}
 }
 
 // Who left a case is revealed too, and marked. Routes block present members only.
 func TestRevealFormer(t *testing.T) {
-	dir := t.TempDir()
-	keyFile, request := filepath.Join(dir, "keys"), filepath.Join(dir, "request.json")
-	keys, err := pseudonym.CreateKeyFile(keyFile, pseudonym.DefaultRealm, pseudonym.DefaultIPv6Prefix)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := keys.Permuter(keys.Newest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	keyFile, name := newKeys(t)
 	member := func(address string, until time.Time) []api.CaseMember {
-		h := p.Host(flow.AddrFrom(netip.MustParseAddr(address)))
-		return []api.CaseMember{{Pseudonym: h.Pseudonym.Text(p.Generation()), Since: time.Unix(0, 0), Until: until}}
+		return []api.CaseMember{{Pseudonym: name(address), Since: time.Unix(0, 0), Until: until}}
 	}
 	c := api.CaseDetails{Members: member("192.0.2.1", time.Time{}), Former: member("192.0.2.2", time.Date(2026, 12, 21, 3, 0, 0, 0, time.UTC))}
 	c.Number, c.State, c.Seen = 7, "botnet", time.Date(2026, 12, 22, 3, 0, 0, 0, time.UTC)
-	b, err := json.Marshal(revealRequest{c, "test"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(request, b, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	reveal := revealCase(t, keyFile, c)
 	f := func(output string, want ...string) {
 		t.Helper()
-		cmd, out := newRevealCommand(), new(strings.Builder)
-		cmd.SetOut(out)
-		cmd.SetErr(io.Discard)
-		cmd.SetArgs([]string{"--request", request, "--key", keyFile, "--output", output, "--reporter", "Example ISP <abuse@isp.example>"})
-		if err := cmd.Execute(); err != nil {
-			t.Fatal(err)
-		}
-		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+		out, _ := reveal("--output", output)
+		lines := strings.Split(strings.TrimSpace(out), "\n")
 		if len(lines) != len(want) {
 			t.Fatalf("%s: got %q, want %d lines", output, lines, len(want))
 		}
@@ -183,4 +182,23 @@ func TestRevealFormer(t *testing.T) {
 	f("xarf", `"last_seen":"2026-12-22T03:00:00Z"`, `"last_seen":"2026-12-21T03:00:00Z"`)
 	f("xarf", "", "its own last contact was earlier") // of who left, nobody knows it
 	f("gobgp", "192.0.2.1/32")
+}
+
+// A host's first contact is not the time at which it joined the case, and is never after its
+// last one.
+func TestFirstContact(t *testing.T) {
+	at := func(hour int) time.Time { return time.Date(2026, 12, 22, hour, 0, 0, 0, time.UTC) }
+	f := func(since, first time.Time, output, want string) {
+		t.Helper()
+		reveal := revealing(t, api.CaseDetails{Case: api.Case{Number: 7}}, func(_ int, m *api.CaseMember) {
+			m.Since, m.Contact = since, api.Contact{FirstContact: first, LastContact: at(5), OwnPort: 600}
+		}, 1)
+		if out, said := reveal("--output", output); !strings.Contains(out, want) {
+			t.Errorf("since %v, first contact %v: got %q, %q, want %q", since, first, out, said, want)
+		}
+	}
+	f(at(9), at(2), "csv", ",2026-12-22T05:00:00Z,2026-12-22T02:00:00Z,600\r\n")
+	f(at(9), at(2), "xarf", `"first_seen":"2026-12-22T02:00:00Z"`)
+	f(at(9), time.Time{}, "xarf", `"first_seen":"2026-12-22T05:00:00Z"`)
+	f(time.Time{}, time.Time{}, "xarf", `"first_seen":"2026-12-22T05:00:00Z"`)
 }

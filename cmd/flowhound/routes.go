@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 )
 
 // Formats of routes that let a network discard what is sent to a host: commands of

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 

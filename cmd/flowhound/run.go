@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/app"
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/crash"
 )
@@ -18,7 +18,7 @@ import (
 // returns what loads its configuration: defaults, file, environment, flags.
 func addConfigFlags(cmd *cobra.Command) func() (app.Config, error) {
 	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML); without one, the built-in defaults")
-	state := cmd.Flags().String("state-dir", "", "state `directory`, instead of state_dir of the configuration")
+	state := cmd.Flags().String("state-dir", "", "state `directory`, instead of state_dir of the configuration; reveal and lookup find its keys by FLOWHOUND_STATE_DIR")
 	listen := cmd.Flags().String("http", "", "HTTP `address`, instead of http.listen of the configuration")
 	return func() (app.Config, error) {
 		cfg, err := app.LoadConfig(*file, func(c *app.Config) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,29 +23,9 @@ func startRole(t *testing.T, role, config string, a appliance) *appliance {
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}
-	a.t, a.log = t, new(lockedBuffer)
-	a.cmd = exec.Command("flowhound", role, "--config", config)
-	a.cmd.Stderr = a.log
-	if err := a.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = a.cmd.Process.Kill()
-		_ = a.cmd.Wait()
-		if t.Failed() {
-			t.Logf("log of the %s:\n%s", role, a.log)
-		}
-	})
+	a.t = t
+	a.start(exec.Command("flowhound", role, "--config", config))
 	return &a
-}
-
-func (a *appliance) ready() bool {
-	resp, err := http.Get("http://" + a.http + "/readyz")
-	if err != nil {
-		return false
-	}
-	resp.Body.Close()
-	return resp.StatusCode == http.StatusOK
 }
 
 // pair is a detector with its log on a loopback port, and a POP's collector.

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 

@@ -127,12 +127,8 @@ func TestCorruptSnapshot(t *testing.T) {
 		t.Error("the refused start changed the snapshot")
 	}
 	config, httpAddress, _ := writeConfig(t, dir)
-	b := &appliance{t: t, http: httpAddress, log: new(lockedBuffer), cmd: exec.Command("flowhound", "run", "--config", config, "--rebuild")}
-	b.cmd.Stderr = b.log
-	if err := b.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer b.kill()
+	b := &appliance{t: t, http: httpAddress}
+	b.start(exec.Command("flowhound", "run", "--config", config, "--rebuild"))
 	b.await("rebuilt graph", 20e9, func() bool {
 		resp, err := net.Dial("tcp", httpAddress)
 		if err != nil {

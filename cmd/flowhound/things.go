@@ -27,7 +27,7 @@ func things(all []detectedGroup) [][]detectedGroup {
 	}
 	for i := range all {
 		for j := range i {
-			if of[i] != of[j] && all[i].behavesLike(&all[j]) {
+			if of[i] != of[j] && all[i].kept.BehavesLike(all[j].kept) {
 				join(i, j)
 			}
 		}
@@ -57,17 +57,4 @@ func sharedHosts(all []detectedGroup) map[[2]int]int {
 		}
 	}
 	return shared
-}
-
-// behavesLike reports whether two groups are of one kind, use mainly the same port, and
-// have periods that differ by a fifth at most. Without a clock the port has to say it all,
-// which those below 1024 cannot: everybody uses them.
-func (x *detectedGroup) behavesLike(y *detectedGroup) bool {
-	if x.Kind != y.Kind || len(x.Ports) == 0 || len(y.Ports) == 0 {
-		return false
-	}
-	p, q := x.Ports[0], y.Ports[0]
-	same := p.Port == q.Port && p.Proto == q.Proto && p.Share > .5 && q.Share > .5
-	return same && (x.PeriodSeconds > 0 || p.Port >= 1024) &&
-		max(x.PeriodSeconds, y.PeriodSeconds) <= 1.2*min(x.PeriodSeconds, y.PeriodSeconds)
 }

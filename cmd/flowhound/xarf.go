@@ -11,10 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // xarf is the format of reports that abuse desks read by machine.
@@ -69,7 +68,7 @@ func toReport(c *api.CaseDetails, members []api.CaseMember, since time.Time) ([]
 		return nil, fmt.Errorf("case %d: the appliance does not tell which host is the server, which must not be reported: update it", c.Number)
 	}
 	bots := slices.DeleteFunc(joinedSince(members, since), func(m api.CaseMember) bool {
-		return m.Role == cases.Server || c.Kind == epoch.Fan && m.Role != cases.Caller
+		return m.Role == signs.Server || signs.KindOf(c.Kind).Role == signs.Caller && m.Role != signs.Caller
 	})
 	if len(bots) == 0 {
 		if since.IsZero() {
@@ -77,7 +76,7 @@ func toReport(c *api.CaseDetails, members []api.CaseMember, since time.Time) ([]
 		}
 		return nil, nil
 	}
-	return append(bots, slices.DeleteFunc(slices.Clone(members), func(m api.CaseMember) bool { return m.Role != cases.Server })...), nil
+	return append(bots, slices.DeleteFunc(slices.Clone(members), func(m api.CaseMember) bool { return m.Role != signs.Server })...), nil
 }
 
 // reported returns the hosts of a case that are to be reported, and the address of their
@@ -86,9 +85,9 @@ func toReport(c *api.CaseDetails, members []api.CaseMember, since time.Time) ([]
 func reported(hosts []revealedHost) (bots []revealedHost, server string) {
 	for _, h := range hosts {
 		switch h.Role {
-		case cases.Caller:
+		case signs.Caller:
 			return []revealedHost{h}, ""
-		case cases.Server:
+		case signs.Server:
 			server = h.Address.String()
 		default:
 			bots = append(bots, h)
@@ -104,7 +103,7 @@ func printReports(w io.Writer, from xarfContact, c *api.CaseDetails, hosts []rev
 		r := xarfReport{
 			Version: "4.2.0", ID: newUUID(), Reporter: from, Sender: from, Source: h.Address.String(), SourcePort: h.OwnPort,
 			Category: "infrastructure", Type: "botnet", EvidenceSource: "flow_analysis", Evidence: evidenceOf(c, &h), Family: c.Family,
-			Server: server, Protocol: "p2p", FirstSeen: h.Since.UTC(), LastSeen: lastSeen(c, &h),
+			Server: server, Protocol: "p2p", FirstSeen: firstSeen(c, &h), LastSeen: lastSeen(c, &h),
 		}
 		if r.Time = r.LastSeen; c.PeriodSeconds > 0 {
 			r.Protocol = protocolOf(c, &h)
@@ -119,8 +118,18 @@ func printReports(w io.Writer, from xarfContact, c *api.CaseDetails, hosts []rev
 	return nil
 }
 
-// lastSeen returns when a host did last what is reported. Of one that has left the window
-// it is only known when it was in the case last.
+// firstSeen returns a host's first contact, or else when it joined the case. A host may join
+// hours after its last contact, which is the earliest known one then.
+func firstSeen(c *api.CaseDetails, h *revealedHost) time.Time {
+	first, last := cmp.Or(h.FirstContact, h.Since), lastSeen(c, h)
+	if first.IsZero() || first.After(last) {
+		return last
+	}
+	return first.UTC()
+}
+
+// lastSeen returns when a host did last what is reported. If nobody told, it is only known
+// when it was in the case last.
 func lastSeen(c *api.CaseDetails, h *revealedHost) time.Time {
 	for _, t := range []time.Time{h.LastContact, h.Until} {
 		if !t.IsZero() {
@@ -140,17 +149,26 @@ func protocolOf(c *api.CaseDetails, h *revealedHost) string {
 	return cmp.Or(map[uint8]string{6: "tcp", 17: "udp"}[proto], "custom")
 }
 
-// evidenceOf says what the host did, then why its group is one.
+// evidenceOf says what the host did, then what speaks for a botnet, and why its group is one.
 func evidenceOf(c *api.CaseDetails, h *revealedHost) string {
 	var facts []string
 	switch {
 	case h.LastContact.IsZero() && !h.Until.IsZero():
 		facts = append(facts, "last_seen is when it was in the group last, its own last contact was earlier")
 	case !h.LastContact.IsZero():
-		facts = append(facts, fmt.Sprintf("last contact with the others on %s until %s", service(h.Proto, h.Port), h.LastContact.UTC().Format(time.RFC3339)))
+		on := "" // of who left the window the service is forgotten
+		if h.Proto > 0 {
+			on = "on " + service(h.Proto, h.Port) + " "
+		}
+		facts = append(facts, fmt.Sprintf("last contact with the others %suntil %s", on, h.LastContact.UTC().Format(time.RFC3339)))
 	}
 	if c.PeriodSeconds == 0 {
 		facts = append(facts, "one of a group of hosts that keep contact with each other")
+	}
+	for _, s := range c.Signs {
+		if s.For {
+			facts = append(facts, s.Text)
+		}
 	}
 	return strings.Join(append(facts, c.Evidence...), "; ")
 }

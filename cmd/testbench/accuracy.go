@@ -1,16 +1,14 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/accuracy"
 	"github.com/flowhound/flowhound/testbench/botnet"
@@ -33,6 +31,9 @@ The table has for each row the worst of several draws: the share of the bots in 
 most of them, their share of its hosts and its place in the list, and the groups in which bots
 are no majority. Where only subscribers' links are seen, only bots among them count.
 
+With --together it measures what several operators find together, each of whom sees the links of
+its own subscribers only; --operators does so in single cells.
+
 With --chains it measures instead how many of the hosts are found that call others on a clock.
 
 With --real it judges real traffic, and compares what it finds with the truth, and with other
@@ -43,9 +44,10 @@ it also hides the botnets of --overlay, which takes some minutes.`,
 		Example: `  testbench accuracy --results accuracy.jsonl --plot accuracy.svg
   testbench accuracy --background isp --overlay chord,none --pops 1
   testbench accuracy --edges links.txt --overlay kademlia --bots 100
+  testbench accuracy --together --results together.jsonl
+  testbench accuracy --background isp --overlay chord --operators 3
   testbench accuracy --chains --plot chains.svg
   testbench accuracy --real captures/ --overlay none`,
-		Args: cobra.NoArgs,
 	}
 	var all accuracy.Row
 	overlays := cmd.Flags().StringSlice("overlay", append(overlayNames(), cleanNetwork), "`list` of the botnets' overlays")
@@ -61,54 +63,54 @@ it also hides the botnets of --overlay, which takes some minutes.`,
 	cmd.Flags().IntVar(&all.Sampling, "sampling", 1, "see one link of `N`")
 	cmd.Flags().IntVar(&all.Seeds, "seeds", 0, "`number` of known bots")
 	cmd.Flags().UintVar(&all.Draws, "draws", 3, "`number` of networks that a row is the worst of")
+	cmd.Flags().IntVar(&all.Operators, "operators", 0, "share the subscribers among `N` operators, who look together")
+	together := cmd.Flags().Bool("together", false, "measure what operators find together")
 	file := cmd.Flags().String("results", "", "`file` that keeps each result as it comes; what it has already is not measured again")
 	plot := cmd.Flags().String("plot", "", "`file` for a plot of ROC curves in SVG")
 	chains := cmd.Flags().Bool("chains", false, "measure hosts that call others on a clock")
-	var real field.Config
-	cmd.Flags().StringVar(&real.Captures, "real", "", "judge the real traffic of a `directory`")
-	cmd.Flags().StringVar(&real.Program, "program", "", "with --real: a `flowhound` to judge with, in place of one of this source")
-	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "pops", "sampling", "seeds", "results"} {
+	var captures field.Config
+	cmd.Flags().StringVar(&captures.Captures, "real", "", "judge the real traffic of a `directory`")
+	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "pops", "sampling", "seeds", "together", "results"} {
 		cmd.MarkFlagsMutuallyExclusive("chains", "real", cell)
 	}
+	for _, cell := range []string{"overlay", "background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "pops", "sampling", "seeds", "operators", "draws"} {
+		cmd.MarkFlagsMutuallyExclusive("together", cell)
+	}
 	cmd.MarkFlagsMutuallyExclusive("chains", "overlay")
+	cmd.MarkFlagsMutuallyExclusive("chains", "operators")
 	cmd.MarkFlagsMutuallyExclusive("chains", "draws")
 	cmd.MarkFlagsMutuallyExclusive("real", "plot")
-	output := cli.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if real.Captures != "" {
+	cmd.MarkFlagsMutuallyExclusive("together", "plot")
+	return measures(cmd, func(ctx context.Context) (figures, error) {
+		if captures.Captures != "" {
 			for _, o := range *overlays {
 				if o != cleanNetwork {
-					real.Overlays = append(real.Overlays, botnet.Family(o))
+					captures.Overlays = append(captures.Overlays, botnet.Family(o))
 				}
 			}
-			real.Draws = all.Draws
-			return measureReal(cmd, real, *output)
+			captures.Draws, captures.Operators = all.Draws, all.Operators
+			return measureReal(ctx, captures, cmd.ErrOrStderr())
 		}
 		draw, err := openPlot(*plot)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if *chains {
-			return measureChains(cmd, draw, *output)
+			return measureChains(ctx, cmd.ErrOrStderr(), draw)
 		}
-		rows := accuracy.Published
+		t := accuracy.Table{Rows: accuracy.Published}
+		if *together {
+			t.Rows = accuracy.PublishedTogether
+		}
 		if choosesCells(cmd) {
 			all.Plot = *plot != ""
-			rows = cross(all, *overlays, *backgrounds)
+			t.Rows = cross(all, *overlays, *backgrounds)
 		}
-		results, err := measure(cmd, rows, *file)
-		if err != nil {
-			return err
+		if t.Results, err = measure(ctx, t.Rows, *file, cmd.ErrOrStderr()); err != nil {
+			return nil, err
 		}
-		if err := draw(func(w io.Writer) error { return accuracy.WritePlot(w, rows, results) }); err != nil {
-			return err
-		}
-		if *output == cli.JSON {
-			return cli.PrintJSON(cmd.OutOrStdout(), results.Of(rows))
-		}
-		return accuracy.WriteTable(cmd.OutOrStdout(), rows, results)
-	}
-	return cmd
+		return t, draw(t.WritePlot)
+	})
 }
 
 // openPlot opens the file of a plot, if there is one, before minutes are spent on what
@@ -119,30 +121,22 @@ func openPlot(path string) (draw func(write func(io.Writer) error) error, err er
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
 	if err != nil {
-		return nil, fmt.Errorf("accuracy: %w", err)
+		return nil, err
 	}
 	return func(write func(io.Writer) error) error {
 		return errors.Join(f.Truncate(0), write(f), f.Close())
 	}, nil
 }
 
-// measureChains measures the table of docs/accuracy.md about clocks.
-func measureChains(cmd *cobra.Command, draw func(func(io.Writer) error) error, output cli.Format) error {
-	ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-	defer cancel()
-	bar := testbench.NewProgress(cmd.ErrOrStderr(), "measuring", uint64(accuracy.ChainRows), "rows")
+// measureChains measures the tables of docs/accuracy.md about clocks.
+func measureChains(ctx context.Context, progress io.Writer, draw func(func(io.Writer) error) error) (figures, error) {
+	bar := testbench.NewProgress(progress, "measuring", uint64(accuracy.ChainRows), "rows")
 	c := accuracy.ChainConfig{Callers: 1200, Harmless: 100_000, Stars: 200, Clean: 100_000, Bots: 30}
 	chains, err := accuracy.MeasureChains(ctx, c, func(done int) { bar.At(uint64(done)) })
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := draw(chains.WritePlot); err != nil {
-		return err
-	}
-	if output == cli.JSON {
-		return cli.PrintJSON(cmd.OutOrStdout(), chains)
-	}
-	return chains.WriteTables(cmd.OutOrStdout())
+	return chains, draw(chains.WritePlot)
 }
 
 func overlayNames() (names []string) {
@@ -155,7 +149,7 @@ func overlayNames() (names []string) {
 // choosesCells reports whether a flag says what to measure, not only where it goes.
 func choosesCells(cmd *cobra.Command) bool {
 	others := 0
-	for _, name := range []string{"results", "plot", "output"} {
+	for _, name := range []string{"results", "plot", "output", "together"} {
 		if cmd.Flags().Changed(name) {
 			others++
 		}
@@ -182,7 +176,7 @@ func cross(all accuracy.Row, overlays, backgrounds []string) (rows []accuracy.Ro
 }
 
 // measure measures what the file of results, if there is one, does not have yet.
-func measure(cmd *cobra.Command, rows []accuracy.Row, path string) (accuracy.Results, error) {
+func measure(ctx context.Context, rows []accuracy.Row, path string, progress io.Writer) (accuracy.Results, error) {
 	cells := 0
 	for _, row := range rows {
 		for _, c := range row.Cells() {
@@ -204,8 +198,6 @@ func measure(cmd *cobra.Command, rows []accuracy.Row, path string) (accuracy.Res
 		}
 		keep = f
 	}
-	ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-	defer cancel()
-	bar := testbench.NewProgress(cmd.ErrOrStderr(), "measuring", uint64(cells), "networks")
+	bar := testbench.NewProgress(progress, "measuring", uint64(cells), "networks")
 	return results, results.Measure(ctx, rows, keep, func(done int) { bar.At(uint64(done)) })
 }

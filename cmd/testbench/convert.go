@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/graph/edgelist"
 	"github.com/flowhound/flowhound/internal/atomicfile"
-	"github.com/flowhound/flowhound/internal/cli"
 )
 
 func newConvertCommand() *cobra.Command {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 )
 
 func main() {
@@ -26,7 +26,7 @@ func newRoot() *cobra.Command {
 		Args:          cobra.NoArgs,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	root.AddCommand(newTrafficCommand(), newRankCommand(), newGrowthCommand(), newMembersCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
-		newAccuracyCommand(), newFamiliesCommand(), newRingCommand(), newMemberCommand(), newOutageCommand())
+	root.AddCommand(newTrafficCommand(), newRankCommand(), newMembersCommand(), newGrowthCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
+		newAccuracyCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand())
 	return root
 }

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"os/signal"
-	"syscall"
+	"context"
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
 	"github.com/flowhound/flowhound/testbench/scale"
 )
 
@@ -21,7 +19,6 @@ freeze and epoch after 1 % of the links changed, snapshot and restore. Each
 figure stands beside its target. The default takes half a minute, the paper's
 operator (16,000,000 hosts, 57,000,000 links) some minutes and 6 GB.`,
 		Example: "  testbench rank\n  testbench rank --hosts 16000000 --links 57000000 --output json",
-		Args:    cobra.NoArgs,
 	}
 	c := scale.DefaultRankConfig()
 	cmd.Flags().IntVar(&c.Hosts, "hosts", c.Hosts, "`number` of hosts")
@@ -29,19 +26,8 @@ operator (16,000,000 hosts, 57,000,000 links) some minutes and 6 GB.`,
 	cmd.Flags().Uint64Var(&c.Seed, "seed", c.Seed, "`number` that the network is drawn from")
 	cmd.Flags().IntVar(&c.Repetitions, "repetitions", c.Repetitions, "`number` of times that each figure is measured; the median counts")
 	cmd.Flags().StringVar(&c.Dir, "dir", "", "`directory` for the snapshot, instead of the temporary one")
-	output := cli.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-		defer cancel()
+	return measures(cmd, func(ctx context.Context) (figures, error) {
 		c.Progress = cmd.ErrOrStderr()
-		r, err := scale.Rank(ctx, c)
-		if err != nil {
-			return err
-		}
-		if *output == cli.JSON {
-			return cli.PrintJSON(cmd.OutOrStdout(), r)
-		}
-		return r.WriteTable(cmd.OutOrStdout())
-	}
-	return cmd
+		return scale.Rank(ctx, c)
+	})
 }

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/testbench/namespace"
 	"github.com/flowhound/flowhound/testbench/ring"
 )
 
@@ -52,25 +52,25 @@ none. That needs strace, and root or a kernel that lets others have namespaces.`
 			return fmt.Errorf("ring: %w", err)
 		}
 		if *faults > 0 && !*isolated {
-			return replace(ring.Isolated(append(append([]string{self}, os.Args[1:]...), "--isolated")...))
+			return replace(namespace.Isolated(append(append([]string{self}, os.Args[1:]...), "--isolated")...))
 		}
-		ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-		defer cancel()
+		ctx, stop := interruptible(cmd)
+		defer stop()
 		if *faults > 0 {
 			return ring.Faults(ctx, c, *faults, func(r ring.Round) error { return cli.PrintJSONLine(cmd.OutOrStdout(), r) })
 		}
-		list := cli.Listing{Columns: []string{"nodes", "scores", "cases", "found", "accused", "superstep bytes", "cpu seconds"}}
+		var lines ring.Lines
 		err = ring.Run(ctx, c, func(l ring.Line) error {
 			if *output == cli.JSON {
 				return cli.PrintJSONLine(cmd.OutOrStdout(), l)
 			}
-			list.Rows = append(list.Rows, []any{l.Nodes, l.Scores[:16], l.Cases[:16], l.Found, l.Accused, l.SuperstepBytes, l.CPUSeconds})
+			lines = append(lines, l)
 			return nil
 		})
 		if err != nil || *output == cli.JSON {
 			return err
 		}
-		return list.Print(cmd.OutOrStdout(), *output)
+		return lines.WriteTable(cmd.OutOrStdout())
 	}
 	return cmd
 }

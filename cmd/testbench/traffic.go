@@ -3,13 +3,11 @@ package main
 import (
 	"fmt"
 	"net/netip"
-	"os/signal"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"github.com/flowhound/flowhound/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -46,8 +44,8 @@ addresses 127.0.0.2 and up.`,
 		for _, p := range *protocols {
 			c.Protocols = append(c.Protocols, exporter.Protocol(p))
 		}
-		ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-		defer cancel()
+		ctx, stop := interruptible(cmd)
+		defer stop()
 		c.Progress = cmd.ErrOrStderr()
 		r, err := testbench.Traffic(ctx, c)
 		if err != nil {

@@ -51,7 +51,7 @@ func (c *Connections) Mark(records []flow.Record) {
 		for i := range records[:n] {
 			r := &records[i]
 			if keys[i] != 0 && (c.seen(keys[i], uint64(r.EndMS/1000)) || r.EndMS-r.StartMS >= flow.PartMS) && r.TCPFlags&flow.TCPSyn == 0 {
-				r.SetContinues()
+				r.Continues = true
 			}
 		}
 		records = records[n:]

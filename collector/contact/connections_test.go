@@ -34,7 +34,7 @@ func TestConnections(t *testing.T) {
 			seen[x] = second
 		}
 		records := []flow.Record{r}
-		if c.Mark(records); records[0].Continues() != want || records[0].Leaves() != r.Leaves() || records[0].Tells() != r.Tells() {
+		if c.Mark(records); records[0].Continues != want || records[0].Leaves() != r.Leaves() || records[0].Tells() != r.Tells() {
 			t.Fatalf("second %d: %+v became %+v, want one that goes on: %t", second, r, records[0], want)
 		}
 	}
@@ -47,7 +47,7 @@ func TestConnectionsForget(t *testing.T) {
 		r := []flow.Record{{Proto: 6, TCPFlags: flow.TCPAck, EndMS: 1000 * second}}
 		binary.BigEndian.PutUint32(r[0].Src[12:], n)
 		c.Mark(r)
-		return r[0].Continues()
+		return r[0].Continues
 	}
 	known := 0
 	for second := range int64(100) {

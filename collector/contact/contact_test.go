@@ -63,7 +63,7 @@ func (w twin) add(r flow.Record, s flow.Slice) {
 		r.TCPFlags &^= 0x10
 	}
 	c.took[from] = c.took[from] || !refusal && (r.Packets > 0 || r.Bytes > 0)
-	c.begins = c.begins || !r.Continues()
+	c.begins = c.begins || !r.Continues
 	c.flags |= r.TCPFlags
 }
 
@@ -81,10 +81,10 @@ func (c *twinContact) judge(r flow.Record, from int) {
 	}
 	switch {
 	case c.told:
-	case r.Direction&0x83 == flow.ToCaller:
+	case r.Direction == flow.ToCaller:
 		c.told = true
 		source()
-	case r.Direction&0x83 == flow.FromCaller || tcp && r.TCPFlags&0x12 == 0x02:
+	case r.Direction == flow.FromCaller || tcp && r.TCPFlags&0x12 == 0x02:
 		c.told = true
 		destination()
 	case first && tcp && r.TCPFlags&0x14 != 0, first && r.SrcPort < 1024 && r.DstPort >= 1024:
@@ -168,7 +168,8 @@ func drawRecord(t *rapid.T) (flow.Record, flow.Slice) {
 		Packets: rapid.Uint64().Draw(t, "packets"), Bytes: rapid.OneOf(rapid.Uint64(), rapid.SampledFrom([]uint64{0, 40})).Draw(t, "bytes"),
 		SrcPort: rapid.SampledFrom(ports).Draw(t, "sport"), DstPort: rapid.SampledFrom(ports).Draw(t, "dport"),
 		Proto:    rapid.SampledFrom([]uint8{6, 17, 1}).Draw(t, "proto"),
-		TCPFlags: rapid.Uint8().Draw(t, "flags"), Direction: rapid.SampledFrom([]uint8{flow.Ingress, flow.DirectionUnknown, 4, 6, 7, flow.FromCaller, flow.ToCaller}).Draw(t, "direction"),
+		TCPFlags: rapid.Uint8().Draw(t, "flags"), Direction: rapid.SampledFrom([]uint8{flow.Ingress, flow.DirectionUnknown, flow.FromCaller, flow.ToCaller}).Draw(t, "direction"),
+		Marks: flow.Marks{Continues: rapid.Bool().Draw(t, "continues")},
 	}, flow.Slice(rapid.Uint32Range(5, 7).Draw(t, "slice"))
 }
 
@@ -230,6 +231,33 @@ func TestFullTableTakesAPrefix(t *testing.T) {
 		}
 		if table.Records() != uint64(added) {
 			t.Errorf("v6 %v: Records %d, want %d", v6, table.Records(), added)
+		}
+		if err := want.diff(table.Drain(nil, plainHosts{})); err != nil {
+			t.Errorf("v6 %v: %v", v6, err)
+		}
+	}
+}
+
+// A table that grows keeps its contacts and takes what it had no room for.
+func TestGrow(t *testing.T) {
+	for _, v6 := range []bool{false, true} {
+		table := New(Config{Seed: [2]uint64{1, 2}})
+		records, slices := traffic(20_000, 1<<10, v6), make([]flow.Slice, 20_000)
+		want, grown := make(twin), 0
+		for added := 0; added < len(records); {
+			n := table.Add(records[added:], slices[added:])
+			for _, r := range records[added : added+n] {
+				want.add(r, 0)
+			}
+			if added += n; added < len(records) {
+				grown++
+				if !table.Grow() {
+					t.Fatalf("v6 %v: does not grow at %d contacts", v6, table.Len())
+				}
+			}
+		}
+		if grown < 3 {
+			t.Errorf("v6 %v: %d contacts made it grow %d times only", v6, len(want), grown)
 		}
 		if err := want.diff(table.Drain(nil, plainHosts{})); err != nil {
 			t.Errorf("v6 %v: %v", v6, err)
@@ -351,7 +379,7 @@ func BenchmarkDrain(b *testing.B) {
 func TestWithoutWeight(t *testing.T) {
 	a, b := flow.AddrFrom(netip.MustParseAddr("10.0.0.1")), flow.AddrFrom(netip.MustParseAddr("10.0.0.2"))
 	there := flow.Record{Src: a, Dst: b, SrcPort: 40000, DstPort: 80, Proto: 6, TCPFlags: 2, Packets: 3, Bytes: 300, StartMS: 1000, EndMS: 2000}
-	back := flow.Record{Src: b, Dst: a, SrcPort: 80, DstPort: 40000, Proto: 6, TCPFlags: 0x12, Packets: 4, Bytes: 400, StartMS: 1500, EndMS: 2500, Direction: flow.Egress}
+	back := flow.Record{Src: b, Dst: a, SrcPort: 80, DstPort: 40000, Proto: 6, TCPFlags: 0x12, Packets: 4, Bytes: 400, StartMS: 1500, EndMS: 2500, Marks: flow.Marks{Duplicate: true}}
 	for _, records := range [][]flow.Record{{there, back}, {back, there}} {
 		table := New(Config{})
 		table.Add(records, []flow.Slice{1, 1})

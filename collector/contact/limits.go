@@ -12,7 +12,8 @@ import (
 // who can forge the flows of one router cannot fill the graph with hosts that do
 // not exist. An exporter that the configuration does not name is a stranger until
 // it was heard for ten minutes. Strangers share a further limit, for who can
-// forge one address can forge many, and one of them gets half of it.
+// forge one address can forge many, and one of them gets half of it. The graph has
+// bounds of its own, which strangers meet first (detector/graph/config.go).
 type Limits struct {
 	General   int           // of each exporter; 0 for none
 	Strangers int           // of all strangers together; 0 for none
@@ -40,6 +41,7 @@ type accounts struct {
 	renewMS   int64 // when all limits start anew
 	strangers int   // contacts that strangers may still begin
 	exporters map[netip.Addr]*account
+	trusted   account // of all trusted spans: only the general limit holds
 }
 
 // account is that of one exporter.
@@ -48,6 +50,7 @@ type account struct {
 	stranger bool  // neither named nor heard for long
 	sinceMS  int64 // heard, and never beyond what strangers may begin
 	heardMS  int64 // last, to the time of a flush
+	cutMS    int64 // when it lost a record to its limit last
 }
 
 // run is a span of records with its exporter's account.
@@ -62,11 +65,9 @@ func (a *accounts) runs(to []run, spans []flow.Span, nowMS int64) []run {
 		a.renew(nowMS)
 		a.renewMS = nowMS + every
 	}
-	for i, s := range spans {
-		r := run{end: s.End}
-		if i > 0 && s.Exporter == spans[i-1].Exporter {
-			r.account = to[len(to)-1].account
-		} else {
+	for _, s := range spans {
+		r := run{end: s.End, account: &a.trusted}
+		if !s.Trusted {
 			r.account = a.of(s.Exporter, nowMS)
 		}
 		to = append(to, r)
@@ -76,7 +77,7 @@ func (a *accounts) runs(to []run, spans []flow.Span, nowMS int64) []run {
 
 // renew starts all limits anew, and forgets the exporters that are silent.
 func (a *accounts) renew(nowMS int64) {
-	a.strangers = orMax(a.limits.Strangers)
+	a.strangers, a.trusted.left = orMax(a.limits.Strangers), orMax(a.limits.General)
 	for from, e := range a.exporters {
 		if silent := nowMS - e.heardMS; silent > knownAfter.Milliseconds() || silent < 0 {
 			delete(a.exporters, from)
@@ -112,7 +113,7 @@ func (a *accounts) refill(e *account, from netip.Addr, nowMS int64) {
 		limit = orMax(a.limits.General)
 	}
 	known := nowMS-e.sinceMS >= knownAfter.Milliseconds() && from != allOthers
-	if e.stranger = !named && !known && from.IsValid(); e.stranger { // Kafka's records have no address
+	if e.stranger = !named && !known; e.stranger {
 		limit = min(limit, orMax(a.limits.Strangers)/2)
 	}
 	e.left = limit

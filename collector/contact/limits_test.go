@@ -43,6 +43,16 @@ func TestLimitsOfNamedExporters(t *testing.T) {
 	}
 }
 
+// Trust is said, and does not follow from a missing address.
+func TestLimitsOfTrustedSpans(t *testing.T) {
+	nobody := func(netip.Addr) (int, bool) { return 0, false }
+	a := accounts{limits: Limits{General: 50, Strangers: 20, Every: time.Second, Configured: nobody}}
+	runs := a.runs(nil, []flow.Span{{End: 1}, {End: 2, Trusted: true}}, 1)
+	if without, trusted := a.room(runs[0].account), a.room(runs[1].account); without != 10 || trusted != 50 {
+		t.Errorf("without an address %d contacts, trusted %d, want 10 and 50", without, trusted)
+	}
+}
+
 // AddKnown never begins a contact.
 func TestAddKnown(t *testing.T) {
 	table := New(Config{})

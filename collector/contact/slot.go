@@ -66,11 +66,11 @@ func (s *slot[K]) add(r *flow.Record, from uint8, baseMS int64, familiar uint32)
 	}
 	s.first, s.last = min(s.first, first), max(s.last, last)
 	flags, marks := r.TCPFlags, uint32(sent|took|begins)
-	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues() {
+	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues {
 		flags, marks = special(r)
 	}
 	flows := s.flows[from] | marks
-	if !r.Leaves() {
+	if !r.Duplicate {
 		flows++
 		s.packets[from] = addSaturating(s.packets[from], r.Packets)
 		s.bytes[from] = addSaturating(s.bytes[from], r.Bytes)
@@ -142,7 +142,7 @@ func special(r *flow.Record) (flags uint8, marks uint32) {
 	if r.Packets|r.Bytes == 0 {
 		marks &^= took
 	}
-	if r.Continues() {
+	if r.Continues {
 		marks &^= begins
 	}
 	return flags, marks

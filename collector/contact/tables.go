@@ -1,6 +1,7 @@
 package contact
 
 import (
+	"net/netip"
 	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -10,6 +11,7 @@ import (
 // flusher drains the other. One goroutine may add while another one swaps.
 type Tables struct {
 	full func() // asks for a flush, never waits
+	cfg  Config
 
 	mu       sync.Mutex // guards all below
 	swapped  sync.Cond  // signals that Swap took the table
@@ -31,20 +33,22 @@ type Counts struct {
 	Late    uint64 // of those, moved out of a slice that was over
 	Limited uint64 // dropped, as their exporter may not begin another contact
 	Waiting uint64 // in the table now
+
+	Contacts int // the same, in contacts
 }
 
 // NewTables returns two empty tables, which no record of a slice ≤ ended enters.
 // full is called when a flush is due; it must not wait.
 func NewTables(cfg Config, limits Limits, ended flow.Slice, full func()) *Tables {
-	t := &Tables{full: full, table: New(cfg), spare: New(cfg), accounts: accounts{limits: limits}, ended: ended}
+	t := &Tables{full: full, cfg: cfg, table: New(cfg), spare: New(cfg), accounts: accounts{limits: limits}, ended: ended}
 	t.swapped.L = &t.mu
 	return t
 }
 
 // Add adds records, of which each has its slice, as far as their exporters'
 // limits go; beyond these, only records whose contact is in the table already.
-// Records of a slice that is over count into the next one. While both tables are
-// full, Add waits.
+// Records of a slice that is over count into the next one. While nobody takes a full
+// table, it grows; at Config.Most contacts, Add waits.
 func (t *Tables) Add(records []flow.Record, slices []flow.Slice, spans []flow.Span, nowMS int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -82,13 +86,24 @@ func (t *Tables) addAll(runs []run, records []flow.Record, slices []flow.Slice, 
 		if t.table.Full() {
 			t.full()
 		}
-		if at < end {
+		if at < end && (t.spent() || !t.table.Grow()) {
 			// The flusher is draining the other table, which takes tens of
 			// milliseconds whatever the log does; the socket's buffer holds
 			// what arrives meanwhile.
 			t.swapped.Wait()
 		}
 	}
+}
+
+// spent reports whether the table may not grow.
+func (t *Tables) spent() bool { return t.table.Len() >= t.cfg.Most || t.table.Records() > maxRecords/2 }
+
+// Spent reports whether the table has as many contacts or records as it may hold, so that
+// it has to be taken.
+func (t *Tables) Spent() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.spent()
 }
 
 // add adds records to the table and returns how many it took.
@@ -142,9 +157,22 @@ func (t *Tables) addKnown(from *account, record []flow.Record, slice []flow.Slic
 		return
 	}
 	t.counts.Limited++
+	from.cutMS = from.heardMS
 	if from.stranger {
 		from.sinceMS = from.heardMS
 	}
+}
+
+// Limited appends the exporters that lost records to their limits in the last ten minutes.
+func (t *Tables) Limited(to []netip.Addr, nowMS int64) []netip.Addr {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for from, e := range t.accounts.exporters {
+		if nowMS-e.cutMS < knownAfter.Milliseconds() {
+			to = append(to, from)
+		}
+	}
+	return to
 }
 
 // OnWritten says what to call when the records that were added until now are in
@@ -173,8 +201,12 @@ func (t *Tables) Swap(ended flow.Slice) (table *Table, late uint64, written func
 	return table, late, t.written
 }
 
-// GiveBack returns a table that was drained.
+// GiveBack returns a table that was drained. One that has grown is let go when its
+// contacts would have had room in a new one: until then it would only grow again.
 func (t *Tables) GiveBack(table *Table) {
+	if table.grown && table.held < t.cfg.IPv4/4*3 {
+		table = New(t.cfg)
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.spare = table
@@ -185,6 +217,6 @@ func (t *Tables) Counts() Counts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c := t.counts
-	c.Waiting = t.table.Records()
+	c.Waiting, c.Contacts = t.table.Records(), t.table.Len()
 	return c
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/huge"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // table is an open-addressed hash table with linear probing. An eighth of it
@@ -19,8 +20,7 @@ type table[K comparable] struct {
 	used  int
 
 	pend [wide]pending[K]
-	n    int   // of pend
-	sink uint8 // keeps the touching loads alive
+	n    int // of pend
 }
 
 // pending is a record between the passes.
@@ -39,27 +39,37 @@ func (t *table[K]) init(n int) {
 	t.shift = uint(64 - log)
 }
 
+// grow makes the slots twice as many. Contacts move to where they are in the same order,
+// so that the memory is read and written from its begin to its end.
+func (t *table[K]) grow(hash func(*slot[K]) uint64) {
+	slots, tags := t.slots, t.tags
+	t.init(2 * len(slots))
+	mask := uint64(len(t.tags) - 1)
+	for at, tag := range tags {
+		if tag == 0 {
+			continue
+		}
+		i := hash(&slots[at]) >> t.shift
+		for t.tags[i&mask] != 0 {
+			i++
+		}
+		t.slots[i&mask], t.tags[i&mask] = slots[at], tag
+	}
+}
+
 // tagOf returns bits of a hash that do not choose the slot.
 func tagOf(hash uint64) uint8 { return uint8(hash) | 1 }
 
 // add counts the pending records and returns the set of those that began a
-// contact, by their numbers. Each pass is as short as can be: cache misses
-// overlap only within the few hundred instructions that a processor looks ahead,
-// and only up to a branch that waits for one of them.
+// contact, by their numbers. Each pass is as short as can be, and asks for the memory
+// that the next one needs.
 func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64, known uint32) (fresh uint64) {
 	pend := t.pend[:t.n]
 	t.n = 0
-	sink := uint8(0) // in a register: the field would be written for each
-	for i := range pend {
-		sink += t.tags[pend[i].hash>>t.shift]
-	}
 	for i := range pend {
 		pend[i].at = t.search(pend[i].hash)
+		prefetch.Value(&t.slots[pend[i].at])
 	}
-	for i := range pend {
-		sink += t.slots[pend[i].at].proto
-	}
-	t.sink = sink
 	for i := range pend {
 		p := &pend[i]
 		s := t.slot(p, slices[p.record])

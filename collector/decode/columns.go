@@ -8,7 +8,7 @@ import (
 )
 
 // chunk is how many records are decoded at a time: their columns and the
-// records themselves (88 bytes each) stay in the first-level cache.
+// records themselves (96 bytes each) stay in the first-level cache.
 const chunk = 64
 
 // columns hold the values of a chunk that are no part of a flow record.

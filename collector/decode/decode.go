@@ -3,12 +3,13 @@
 //
 // A datagram passes through these files, from the first to the last:
 //
-//	decode.go     which protocol it speaks
-//	message.go    its header: exporter, transport session, observation domain
+//	message.go    its steps, the same for all protocols
+//	header.go     which protocol it speaks, and what its header says
+//	exporter.go   whose it is: exporter, transport session, observation domain
 //	sets.go       the sets of a v9 or IPFIX message, one after the other
 //	templates.go  a template set teaches how to read data sets
 //	records.go    a data set becomes flow records
-//	columns.go    the fields of a record, then what they mean: headers.go,
+//	columns.go    the fields of a record, then what they mean: frames.go,
 //	              translated.go, times.go, counters.go, sampling.go; nat.go for
 //	              the port blocks of a NAT
 //
@@ -19,7 +20,6 @@
 package decode
 
 import (
-	"encoding/binary"
 	"net/netip"
 	"sync"
 
@@ -152,26 +152,6 @@ func (d *Decoder) withSlack(pkt []byte) []byte {
 		d.datagram = make([]byte, 0, max(len(pkt), 9216)+slack)
 	}
 	return append(d.datagram[:0], pkt...)
-}
-
-// decode decodes the datagram b by its version. It returns why the datagram was
-// refused, or accepted.
-func (m *message) decode(b []byte) Reason {
-	if len(b) < 4 {
-		return TooShort
-	}
-	switch binary.BigEndian.Uint16(b) {
-	case 5:
-		return m.netflow5(b)
-	case 9:
-		return m.netflow9(b)
-	case 10:
-		return m.ipfix(b)
-	}
-	if binary.BigEndian.Uint32(b) == 5 {
-		return m.sflow(b)
-	}
-	return UnknownVersion
 }
 
 // Adopt appends a record that another collector has decoded to dst and returns

@@ -8,49 +8,33 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-const (
-	header5 = 24
-	record5 = 48
-)
+// record5 is the length of a NetFlow v5 record.
+const record5 = 48
 
-// netflow5 decodes a NetFlow v5 datagram. Its count is believed only as far as
+// netflow5 decodes the records of a NetFlow v5 datagram. Their count is believed only as far as
 // the datagram goes.
-func (m *message) netflow5(b []byte) Reason {
-	if len(b) < header5 {
-		return TooShort
+func (m *message) netflow5(b []byte) {
+	count := min(int(m.count), len(b)/record5)
+	if count == 0 {
+		return
 	}
-	m.version = 5
-	m.uptime = binary.BigEndian.Uint32(b[4:])
-	m.exportMS = int64(binary.BigEndian.Uint32(b[8:]))*1000 + int64(binary.BigEndian.Uint32(b[12:])/1e6)
-	m.sequence = binary.BigEndian.Uint32(b[16:])
-	m.domainID = uint32(binary.BigEndian.Uint16(b[20:]))
-	told := uint32(binary.BigEndian.Uint16(b[22:]))
+	m.records = uint32(count)
+	told := uint32(m.sampling)
 	if !m.cfg.V5RawSampling {
 		told &= 1<<14 - 1
-	}
-	m.acceptFrom(0)
-	count, fit := int(binary.BigEndian.Uint16(b[2:])), (len(b)-header5)/record5
-	if count > fit {
-		m.exporter.drop(MessageTruncated, 1)
-		count = fit
-	}
-	m.follow(uint32(count))
-	if count == 0 {
-		return accepted
 	}
 	m.exporter.Sampling = m.exporter.rule.rate(told)
 	before := len(m.flows)
 	m.flows = slices.Grow(m.flows, count)[:before+count]
-	m.records5(m.flows[before:], b[header5:], m.exporter.Sampling)
-	if binary.BigEndian.Uint64(b[header5+24:]) == 0 {
-		m.setUntimed5(m.flows[before:], b[header5:])
+	empty := m.records5(m.flows[before:], b, m.exporter.Sampling)
+	if binary.BigEndian.Uint64(b[24:]) == 0 {
+		m.setUntimed5(m.flows[before:], b)
 	}
 	m.stats.DataRecords += uint64(count)
-	if m.empty5 {
+	if empty {
 		m.flows = m.flows[:before+len(m.withTraffic(m.flows[before:], nil))]
 	}
 	m.exporter.Records += uint64(len(m.flows) - before)
-	return accepted
 }
 
 // setUntimed5 lets the flows of a message end at its export time, if none of the records that
@@ -67,8 +51,8 @@ func (m *message) setUntimed5(flows []flow.Record, b []byte) {
 	}
 }
 
-// records5 reads the v5 records that b begins with.
-func (h *header) records5(flows []flow.Record, b []byte, rate uint32) {
+// records5 reads the v5 records that b begins with, and reports whether one has no packet.
+func (h *header) records5(flows []flow.Record, b []byte, rate uint32) (empty bool) {
 	be := binary.BigEndian
 	uptime, exportMS, domain, factor := h.uptime, h.exportMS, h.domainID, uint64(rate)
 	least := uint64(math.MaxUint64)
@@ -90,7 +74,7 @@ func (h *header) records5(flows []flow.Record, b []byte, rate uint32) {
 		r.SrcPort, r.DstPort = be.Uint16(p[32:]), be.Uint16(p[34:])
 		r.Proto, r.TCPFlags = p[38], p[37]
 		r.Direction = flow.DirectionUnknown
-		r.Version = 5
+		r.Version, r.Marks = version5, flow.Marks{}
 	}
-	h.empty5 = least == 0
+	return least == 0
 }

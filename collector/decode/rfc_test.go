@@ -238,7 +238,12 @@ func TestDirections(t *testing.T) {
 	f(239, 1, flow.FromCaller, flow.ToCaller)
 	f(239, 2, flow.ToCaller, flow.FromCaller)
 	f(239, 3, unknown, unknown)
-	f(61, 1, flow.FromCaller|8, flow.ToCaller) // it leaves the router, and its answer enters
+	f(61, 1, flow.FromCaller, flow.ToCaller)
+	egress := set(2, templateRecord(256, with(pair4, field{id: 2, length: 4}, field{2, 4, reverse}, field{id: 61, length: 1})...))
+	both := decode.New(decode.Config{}).Decode(nil, netip.IPv6Loopback(), packet10(header{secs: secs}, egress, set(256, bytes4, u32(3), u32(2), u8(1))), 0)
+	if len(both) != 2 || !both[0].Leaves() || both[1].Leaves() {
+		t.Errorf("a biflow at egress: got %+v, want that it leaves the router, and its answer enters", both)
+	}
 	for _, value := range []byte{2, 3, 4, 255} {
 		x := newTester(t, decode.Config{})
 		tpl := set(2, templateRecord(256, with(pair4, field{id: 61, length: 1})...))

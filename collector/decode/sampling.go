@@ -159,3 +159,17 @@ func multiply(n uint64, rate uint32) uint64 {
 	}
 	return low
 }
+
+// single appends a record that stands alone. told is the sampling rate that the
+// exporter tells for it, 0 for none.
+func (m *message) single(r *flow.Record, told uint32) {
+	if r.Src.IsZero() || r.Dst.IsZero() {
+		m.exporter.drop(NoAddress, 1)
+		return
+	}
+	rate := m.exporter.rule.rate(told)
+	m.exporter.Sampling = rate
+	upscale(r, rate)
+	m.exporter.Records++
+	m.flows = append(m.flows, *r)
+}

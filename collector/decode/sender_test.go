@@ -134,7 +134,7 @@ func TestTemplateChanges(t *testing.T) {
 			restart(c, r)
 			return c.data(r, 500)
 		})
-		f("restarted after the collector's clock was ahead", func(c *scene, r *router, random *rand.Rand) int {
+		f("restarted after the collector's clock was ahead", func(c *scene, r *router, _ *rand.Rand) int {
 			c.second += 1e6
 			wrong := c.data(r, 10)
 			c.second -= 1e6
@@ -148,7 +148,7 @@ func TestTemplateChanges(t *testing.T) {
 			c.forge(random, r, 2)
 			return c.data(r, 100)
 		})
-		f("a forger who goes on", func(c *scene, r *router, random *rand.Rand) int {
+		f("a forger who goes on", func(c *scene, r *router, _ *rand.Rand) int {
 			forger := router{version: version, port: 5000, number: 7, boot: secs, layout: 1}
 			wrong := 0
 			for range 100 {

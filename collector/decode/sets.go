@@ -11,43 +11,6 @@ const (
 	setBytes  = 32 // a set of one flow record seldom has less
 )
 
-// netflow9 decodes a NetFlow v9 message (RFC 3954 §5.1).
-func (m *message) netflow9(b []byte) Reason {
-	const size = 20
-	if len(b) < size {
-		return TooShort
-	}
-	m.version = template.V9
-	m.count = uint32(binary.BigEndian.Uint16(b[2:]))
-	m.uptime = binary.BigEndian.Uint32(b[4:])
-	m.exportMS = int64(binary.BigEndian.Uint32(b[8:])) * 1000
-	m.sequence = binary.BigEndian.Uint32(b[12:])
-	m.domainID = binary.BigEndian.Uint32(b[16:])
-	m.acceptFrom(0)
-	m.sets(b[size:])
-	m.follow(1)
-	return accepted
-}
-
-// ipfix decodes an IPFIX message (RFC 7011 §3.1).
-func (m *message) ipfix(b []byte) Reason {
-	const size = 16
-	if len(b) < size {
-		return TooShort
-	}
-	m.version = template.IPFIX
-	m.exportMS = int64(binary.BigEndian.Uint32(b[4:])) * 1000
-	m.sequence = binary.BigEndian.Uint32(b[8:])
-	m.domainID = binary.BigEndian.Uint32(b[12:])
-	m.acceptFrom(0)
-	if int(binary.BigEndian.Uint16(b[2:])) > len(b) {
-		m.exporter.drop(MessageTruncated, 1)
-	}
-	m.sets(b[size:])
-	m.follow(m.records)
-	return accepted
-}
-
 // sets decodes all sets of a message: exporters err in either direction when
 // they tell their number (v9) or the message's length (IPFIX).
 func (m *message) sets(b []byte) {

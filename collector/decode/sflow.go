@@ -2,14 +2,10 @@ package decode
 
 import (
 	"encoding/binary"
-	"hash/maphash"
 
 	"github.com/flowhound/flowhound/collector/decode/packet"
 	"github.com/flowhound/flowhound/internal/flow"
 )
-
-// versionSFlow stands for sFlow version 5 where 5 alone means NetFlow.
-const versionSFlow = flow.VersionSFlow
 
 // Sample and record formats of enterprise 0 (sFlow version 5, §5).
 const (
@@ -23,34 +19,10 @@ const (
 	recordIPv6   = 4
 )
 
-// agentSeed makes 64 bits of an agent's address: they only keep its sequence
-// apart from other agents' that send from the same exporter.
-var agentSeed = maphash.MakeSeed()
-
-// sflow decodes an sFlow version 5 datagram. Counts in it are believed only as
+// samples decodes the samples of an sFlow datagram. Counts in it are believed only as
 // far as the datagram goes.
-func (m *message) sflow(b []byte) Reason {
-	w := words{b: b[4:]}
-	size := uint32(0)
-	switch w.next() {
-	case 1:
-		size = 4
-	case 2:
-		size = 16
-	default:
-		if w.short {
-			return TooShort
-		}
-		return BadAgent
-	}
-	agent := w.take(size)
-	m.version = versionSFlow
-	m.domainID, m.sequence, m.uptime = w.next(), w.next(), w.next()
-	samples := w.next()
-	if w.short {
-		return TooShort
-	}
-	m.acceptFrom(maphash.Bytes(agentSeed, agent) | 1)
+func (m *message) samples(b []byte) {
+	w, samples := words{b: b}, m.count
 	for ; samples > 0 && len(w.b) > 0; samples-- {
 		format := w.next()
 		body := w.take(w.next())
@@ -62,8 +34,6 @@ func (m *message) sflow(b []byte) Reason {
 	if w.short || samples > 0 {
 		m.exporter.drop(SampleMalformed, 1)
 	}
-	m.follow(1)
-	return accepted
 }
 
 // sample decodes one sample.

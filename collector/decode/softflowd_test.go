@@ -7,7 +7,6 @@ import (
 	"math/rand"
 	"net"
 	"net/netip"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -36,14 +35,7 @@ func softflowd(t *testing.T, n int) (messages [][]byte) {
 		flows = append(flows, r)
 	}
 	file := filepath.Join(t.TempDir(), "traffic.pcap")
-	f, err := os.Create(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := exporter.WriteTraffic(f, slices.Values(flows), 1); err != nil {
-		t.Fatal(err)
-	}
-	if err := f.Close(); err != nil {
+	if _, err := exporter.WriteTraffic(file, flows, 1); err != nil {
 		t.Fatal(err)
 	}
 	sink, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.MustParseAddrPort("127.0.0.1:0")))

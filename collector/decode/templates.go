@@ -85,20 +85,6 @@ func (m *message) withdraw(rec template.Record) error {
 	return nil
 }
 
-// decodeWaiting decodes the data sets that waited for t.
-func (m *message) decodeWaiting(t *template.Template) {
-	m.expireWaiting()
-	for _, w := range m.take(t.Key) {
-		m.stats.HeldSets--
-		// Its records have the times of their own message, and do not count
-		// for the sequence number of this one.
-		now, carried := m.header, m.carried
-		m.header = w.header
-		m.dataSet(t, w.body)
-		m.header, m.carried = now, carried
-	}
-}
-
 func reasonOf(err error) Reason {
 	switch {
 	case errors.Is(err, template.ErrWithdrawal):

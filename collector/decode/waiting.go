@@ -80,6 +80,20 @@ func (s *session) dropWaiting(n int) {
 	s.exporter.drop(NoTemplate, n)
 }
 
+// decodeWaiting decodes the data sets that waited for t.
+func (m *message) decodeWaiting(t *template.Template) {
+	m.expireWaiting()
+	for _, w := range m.take(t.Key) {
+		m.stats.HeldSets--
+		// Its records have the times of their own message, and do not count
+		// for the sequence number of this one.
+		now, carried := m.header, m.carried
+		m.header = w.header
+		m.dataSet(t, w.body)
+		m.header, m.carried = now, carried
+	}
+}
+
 // take removes the sets that wait for a template of the message at hand, and returns
 // them. Where several exporters share the domain, those of others go on waiting.
 func (m *message) take(key template.Key) (taken []*waitingSet) {

@@ -21,6 +21,12 @@ const (
 	adviseCapture  = "Capture its packets, and look at what flowhound decode says of them."
 )
 
+// What to say of an exporter that begins too many contacts.
+const (
+	overLimit   = "Some of its records are dropped: it tells of more new pairs of hosts than it may. "
+	adviseLimit = "Unless its flows are forged, raise its new_contacts."
+)
+
 // Bounds from which on an exporter needs a look though its records are read.
 const (
 	mostLost = 0.01 // share; the alert FlowHoundExportLost has the same

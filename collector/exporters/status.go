@@ -41,10 +41,10 @@ type Status struct {
 }
 
 // Status returns what is known about each exporter, the busiest first. known are
-// those whose packets were decoded. Those of which nothing comes are listed too:
-// sources whose datagrams were refused lately, and configured exporters that are
-// silent.
-func (r *Registry) Status(known []decode.Exporter, nowMS int64) []Status {
+// those whose packets were decoded, limited those that began too many contacts.
+// Those of which nothing comes are listed too: sources whose datagrams were refused
+// lately, and configured exporters that are silent.
+func (r *Registry) Status(known []decode.Exporter, limited []netip.Addr, nowMS int64) []Status {
 	l := statusList{nowMS: nowMS, exporters: r.List(), all: []Status{}, index: map[netip.Addr]int{}}
 	r.mu.Lock()
 	for _, e := range known {
@@ -53,6 +53,9 @@ func (r *Registry) Status(known []decode.Exporter, nowMS int64) []Status {
 		l.add(e.Address, s, e.LastSeenMS)
 	}
 	r.mu.Unlock()
+	for _, addr := range limited {
+		l.adviseLimited(addr)
+	}
 	for _, s := range r.refused.list(nowMS) {
 		l.addRefused(s)
 	}
@@ -85,6 +88,18 @@ func (l *statusList) add(addr netip.Addr, s Status, seenMS int64) {
 	}
 	l.index[addr] = len(l.all)
 	l.all = append(l.all, s)
+}
+
+// adviseLimited says that an exporter loses records to its limit, unless it has a worse problem.
+func (l *statusList) adviseLimited(addr netip.Addr) {
+	i, ok := l.index[addr]
+	switch {
+	case !ok || l.all[i].Problem != "":
+	case l.all[i].Configured:
+		l.all[i].Advice = overLimit + adviseLimit
+	default:
+		l.all[i].Advice = overLimit + adviseName
+	}
 }
 
 // minutes says a time as people do: 7 min, 3 h.

@@ -39,7 +39,7 @@ type Config struct {
 	KeepLoopback bool           // keep records of loopback addresses
 	Ignore       []netip.Prefix // drop records of these hosts
 	// CountEgress gives records of packets that leave a router the same weight
-	// as all others; else they only tell that two hosts talked.
+	// as all others; else they are duplicates.
 	CountEgress bool
 	// Host cuts an IPv6 address to the bits that tell hosts apart.
 	Host func(flow.Addr) flow.Addr
@@ -85,8 +85,8 @@ func (f *Filter) span(records []flow.Record, kept, at, end int, slices []flow.Sl
 			continue
 		}
 		f.correct(r, nowMS)
-		if f.cfg.CountEgress && r.Leaves() {
-			r.SetLeaves(false)
+		if !f.cfg.CountEgress && r.Leaves() {
+			r.Duplicate = true
 		}
 		slices = append(slices, f.sliceOf(r.EndMS))
 		if kept != i {

@@ -41,9 +41,8 @@ func NewFirstCome(flows int, timeout time.Duration, seed0, seed1 uint64) *FirstC
 	}
 }
 
-// Mark sets the direction of the records of an exporter: to egress, which does not
-// count, if the flow belongs to another exporter; else no record stays egress. A nil
-// table changes nothing.
+// Mark marks the records of an exporter as duplicates whose flow belongs to another one.
+// A nil table changes nothing.
 func (f *FirstCome) Mark(records []flow.Record, from netip.Addr, nowMS int64) {
 	if f == nil {
 		return
@@ -61,7 +60,7 @@ func (f *FirstCome) Mark(records []flow.Record, from netip.Addr, nowMS int64) {
 			_ = f.slots[k>>f.shift].key.Load()
 		}
 		for i := range records[:n] {
-			records[i].SetLeaves(!f.owns(keys[i], owner, uint32(nowMS/1000)))
+			records[i].Duplicate = !f.owns(keys[i], owner, uint32(nowMS/1000))
 		}
 		records = records[n:]
 	}

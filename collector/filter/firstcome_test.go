@@ -27,19 +27,17 @@ func TestFirstComeAgainstMap(t *testing.T) {
 			ms += rng.Int64N(400)
 			who := netip.AddrFrom4([4]byte{192, 0, 2, byte(rng.IntN(3))})
 			r := flow.Record{Src: addr4(10, 0, 0, byte(rng.IntN(5))), Dst: addr4(10, 0, 1, byte(rng.IntN(5))), SrcPort: uint16(rng.IntN(5)), Proto: uint8(rng.IntN(2))}
-			want := uint8(flow.Ingress)
+			want := false
 			if o, ok := model[r]; ok && o.who != who && ms/1000-o.last <= 10 {
-				want = flow.Egress
+				want = true
 			} else {
 				model[r] = owner{who, ms / 1000}
 			}
 			got := []flow.Record{r}
-			if rng.IntN(2) == 0 && want != flow.Egress {
-				got[0].Direction, want = flow.Egress, flow.DirectionUnknown // it counts all the same
-			}
+			got[0].Direction = uint8(rng.IntN(2)) // egress counts all the same
 			f.Mark(got, who, ms)
-			if got[0].Direction != want {
-				t.Fatalf("seed %d step %d: direction %d, want %d", seed, step, got[0].Direction, want)
+			if got[0].Duplicate != want {
+				t.Fatalf("seed %d step %d: duplicate %t, want %t", seed, step, got[0].Duplicate, want)
 			}
 		}
 		if f.Evicted() != 0 {
@@ -57,7 +55,7 @@ func TestFirstComeBounds(t *testing.T) {
 			from := netip.AddrFrom4([4]byte{192, 0, 2, byte(w)})
 			for i := range 20_000 {
 				r := []flow.Record{{Src: addr4(10, byte(w), byte(i>>8), byte(i))}}
-				if f.Mark(r, from, 1_700_000_000_000); r[0].Direction == flow.Egress {
+				if f.Mark(r, from, 1_700_000_000_000); r[0].Duplicate {
 					t.Errorf("flow %d of exporter %d is not its own", i, w)
 				}
 			}

@@ -80,7 +80,7 @@ func Reveal(k *Keys, path string, r Request) ([]Revealed, error) {
 	if r.User == "" || r.Case == "" || r.Reason == "" {
 		return nil, errors.New("reveal: want a user, a case and a reason")
 	}
-	answers := make([]Revealed, len(r.Pseudonyms))
+	answers, entries := make([]Revealed, len(r.Pseudonyms)), make([]entry, len(r.Pseudonyms))
 	for i, name := range r.Pseudonyms {
 		s, g, err := flow.ParsePseudonym(name)
 		if err != nil {
@@ -88,12 +88,25 @@ func Reveal(k *Keys, path string, r Request) ([]Revealed, error) {
 		}
 		a, err := k.Reveal(s, g)
 		answers[i] = Revealed{name, a, err}
+		entries[i] = entry{name, answers[i].outcome()}
 	}
-	if err := appendAudit(path, r, answers); err != nil {
+	if err := appendAudit(path, r, entries); err != nil {
 		return nil, fmt.Errorf("reveal: audit file %s: %w", path, err)
 	}
 	return answers, nil
 }
+
+// Note leaves one line about a use of the keys that shows nobody an address. The request names
+// no pseudonyms, and outcome says what was done.
+func Note(path string, r Request, outcome string) error {
+	if err := appendAudit(path, r, []entry{{outcome: outcome}}); err != nil {
+		return fmt.Errorf("audit file %s: %w", path, err)
+	}
+	return nil
+}
+
+// entry is what an audit line says beside the request.
+type entry struct{ pseudonym, outcome string }
 
 // VerifyAudit checks that each line of the audit file at path is whole and names
 // the hash of the line before, and that none is missing at the end. The error
@@ -201,9 +214,9 @@ func checkLine(line []byte, c Chain) (hash, at string, err error) {
 	return hash, l.Time, nil
 }
 
-// appendAudit adds a line for each answer under an exclusive lock and syncs them
+// appendAudit adds a line for each entry under an exclusive lock and syncs them
 // to disk, then the new head.
-func appendAudit(path string, r Request, answers []Revealed) error {
+func appendAudit(path string, r Request, entries []entry) error {
 	fd, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
 		return cause(err)
@@ -213,6 +226,9 @@ func appendAudit(path string, r Request, answers []Revealed) error {
 		return fmt.Errorf("lock: %w", err)
 	}
 	info, err := fd.Stat()
+	if err == nil {
+		err = atomicfile.Give(fd, filepath.Dir(path))
+	}
 	if err != nil {
 		return cause(err)
 	}
@@ -224,7 +240,7 @@ func appendAudit(path string, r Request, answers []Revealed) error {
 	if err != nil {
 		return err
 	}
-	text, c, err := r.lines(answers, c, end.rest)
+	text, c, err := r.lines(entries, c, end.rest)
 	if err != nil {
 		return err
 	}
@@ -244,10 +260,10 @@ func appendAudit(path string, r Request, answers []Revealed) error {
 
 // lines returns the lines that continue chain c, and the chain with them. The
 // first one notes the rest of a request that died before its line was whole.
-func (r Request) lines(answers []Revealed, c Chain, rest int) (text []byte, _ Chain, err error) {
-	for i, a := range answers {
+func (r Request) lines(entries []entry, c Chain, rest int) (text []byte, _ Chain, err error) {
+	for i, e := range entries {
 		line := auditLine{Seq: c.Lines + 1, Time: r.Time.UTC().Format(time.RFC3339Nano), User: r.User, Case: r.Case,
-			Reason: r.Reason, Pseudonym: a.Pseudonym, Outcome: a.outcome(), Prev: c.Head}
+			Reason: r.Reason, Pseudonym: e.pseudonym, Outcome: e.outcome, Prev: c.Head}
 		if i == 0 && rest > 0 {
 			line.Note = fmt.Sprintf("removed an incomplete line of %d bytes", rest)
 		}

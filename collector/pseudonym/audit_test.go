@@ -63,6 +63,24 @@ func TestRevealMany(t *testing.T) {
 	}
 }
 
+// A note is a line of the same chain, which names no host.
+func TestNote(t *testing.T) {
+	f, path, r := auditFixture(t)
+	if _, err := revealOne(f.Keys, path, r); err != nil {
+		t.Fatal(err)
+	}
+	if err := Note(path, Request{Time: r.Time.Add(time.Second), User: "ada", Case: "league", Reason: "round with isp-b"}, "told 3 names"); err != nil {
+		t.Fatal(err)
+	}
+	if c, err := VerifyAudit(path); err != nil || c.Lines != 2 {
+		t.Errorf("got %+v, %v, want 2 lines", c, err)
+	}
+	text, err := os.ReadFile(path)
+	if err != nil || !strings.Contains(string(text), `"reason":"round with isp-b","pseudonym":"","outcome":"told 3 names"`) {
+		t.Errorf("got %s, %v", text, err)
+	}
+}
+
 func TestRevealLeavesALine(t *testing.T) {
 	f, path, r := auditFixture(t)
 	for range 3 {

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -139,22 +140,6 @@ func ownerOf(info fs.FileInfo) (user, group int) {
 	return os.Geteuid(), os.Getegid()
 }
 
-// handOver gives a new file that root wrote to the owner of the one that it
-// replaces, or of the folder: the service that reads it is another user.
-func handOver(file *os.File, path string) error {
-	if os.Geteuid() != 0 {
-		return nil
-	}
-	info, err := os.Lstat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		info, err = os.Stat(filepath.Dir(path))
-	}
-	if err != nil {
-		return cause(err)
-	}
-	return cause(file.Chown(ownerOf(info)))
-}
-
 // writeKeys puts the keys into a temporary file beside path, on disk, and then
 // in place: by link when there must be none yet, by rename to replace it. So
 // no crash leaves half a key file under that name.
@@ -166,8 +151,8 @@ func writeKeys(path string, keys *Keys, place func(from, to string) error) error
 	}
 	defer os.Remove(tmp.Name())
 	defer tmp.Close()
-	if err := handOver(tmp, path); err != nil {
-		return err
+	if err := atomicfile.Give(tmp, atomicfile.Replaced(path)); err != nil {
+		return cause(err)
 	}
 	text := keys.appendText(nil)
 	defer clear(text)

@@ -9,9 +9,11 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/huge"
 )
@@ -36,7 +38,7 @@ const (
 )
 
 // maxTransaction is the most contacts of one transaction, so that even the
-// widest fit into the log's bounds. A larger flush takes several.
+// widest fit into the log's bounds, and twice if need be. A larger flush takes several.
 const maxTransaction = 3 << 17
 
 // Config says whose flushes are written, and how.
@@ -54,8 +56,9 @@ type Publisher struct {
 	queue    *queue
 	released chan *Flush // as many as one being filled while one is written
 	batcher  batcher
-	arena    []byte // payloads of the transaction at hand
-	last     uint64 // sequence of the newest commit
+	arena    []byte       // payloads of the transaction at hand
+	last     uint64       // sequence of the newest commit
+	pushed   atomic.Int32 // flushes that are neither written nor dropped
 
 	mu     sync.Mutex // guards all below
 	commit wire.Commit
@@ -65,7 +68,7 @@ type Publisher struct {
 // Stats are cumulative, except where they say otherwise.
 type Stats struct {
 	Commits           uint64
-	Contacts, Records uint64 // in the log; contacts are halves
+	Contacts, Records uint64 // in the log; contacts as in [wire.Commit]
 	Errors            uint64 // failed attempts to write
 	DroppedFlushes    uint64
 	DroppedContacts   uint64
@@ -134,8 +137,8 @@ func (p *Publisher) Take() *Flush {
 func (p *Publisher) Release(f *Flush) { p.release(f, false) }
 
 func (p *Publisher) release(f *Flush, written bool) {
-	if f.Done != nil {
-		f.Done(written)
+	for _, tell := range f.Waiting {
+		tell(written)
 	}
 	select {
 	case p.released <- f:
@@ -145,6 +148,7 @@ func (p *Publisher) release(f *Flush, written bool) {
 
 // Push queues a flush. It never waits: if too much does, the oldest flush goes.
 func (p *Publisher) Push(f *Flush) {
+	p.pushed.Add(1)
 	for _, old := range p.queue.push(f) {
 		p.logger.Error("flush dropped: the log has not answered for too long",
 			"contacts", len(old.Contacts), "records", old.Records, "ended", old.Ended)
@@ -153,9 +157,13 @@ func (p *Publisher) Push(f *Flush) {
 			s.DroppedContacts += uint64(len(old.Contacts))
 			s.DroppedRecords += old.Records
 		})
+		p.pushed.Add(-1)
 		p.release(old, false)
 	}
 }
+
+// Busy reports whether a flush that was pushed is not in the log yet.
+func (p *Publisher) Busy() bool { return p.pushed.Load() > 0 }
 
 // End says that no flush follows.
 func (p *Publisher) End() { p.queue.close() }
@@ -171,6 +179,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 		if err := p.write(ctx, f); err != nil {
 			return err
 		}
+		p.pushed.Add(-1)
 		p.release(f, true)
 	}
 }
@@ -200,8 +209,12 @@ func (p *Publisher) transact(ctx context.Context, f *Flush) error {
 	c.Records, c.Late, c.Contacts = f.Records, f.Late, 2*uint64(len(f.Contacts))
 	messages := p.batches(f.Contacts)
 	c.Batches = len(messages)
-	err := p.retry(ctx, func() (err error) {
-		p.last, err = p.append(ctx, append(messages, c.Message()))
+	messages, err := p.forReaders(ctx, append(messages, c.Message()))
+	if err != nil {
+		return err
+	}
+	err = p.retry(ctx, func() (err error) {
+		p.last, err = p.append(ctx, messages)
 		return err
 	})
 	if err != nil {
@@ -214,6 +227,19 @@ func (p *Publisher) transact(ctx context.Context, f *Flush) error {
 	p.stats.Contacts += c.Contacts
 	p.stats.Records += c.Records
 	return nil
+}
+
+// forReaders returns a flush in the form that the log's detectors read.
+func (p *Publisher) forReaders(ctx context.Context, flush []wire.Message) ([]wire.Message, error) {
+	var newest wire.Entry
+	err := p.retry(ctx, func() (err error) {
+		newest, err = p.log.Last(ctx, wire.CloseKey)
+		return err
+	})
+	if err != nil || !wire.FormerRing(newest) {
+		return flush, err
+	}
+	return wire.ForFormerRing(flush), nil
 }
 
 func (p *Publisher) append(ctx context.Context, messages []wire.Message) (uint64, error) {
@@ -229,14 +255,14 @@ func (p *Publisher) append(ctx context.Context, messages []wire.Message) (uint64
 
 // batches encodes the batches of all shards. They are valid until the next call.
 func (p *Publisher) batches(contacts []flow.Contact) (messages []wire.Message) {
-	if n := wire.BatchBytes(2 * len(contacts)); n > cap(p.arena) {
+	if n := wire.BatchBytes(len(contacts)); n > cap(p.arena) {
 		p.arena = huge.Make[byte](n + n/8) // with room for headers and a larger flush
 	}
 	p.arena = p.arena[:0]
 	origin := wire.OriginOf(contacts)
-	p.batcher.deal(contacts, func(s flow.Shard, halves []half) {
+	p.batcher.deal(contacts, func(s flow.Shard, places []place) {
 		start := len(p.arena)
-		p.arena = p.batcher.encode(p.arena, s, origin, contacts, halves)
+		p.arena = p.batcher.encode(p.arena, s, origin, contacts, places)
 		messages = append(messages, wire.Message{Key: wire.BatchKey(s), Payload: p.arena[start:len(p.arena):len(p.arena)]})
 	})
 	return messages
@@ -245,9 +271,10 @@ func (p *Publisher) batches(contacts []flow.Contact) (messages []wire.Message) {
 // retry calls f until it succeeds, the collector was replaced or ctx ends, with
 // growing pauses.
 func (p *Publisher) retry(ctx context.Context, f func() error) error {
-	var logged time.Time
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
-		err := f()
+	warning := again.Every(logEvery)
+	var err error
+	_ = again.Until(ctx, firstPause, lastPause, func() bool {
+		err = f()
 		p.count(func(s *Stats) {
 			switch {
 			case err == nil:
@@ -259,18 +286,14 @@ func (p *Publisher) retry(ctx context.Context, f func() error) error {
 			s.Errors++
 		})
 		if err == nil || errors.Is(err, ErrReplaced) {
-			return err
+			return true
 		}
-		if time.Since(logged) > logEvery {
-			logged = time.Now()
+		if warning.Due() {
 			p.logger.Warn("log does not take a flush, trying again", "err", err)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return err
-		}
-	}
+		return false
+	})
+	return err
 }
 
 func (p *Publisher) count(f func(*Stats)) {

@@ -44,8 +44,8 @@ func flushOf(rng *rand.Rand, id, n int) *Flush {
 	return f
 }
 
-// flushes returns the numbers of the contacts that the log tells, both halves,
-// ascending, and its commits. It fails if a flush is not whole.
+// flushes returns the numbers of the contacts that the log tells, ascending, and its
+// commits. It fails if a flush is not whole.
 func flushes(t *testing.T, l *memlog.Log) (ids []int, commits []wire.Commit) {
 	t.Helper()
 	var batches []flow.Contact
@@ -64,7 +64,7 @@ func flushes(t *testing.T, l *memlog.Log) (ids []int, commits []wire.Commit) {
 			t.Fatal(err)
 		}
 		c := m.(wire.Commit)
-		if n != c.Batches || uint64(len(batches)) != c.Contacts {
+		if n != c.Batches || 2*uint64(len(batches)) != c.Contacts {
 			t.Fatalf("flush %d: %d batches with %d contacts, want %d with %d", c.Flush, n, len(batches), c.Batches, c.Contacts)
 		}
 		for _, k := range batches {
@@ -77,7 +77,7 @@ func flushes(t *testing.T, l *memlog.Log) (ids []int, commits []wire.Commit) {
 }
 
 // Whichever calls of the log fail, with their effect or without, each contact is
-// written for both its ends once.
+// written once.
 func TestFaults(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for seed := range uint64(50) {
@@ -92,7 +92,7 @@ func TestFaults(t *testing.T) {
 				p.Push(flushOf(rng, i*contacts, contacts))
 			}
 			for id := range count * contacts {
-				want = append(want, id, id)
+				want = append(want, id)
 			}
 			p.End()
 			if err := p.Run(t.Context()); err != nil {
@@ -101,17 +101,16 @@ func TestFaults(t *testing.T) {
 			l.SetFault(nil)
 			got, commits := flushes(t, l)
 			if !slices.Equal(got, want) || commits[len(commits)-1].Flush != count+1 {
-				t.Errorf("seed %d: %d halves in %d commits, want %d in %d", seed, len(got), len(commits), len(want), count+1)
+				t.Errorf("seed %d: %d contacts in %d commits, want %d in %d", seed, len(got), len(commits), len(want), count+1)
 			}
-			if _, s := p.State(); s.Commits != count || s.Contacts != uint64(len(want)) || s.Errors == 0 && seed == 0 || !s.FailingSince.IsZero() {
+			if _, s := p.State(); s.Commits != count || s.Contacts != 2*uint64(len(want)) || s.Errors == 0 && seed == 0 || !s.FailingSince.IsZero() {
 				t.Errorf("seed %d: stats %+v", seed, s)
 			}
 		}
 	})
 }
 
-// A flush larger than a transaction takes several; only the last ends a slice,
-// and both halves of a contact are in the same one.
+// A flush larger than a transaction takes several; only the last ends a slice.
 func TestLargeFlush(t *testing.T) {
 	l := memlog.New()
 	p := start(t, l, testConfig)
@@ -123,8 +122,8 @@ func TestLargeFlush(t *testing.T) {
 		t.Fatal(err)
 	}
 	ids, commits := flushes(t, l)
-	if len(ids) != 2*(maxTransaction+10) || len(commits) != 3 {
-		t.Fatalf("%d halves in %d commits", len(ids), len(commits))
+	if len(ids) != maxTransaction+10 || len(commits) != 3 {
+		t.Fatalf("%d contacts in %d commits", len(ids), len(commits))
 	}
 	one, two := commits[1], commits[2]
 	if one.Ended != 0 || one.Contacts != 2*maxTransaction || two.Ended != 6 || two.Records != f.Records || two.Late != 3 {
@@ -152,7 +151,7 @@ func TestReplaced(t *testing.T) {
 	if err := run(second, 6); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("the second: got %v", err)
 	}
-	if ids, _ := flushes(t, l); !slices.Equal(ids, []int{0, 0, 1, 1, 2, 2, 6, 6, 7, 7, 8, 8}) {
+	if ids, _ := flushes(t, l); !slices.Equal(ids, []int{0, 1, 2, 6, 7, 8}) {
 		t.Errorf("got contacts %d", ids)
 	}
 }
@@ -177,17 +176,73 @@ func TestQueueIsBounded(t *testing.T) {
 	var written []bool
 	for i := range 4 {
 		f := flushOf(rng, 10*i, 10)
-		f.Done = func(ok bool) { written = append(written, ok) }
+		f.Waiting = append(f.Waiting, func(ok bool) { written = append(written, ok) })
 		p.Push(f)
 	}
 	p.End()
 	if err := p.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if ids, _ := flushes(t, l); len(ids) != 40 || ids[0] != 20 || !slices.Equal(written, []bool{false, false, true, true}) {
-		t.Errorf("got %d halves from contact %d on, written %t", len(ids), ids[0], written)
+	if ids, _ := flushes(t, l); len(ids) != 20 || ids[0] != 20 || !slices.Equal(written, []bool{false, false, true, true}) {
+		t.Errorf("got %d contacts from contact %d on, written %t", len(ids), ids[0], written)
 	}
 	if _, s := p.State(); s.DroppedFlushes != 2 || s.DroppedContacts != 20 || s.DroppedRecords != 20 {
 		t.Errorf("stats: %+v", s)
 	}
+}
+
+// Detectors of release ec259b1 that share the graph get each contact for both its ends;
+// one that has the graph alone, and those of today, get it once.
+func TestFormerRing(t *testing.T) {
+	ring := wire.Close{Slice: 6, Members: []wire.Member{{Name: "a"}, {Name: "b"}}, Owners: make([]byte, flow.Shards)}
+	today := ring
+	today.Once = true
+	f := func(what string, newest wire.Close, times int) {
+		t.Helper()
+		l := memlog.New()
+		if _, err := l.Append(t.Context(), 0, newest.Message()); err != nil {
+			t.Fatal(err)
+		}
+		p := start(t, l, testConfig)
+		sent := flushOf(rand.New(rand.NewPCG(1, 1)), 0, 300)
+		want := map[flow.Contact]int{}
+		for _, c := range sent.Contacts {
+			if times == 2 || c.Local.Compare(c.Remote) < 0 {
+				want[c]++
+			}
+			if times == 2 || c.Local.Compare(c.Remote) > 0 {
+				want[c.Flip()]++
+			}
+		}
+		p.Push(sent)
+		p.End()
+		if err := p.Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		batches := 0
+		for _, e := range l.Entries() {
+			if s, ok := e.Shard(); ok {
+				contacts, err := wire.ReadBatch(e.Payload, s, nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, c := range contacts {
+					want[c]--
+				}
+				batches++
+			}
+		}
+		for c, n := range want {
+			if n != 0 {
+				t.Fatalf("%s: contact %+v: %+d times too few", what, c, n)
+			}
+		}
+		last, err := wire.ReadControl(l.Entries()[len(l.Entries())-1].Message)
+		if c, ok := last.(wire.Commit); !ok || c.Batches != batches || c.Contacts != 600 {
+			t.Errorf("%s: the flush ends with %+v, %v, want %d batches", what, last, err, batches)
+		}
+	}
+	f("a detector alone", wire.Close{Slice: 6}, 1)
+	f("a ring of ec259b1", ring, 2)
+	f("a ring of today", today, 1)
 }

@@ -2,7 +2,6 @@ package publish
 
 import (
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -11,27 +10,27 @@ import (
 
 // Flush is what a collector took from its tables at one time.
 type Flush struct {
-	Contacts   []flow.Contact // one half each, pseudonymised
+	Contacts   []flow.Contact // pseudonymised, whichever host is Local
 	Generation flow.Generation
 	Ended      flow.Slice // the newest slice that is over by the clock
 	Records    uint64     // flow records in the contacts
 	Late       uint64     // of those, moved out of an ended slice
 	AtMS       int64      // when it was taken, Unix milliseconds
-	// Done is called once, with whether the flush is in the log or was dropped;
-	// nil if nobody waits.
-	Done func(written bool)
+	Last       bool       // the collector stops: nothing is dropped for it
+	// Waiting are called once each, with whether the flush is in the log or was dropped.
+	Waiting []func(written bool)
 }
 
-// Grow makes room for n more contacts.
+// Grow makes room for n more contacts, and for the next flush, which may be a little larger.
 func (f *Flush) Grow(n int) {
-	if len(f.Contacts)+n > cap(f.Contacts) {
-		f.Contacts = huge.Advise(slices.Grow(f.Contacts, n))
+	if n += len(f.Contacts); n > cap(f.Contacts) {
+		f.Contacts = append(huge.Make[flow.Contact](n + n/4)[:0], f.Contacts...)
 	}
 }
 
 // queue holds flushes between the collector, which never waits, and the
 // publisher, which waits for the log. Beyond its limit the oldest flush goes,
-// whole: half a flush would be half a contact.
+// whole.
 type queue struct {
 	limit int           // contacts
 	ready chan struct{} // capacity 1
@@ -53,7 +52,7 @@ func (q *queue) push(f *Flush) (dropped []*Flush) {
 	defer q.mu.Unlock()
 	q.flushes = append(q.flushes, f)
 	q.contacts += len(f.Contacts)
-	for q.contacts > q.limit && len(q.flushes) > 1 {
+	for q.contacts > q.limit && len(q.flushes) > 1 && !f.Last {
 		dropped = append(dropped, q.take())
 	}
 	q.signal()

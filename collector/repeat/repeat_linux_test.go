@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -152,7 +151,7 @@ func TestNfcapd(t *testing.T) {
 	nfcapd, at := peer.Need(t, "nfcapd"), peer.FreeUDP(t)
 	// With -E it prints which exporters it hears.
 	collector := exec.CommandContext(t.Context(), nfcapd, "-E", "-b", at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "-w", t.TempDir(), "-t", "3600")
-	var printed output
+	var printed peer.Said
 	collector.Stdout, collector.Stderr = &printed, &printed
 	if err := collector.Start(); err != nil {
 		t.Fatal(err)
@@ -173,24 +172,6 @@ func TestNfcapd(t *testing.T) {
 	r.Close()
 	_ = collector.Process.Signal(syscall.SIGTERM)
 	_ = collector.Wait()
-}
-
-// output is what a running program prints.
-type output struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.Write(p)
-}
-
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.b.String()
 }
 
 // netflow5 returns a NetFlow v5 datagram with one flow record.

@@ -1,7 +1,6 @@
 package template
 
 import (
-	"bytes"
 	"iter"
 
 	"github.com/flowhound/flowhound/collector/template/lru"
@@ -96,39 +95,10 @@ func (c *Cache) Sent() iter.Seq2[*Template, int64] {
 	}
 }
 
-// lookup returns the template that holds for the sender of key, or nil, and
-// marks it as used.
-func (c *Cache) lookup(key Key) *entry {
-	if key == c.lastKey {
-		return c.last
-	}
-	e, ok := c.templates.Get(key)
-	if !ok && key.sender != 0 {
-		e, ok = c.templates.Get(key.forAll())
-	}
-	if !ok {
-		return nil
-	}
-	c.lastKey, c.last = key, e
-	return e
-}
-
 // forAll returns the key of the template that holds for all senders.
 func (k Key) forAll() Key {
 	k.sender = 0
 	return k
-}
-
-// repeats reports whether a record is the template that is kept under key. If
-// so, the template is marked as used and sure.
-func (c *Cache) repeats(key Key, rec Record, nowMS int64, uptimeMS uint32) bool {
-	c.lastKey = Key{}
-	e, ok := c.templates.Get(key)
-	if !ok || e.template.Options != rec.Options || !bytes.Equal(e.template.Raw, rec.Bytes) {
-		return false
-	}
-	e.sentMS, e.uptimeMS, e.stale = nowMS, uptimeMS, false
-	return true
 }
 
 // put keeps a template. changed says that it replaced another, evicted that the

@@ -1,5 +1,7 @@
 package template
 
+import "bytes"
+
 // Domain is an observation domain of a transport session: template ids mean
 // nothing outside of it (RFC 7011 §2).
 //
@@ -80,11 +82,21 @@ func (d *Domain) key(id uint16, sender uint8) Key {
 // Lookup returns the template of a data set in the message at hand, or nil, and
 // marks it as used.
 func (d *Domain) Lookup(id uint16) *Template {
-	e := d.cache.lookup(d.key(id, d.current))
-	if e == nil || d.uptimeMS < e.uptimeMS && d.startedAfter(e) {
+	c := d.cache
+	if key := d.key(id, d.current); key != c.lastKey {
+		e, ok := c.templates.Get(key)
+		if !ok && key.sender != 0 {
+			e, ok = c.templates.Get(key.forAll())
+		}
+		if !ok {
+			return nil
+		}
+		c.lastKey, c.last = key, e
+	}
+	if d.uptimeMS < c.last.uptimeMS && d.startedAfter(c.last) {
 		return nil
 	}
-	return e.template
+	return c.last.template
 }
 
 // startedAfter reports whether the exporter of the message at hand has started since
@@ -102,17 +114,29 @@ func (d *Domain) startedAfter(e *entry) bool {
 // case, and it costs a comparison of bytes.
 func (d *Domain) Repeats(rec Record) bool {
 	if d.current == 0 {
-		return d.cache.repeats(d.key(rec.ID, 0), rec, d.nowMS, d.uptimeMS)
+		return d.repeats(d.key(rec.ID, 0), rec)
 	}
 	d.senders[d.current-1].tells = true
 	own := d.key(rec.ID, d.current)
-	if d.cache.repeats(own, rec, d.nowMS, d.uptimeMS) {
+	if d.repeats(own, rec) {
 		return true
 	}
-	if !d.cache.repeats(own.forAll(), rec, d.nowMS, d.uptimeMS) {
+	if !d.repeats(own.forAll(), rec) {
 		return false
 	}
 	d.cache.remove(own) // a different one that it told before
+	return true
+}
+
+// repeats reports whether a record is the template that is kept under key. If
+// so, the template is marked as used and sure.
+func (d *Domain) repeats(key Key, rec Record) bool {
+	d.cache.lastKey = Key{}
+	e, ok := d.cache.templates.Get(key)
+	if !ok || e.template.Options != rec.Options || !bytes.Equal(e.template.Raw, rec.Bytes) {
+		return false
+	}
+	e.sentMS, e.uptimeMS, e.stale = d.nowMS, d.uptimeMS, false
 	return true
 }
 

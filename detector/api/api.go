@@ -24,7 +24,7 @@ import (
 // hold, as JSON.
 const maxBody = 4 << 20
 
-// defaultTop and maxTop bound how many suspects, cases or members are listed.
+// defaultTop and maxTop bound how many suspects, cases or hosts of a case are listed.
 const (
 	defaultTop = 100
 	maxTop     = 1_000_000
@@ -38,7 +38,8 @@ type Detector interface {
 	Epoch() (*epoch.Epoch, []epoch.Summary)
 	// Version names what Epoch and Cases return now.
 	Version() string
-	// Cases returns the cases as the newest epoch left them; they do not change.
+	// Cases returns the cases of the newest epoch, with the verdicts and rules that came since.
+	// They do not change.
 	Cases() *cases.Cases
 	// Seeds returns the known bots of all sources, as far as the log was read.
 	Seeds() []Seed
@@ -80,6 +81,8 @@ func New(d Detector, log Log) *API {
 	a.handle("GET /api/v1/login", getLogin)
 	a.handle("GET /api/v1/names", a.getNames)
 	a.handle("POST /api/v1/names", a.postNames)
+	a.handle("GET /api/v1/league", a.getLeague)
+	a.handle("POST /api/v1/league", a.postLeague)
 	a.handle("GET /api/v1/suspects", a.shared(a.getSuspects))
 	a.handle("GET /api/v1/hosts/{pseudonym}", a.getHost)
 	for _, all := range streams {
@@ -90,7 +93,7 @@ func New(d Detector, log Log) *API {
 	a.handle("GET /api/v1/seeds", a.getSeeds)
 	a.handle("POST /api/v1/seeds", a.postSeeds)
 	a.handle("DELETE /api/v1/seeds", a.deleteSeeds)
-	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "seeds"} {
+	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "league", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "seeds"} {
 		a.handle("/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})
@@ -180,7 +183,7 @@ type Suspects struct {
 	Total    int             `json:"total"`
 	LeftOut  int             `json:"left_out"`
 	Suspects []epoch.Suspect `json:"suspects"`
-	Clusters []epoch.Cluster `json:"clusters"`
+	Groups   []epoch.Group   `json:"clusters"`
 }
 
 func (a *API) getSuspects(w http.ResponseWriter, r *http.Request) error {
@@ -192,13 +195,13 @@ func (a *API) getSuspects(w http.ResponseWriter, r *http.Request) error {
 	if e == nil {
 		return errNoEpoch
 	}
-	clusters := make([]epoch.Cluster, min(top, len(e.Groups)))
-	for i := range clusters {
-		clusters[i] = e.Cluster(i + 1)
+	groups := make([]epoch.Group, min(top, len(e.Groups)))
+	for i := range groups {
+		groups[i] = e.Group(i + 1)
 	}
 	return writeJSON(w, Suspects{
 		Epoch: recent[0], Total: len(e.Suspects), LeftOut: e.LeftOut,
 		Suspects: append([]epoch.Suspect{}, e.Suspects[:min(top, len(e.Suspects))]...),
-		Clusters: clusters,
+		Groups:   groups,
 	})
 }

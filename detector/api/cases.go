@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Cases is the answer of /api/v1/cases.
@@ -30,7 +31,7 @@ type Cases struct {
 // Folded are the open cases that are probably harmless. Nobody has to look at each.
 type Folded struct {
 	Cases []uint32      `json:"cases"`      // their numbers, ascending
-	Hosts int           `json:"hosts"`      // of all of them
+	Hosts int           `json:"hosts"`      // of those that are there now
 	Looks []signs.Looks `json:"looks_like"` // what they look like, most of them first
 }
 
@@ -43,6 +44,17 @@ type ListedCase struct {
 	Hourly []int `json:"hourly"`
 	// JoinedLately counts the hosts that joined in the last 24 hours.
 	JoinedLately int `json:"joined_last_day"`
+	// Centre is the pseudonym of the server of a star, or of the caller of a fan.
+	Centre string `json:"centre,omitempty"`
+	// LastActive is the end of the newest slice in which its hosts had contact with each other.
+	LastActive time.Time `json:"last_active"`
+}
+
+// Active reports whether a case is in the newest epoch, and its hosts had contact in the last
+// hour. Hosts on a slower clock are active until they miss two calls.
+func (l *Cases) Active(c ListedCase) bool {
+	pause := max(time.Hour, 2*time.Duration(c.PeriodSeconds)*time.Second)
+	return c.Seen.Equal(l.Epoch.End) && l.Epoch.End.Sub(c.LastActive) <= pause
 }
 
 // listedPorts is how many ports a list shows of a case.
@@ -50,28 +62,19 @@ const listedPorts = 3
 
 // Case is a group of hosts that lasts from epoch to epoch.
 type Case struct {
-	Number uint32     `json:"number"`
-	Kind   string     `json:"kind"`
-	Hosts  int        `json:"hosts"`
-	Seeds  int        `json:"seeds"`
-	Feeds  []string   `json:"feeds,omitempty"` // the lists that have these known bots
-	Gain   float64    `json:"gain"`            // chance has one like it with a probability of at most e^-gain
-	Life   cases.Life `json:"life"`            // new, growing, steady, shrinking or gone
-	State  string     `json:"state"`           // open, gone, or the verdict
-	Until  time.Time  `json:"until,omitzero"`  // when a case that is put off opens again
-	Rule   string     `json:"rule"`            // why a rule takes it for harmless, "" if none does
-	Since  time.Time  `json:"since"`           // end of the slice that saw it first
-	Seen   time.Time  `json:"seen"`            // end of the slice that saw it last
-	// FileSharing says that it looks like file sharing.
-	FileSharing bool `json:"file_sharing"`
+	Number uint32 `json:"number"`
+	signs.Summary
+	Feeds []string   `json:"feeds,omitempty"` // the lists that have its known bots
+	Life  cases.Life `json:"life"`            // new, growing, steady, shrinking or gone
+	State string     `json:"state"`           // open, gone, or the verdict
+	Until time.Time  `json:"until,omitzero"`  // when a case that is put off opens again
+	Rule  string     `json:"rule"`            // why a rule takes it for harmless, "" if none does
+	Since time.Time  `json:"since"`           // end of the slice that saw it first
+	Seen  time.Time  `json:"seen"`            // end of the slice that saw it last
 	// Family is that of a botnet, if its verdict names one.
 	Family string `json:"family,omitempty"`
-	// Of a star or fan, see [epoch.Cluster].
-	PeriodSeconds float64 `json:"period_seconds,omitempty"`
-	Jitter        float64 `json:"jitter,omitempty"`
 	// Verdict is the newest one that a person gave, if there is any.
 	Verdict *CaseVerdict `json:"verdict,omitempty"`
-	signs.Summary
 }
 
 // CaseVerdict says who judged a case. Who judges it next can name its place, and is told if
@@ -88,18 +91,15 @@ type CaseVerdict struct {
 // CaseDetails is the answer of /api/v1/cases/{number}.
 type CaseDetails struct {
 	Case
-	Links    int          `json:"links"`    // pairs of its hosts that are linked
-	Expected float64      `json:"expected"` // such pairs by chance
-	Evidence []string     `json:"evidence"`
-	Clears   string       `json:"clears"` // what would end it, "" if it is gone
-	Ports    []CasePort   `json:"ports"`
-	Sizes    []CaseSize   `json:"sizes"`   // oldest first
-	History  []CaseEvent  `json:"history"` // oldest first
-	Members  []CaseMember `json:"members"` // one that has a role, then who joined last
-	Former   []CaseMember `json:"former"`  // who left in the last week, the last one first
+	Clears  string       `json:"clears"` // what would end it, "" if it is gone
+	Ports   []CasePort   `json:"ports"`
+	Sizes   []CaseSize   `json:"sizes"`   // oldest first
+	History []CaseEvent  `json:"history"` // oldest first
+	Members []CaseMember `json:"members"` // one that has a role, then who joined last
+	Former  []CaseMember `json:"former"`  // who left in the last week, the last one first
 }
 
-// CasePort is a service that members of a case use among them.
+// CasePort is a service that hosts of a case use among them.
 type CasePort struct {
 	Port  uint16  `json:"port"`
 	Proto uint8   `json:"proto"`
@@ -107,7 +107,7 @@ type CasePort struct {
 }
 
 // CaseSize is the number of hosts from a time on, and the gain then, which is every
-// member's score.
+// host's score.
 type CaseSize struct {
 	Time  time.Time `json:"time"`
 	Hosts int       `json:"hosts"`
@@ -128,14 +128,14 @@ type CaseEvent struct {
 type CaseMember struct {
 	Pseudonym string    `json:"pseudonym"`
 	Since     time.Time `json:"since"`          // when it joined
-	Until     time.Time `json:"until,omitzero"` // of a former member: when it was one last
+	Until     time.Time `json:"until,omitzero"` // of one that left: when it was there last
 	Role      string    `json:"role,omitempty"` // see [cases.Case.Role]
 	Contact
 }
 
 // Size says how many hosts a case has, how many of them are known bots, and who lists these.
 func (c *Case) Size() string {
-	return epoch.English.Sprintf("%d hosts, %d of them known bots%s", c.Hosts, c.Seeds, epoch.ListedBy(c.Feeds))
+	return signs.English.Sprintf("%d hosts, %d of them known bots%s", c.Hosts, c.Seeds, epoch.ListedBy(c.Feeds))
 }
 
 func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {
@@ -148,17 +148,17 @@ func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {
 		return errNoEpoch
 	}
 	known := a.detector.Cases()
-	order, folded := bySigns(known.All())
-	answer := Cases{Epoch: recent[0], Open: known.Open(), Total: len(known.All()), LeftOut: known.LeftOut, Folded: folded, Confirmed: []ListedCase{}, Cases: []ListedCase{}}
+	order, folded := bySigns(known.All(), known.At)
+	answer := Cases{Epoch: recent[0], Open: known.CountOpen(), Total: len(known.All()), LeftOut: known.LeftOut, Folded: folded, Confirmed: []ListedCase{}, Cases: []ListedCase{}}
 	listed := func(x *cases.Case) ListedCase {
-		return ListedCase{NewCase(e, x), ports(first(listedPorts, x.Ports), len(x.Pairs)), known.Hourly(x), known.JoinedLately(x)}
+		return ListedCase{NewCase(e, x), first(listedPorts, Ports(&x.Group)), known.Hourly(x), known.JoinedLately(x), centre(x), e.End(x.LastActive())}
 	}
 	for _, x := range order {
 		if known.Confirmed(x) {
 			answer.Confirmed = append(answer.Confirmed, listed(x))
 		}
 	}
-	slices.SortStableFunc(answer.Confirmed, func(a, b ListedCase) int { return b.Seen.Compare(a.Seen) })
+	slices.SortStableFunc(answer.Confirmed, func(a, b ListedCase) int { return b.LastActive.Compare(a.LastActive) })
 	for _, x := range first(top, order) {
 		answer.Cases = append(answer.Cases, listed(x))
 	}
@@ -166,8 +166,9 @@ func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {
 }
 
 // bySigns returns cases in the order in which a person looks at them: open ones first, the
-// surest botnet first, then the highest gain. It also says which are probably harmless.
-func bySigns(all []cases.Case) (order []*cases.Case, folded Folded) {
+// surest botnet first, then the highest gain. It also says which are probably harmless, and how
+// many hosts these have now: those of a case that fell apart are in others by then.
+func bySigns(all []cases.Case, now flow.Slice) (order []*cases.Case, folded Folded) {
 	type judged struct {
 		*cases.Case
 		open   bool
@@ -179,7 +180,10 @@ func bySigns(all []cases.Case) (order []*cases.Case, folded Folded) {
 		x := &all[i]
 		list[i] = judged{x, x.Open(), x.Judge()}
 		if j := list[i]; j.open && j.points.Level == signs.Harmless {
-			folded.Cases, folded.Hosts = append(folded.Cases, x.Number), folded.Hosts+x.Hosts
+			folded.Cases = append(folded.Cases, x.Number)
+			if x.Seen == now {
+				folded.Hosts += x.Hosts
+			}
 			looks[j.points.Looks]++
 		}
 	}
@@ -199,15 +203,22 @@ func bySigns(all []cases.Case) (order []*cases.Case, folded Folded) {
 	return order, folded
 }
 
+// centre returns the pseudonym of the one host that has a role, "" if none has.
+func centre(x *cases.Case) string {
+	i := slices.IndexFunc(x.Members, func(m cases.Member) bool { return x.Role(m) != "" })
+	if i < 0 {
+		return ""
+	}
+	return x.Members[i].Host.Pseudonym.Text(x.Members[i].Generation)
+}
+
 func first[T any](n int, list []T) []T { return list[:min(n, len(list))] }
 
 // NewCase returns a case as people read it.
 func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 	c := Case{
-		Number: x.Number, Kind: x.Kind, Hosts: x.Hosts, Seeds: x.Seeds, Feeds: x.Feeds, Gain: x.Gain,
-		Life: x.Life, State: x.State(), Rule: x.Rule, Since: e.End(x.Since), Seen: e.End(x.Seen),
-		FileSharing: x.FileSharing, Family: x.Verdict.Family, PeriodSeconds: x.Period, Jitter: x.Jitter,
-		Summary: x.Judge().Summary,
+		Number: x.Number, Summary: x.Judge().Summary, Feeds: x.Feeds, Life: x.Life, State: x.State(), Rule: x.Rule,
+		Since: e.End(x.Since), Seen: e.End(x.Seen), Family: x.Verdict.Family,
 	}
 	if x.Verdict.Is == cases.Later {
 		c.Until = e.End(x.Verdict.Until)
@@ -273,20 +284,20 @@ func caseNumber(r *http.Request) (uint32, error) {
 	return uint32(number), nil
 }
 
-// ports returns services with their shares of the linked pairs.
-func ports(used []cases.Port, pairs int) []CasePort {
-	list := make([]CasePort, len(used))
-	for i, p := range used {
-		list[i] = CasePort{p.Number, p.Proto, float64(p.Links) / float64(pairs)}
+// Ports returns the services of a group with their shares of the linked pairs.
+func Ports(g *cases.Group) []CasePort {
+	list := make([]CasePort, len(g.Ports))
+	for i, p := range g.Ports {
+		list[i] = CasePort{p.Number, p.Proto, float64(p.Links) / float64(len(g.Pairs))}
 	}
 	return list
 }
 
-// details tells all that is known of a case, with its newest members.
+// details tells all that is known of a case, with its newest hosts.
 func details(e *epoch.Epoch, x *cases.Case, top int) CaseDetails {
 	d := CaseDetails{
-		Case: NewCase(e, x), Links: x.Links, Expected: x.Expected, Evidence: x.Evidence, Clears: clears(x),
-		Ports: ports(x.Ports, len(x.Pairs)), Sizes: []CaseSize{}, History: []CaseEvent{}, Members: []CaseMember{}, Former: []CaseMember{},
+		Case: NewCase(e, x), Clears: clears(x),
+		Ports: Ports(&x.Group), Sizes: []CaseSize{}, History: []CaseEvent{}, Members: []CaseMember{}, Former: []CaseMember{},
 	}
 	for _, s := range x.Sizes {
 		d.Sizes = append(d.Sizes, CaseSize{e.End(s.Slice), s.Hosts, s.Gain})

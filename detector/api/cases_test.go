@@ -17,7 +17,8 @@ func TestSilentBotnet(t *testing.T) {
 	end := func(s flow.Slice) time.Time { return time.Unix(int64(s)*3600, 0).UTC() }
 	e := &epoch.Epoch{Window: epoch.Window{End: end}}
 	step := func(hosts int) {
-		g := cases.Group{Kind: "overlay", Gain: 1}
+		g := cases.Group{}
+		g.Kind, g.Gain = "overlay", 1
 		for i := range hosts {
 			g.Members = append(g.Members, cases.Member{Host: flow.Host{Pseudonym: flow.Pseudonym{byte(i)}}, Generation: 1})
 		}
@@ -33,5 +34,23 @@ func TestSilentBotnet(t *testing.T) {
 	c.Step(c.At+day, nil, nil)
 	if d = details(e, c.Find(1), 2); d.Life != cases.Gone || len(d.Members) != 2 || d.Members[0].Until != end(4) || len(d.Former) != 2 {
 		t.Errorf("gone: got members %+v, former ones %+v", d.Members, d.Former)
+	}
+}
+
+// The hosts of a harmless case that fell apart are in its pieces: they count once.
+func TestHarmlessHosts(t *testing.T) {
+	c := cases.New(288)
+	swarm := func(first, hosts int) (g cases.Group) {
+		g.Kind, g.Gain, g.Hosts, g.Bulk = "overlay", 100, hosts, .9
+		for i := range hosts {
+			g.Members = append(g.Members, cases.Member{Host: flow.Host{Pseudonym: flow.Pseudonym{byte(first + i)}}, Generation: 1})
+		}
+		return g
+	}
+	c.Step(1, []cases.Group{swarm(0, 90)}, nil)
+	c.Step(2, []cases.Group{swarm(0, 30), swarm(30, 30), swarm(60, 30)}, nil)
+	if _, folded := bySigns(c.All(), c.At); len(folded.Cases) < 3 || folded.Hosts != 90 {
+		t.Errorf("got %+v, want 90 hosts in three cases or more", folded)
+
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // clears says what would end a case whose hosts stay as they are: fewer links than
@@ -14,8 +14,8 @@ func clears(x *cases.Case) string {
 	if x.Life == cases.Gone {
 		return ""
 	}
-	if x.Period > 0 {
-		return "It clears after an hour in which its hosts do not share a pace."
+	if text := signs.KindOf(x.Kind).Clears; text != "" {
+		return text
 	}
 	surplus := func(links int) float64 {
 		l := max(float64(links), x.Expected)
@@ -26,5 +26,5 @@ func clears(x *cases.Case) string {
 		return "It clears when its known bots are seeds no more."
 	}
 	least := sort.Search(x.Links, func(links int) bool { return surplus(links) > choices })
-	return epoch.English.Sprintf("It clears after an hour with fewer than %d of its %d links.", least, x.Links)
+	return signs.English.Sprintf("It clears after an hour with fewer than %d of its %d links.", least, x.Links)
 }

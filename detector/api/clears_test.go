@@ -13,7 +13,8 @@ func TestClears(t *testing.T) {
 	f := func(links int, expected, choices float64, want string) {
 		t.Helper()
 		l := float64(links)
-		x := &cases.Case{Group: cases.Group{Links: links, Expected: expected}}
+		x := new(cases.Case)
+		x.Links, x.Expected = links, expected
 		x.Gain = l*math.Log(l/expected) - (l - expected) - choices
 		if got := clears(x); got != want {
 			t.Errorf("%d links, %v expected: got %q, want %q", links, expected, got, want)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -12,18 +13,34 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Contact is the newest contact of a host with another member of its case. It is zero if
-// the window has none any more.
+// Contact describes the contacts of a host with the other hosts of its case. Of one that has
+// left the window only the times are known, or nothing.
 type Contact struct {
 	LastContact time.Time `json:"last_contact,omitzero"` // end of its slice
-	Port        uint16    `json:"port,omitempty"`        // that was called
+	Port        uint16    `json:"port,omitempty"`        // that was called in the last contact
 	Proto       uint8     `json:"proto,omitempty"`
-	// OwnPort is the port on which other members call the host, 0 if none does. It tells
+	// OwnPort is the port on which other hosts of the case call it, 0 if none does. It tells
 	// customers apart who share an address.
 	OwnPort uint16 `json:"own_port,omitempty"`
+	// FirstContact is the end of the slice of the earliest contact that is known. The graph
+	// keeps only the newest contact of each pair, so there may have been earlier ones.
+	FirstContact time.Time `json:"first_contact,omitzero"`
+	Partners     int       `json:"partners,omitempty"` // hosts of the case that it is linked with
 }
 
-// tellContacts fills in the contacts of members of a case. In a ring others know those of
+// update adds what the window has of a member's contacts to what its case remembers.
+func (m *CaseMember) update(window Contact) {
+	if window.LastContact.IsZero() {
+		return
+	}
+	// A contact after the host joined cannot be its first one.
+	if window.FirstContact.IsZero() || window.FirstContact.After(cmp.Or(m.FirstContact, m.Since)) {
+		window.FirstContact = m.FirstContact
+	}
+	m.Contact = window
+}
+
+// tellContacts fills in the contacts of hosts of a case. In a ring others know those of
 // their hosts; one who does not answer leaves them out.
 func (a *API) tellContacts(ctx context.Context, e *epoch.Epoch, known *cases.Cases, x *cases.Case, lists ...[]CaseMember) {
 	elsewhere := map[string]Contact{}
@@ -38,10 +55,11 @@ func (a *API) tellContacts(ctx context.Context, e *epoch.Epoch, known *cases.Cas
 	others := newCompany(e, known, x)
 	for _, list := range lists {
 		for i := range list {
-			var owned bool
-			if list[i].Contact, owned = others.contact(list[i].Pseudonym); !owned {
-				list[i].Contact = elsewhere[list[i].Pseudonym]
+			known, owned := others.contact(list[i].Pseudonym)
+			if !owned {
+				known = elsewhere[list[i].Pseudonym]
 			}
+			list[i].update(known)
 		}
 	}
 }
@@ -69,7 +87,7 @@ func (a *API) answerContacts(number uint32, w io.Writer) error {
 	return json.NewEncoder(w).Encode(found)
 }
 
-// company are the members of a case that are in the window.
+// company are the hosts of a case that are in the window.
 type company struct {
 	*epoch.Epoch
 	former map[flow.Pseudonym][]flow.Pseudonym // see [cases.Cases.Former]
@@ -101,30 +119,32 @@ func (c *company) vertices(p flow.Pseudonym) (found []graph.Vertex) {
 	return found
 }
 
-// counts reports whether contacts of two members make them members: in a star or fan only
-// those with its centre do.
+// counts reports whether contacts of two hosts make them belong to the case: in a star or fan
+// only those with its centre do.
 func (c *company) counts(x, y graph.Vertex) bool {
 	return c.in[y] && (len(c.centre) == 0 || c.centre[x] || c.centre[y])
 }
 
-// contact returns the newest contact of a host with the others, and whether this detector is
+// contact returns the contacts of a host with the others, and whether this detector is
 // the one that knows it.
 func (c *company) contact(pseudonym string) (found Contact, owned bool) {
 	p, _, err := flow.ParsePseudonym(pseudonym)
 	if err != nil {
 		return found, false
 	}
-	var n newest
+	var n contacts
 	for _, x := range c.vertices(p) {
 		if !c.View.Owned(c.View.ShardOf(x)) {
 			continue
 		}
 		owned = true
+		partners := 0
 		for _, peer := range c.View.Of(x) {
 			y := peer.Vertex()
 			if !c.counts(x, y) {
 				continue
 			}
+			partners++
 			if l, ok := c.View.Link(x, y); ok {
 				n.take(l, !l.Called)
 			}
@@ -132,24 +152,34 @@ func (c *company) contact(pseudonym string) (found Contact, owned bool) {
 				n.take(l, l.Called)
 			}
 		}
+		n.Partners = max(n.Partners, partners) // under each of its names it has the same ones
 	}
 	if n.last > 0 {
-		n.LastContact = c.End(n.last)
-		if now := time.Now(); n.LastContact.After(now) { // the slice at hand has not ended
-			n.LastContact = now.UTC().Truncate(time.Second)
-		}
+		n.FirstContact, n.LastContact = c.ended(n.first), c.ended(n.last)
 	}
 	return n.Contact, owned
 }
 
-// newest is the newest contact of those that it took.
-type newest struct {
+// ended returns the end of a slice, or the present time if the slice has not ended.
+func (c *company) ended(s flow.Slice) time.Time {
+	if now := time.Now(); c.End(s).After(now) {
+		return now.UTC().Truncate(time.Second)
+	}
+	return c.End(s)
+}
+
+// contacts sums up the links that it took.
+type contacts struct {
 	Contact
-	last, called flow.Slice // of the newest, and of the newest in which the host was called
+	first, last flow.Slice // of the oldest and the newest contact
+	called      flow.Slice // of the newest in which the host was called
 }
 
 // take takes what is known of a link. Its port is the host's own, or the other's.
-func (n *newest) take(l graph.Link, own bool) {
+func (n *contacts) take(l graph.Link, own bool) {
+	if n.first == 0 || l.LastSeen < n.first {
+		n.first = l.LastSeen
+	}
 	if l.LastSeen > n.last {
 		n.last, n.Port, n.Proto = l.LastSeen, l.Port, l.Proto
 	}

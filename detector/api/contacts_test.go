@@ -8,11 +8,12 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Each member of a case has its own last contact, with another member: whom else it talks
+// Each member of a case has its own partners, first and last contact: whom else it talks
 // with says nothing.
 func TestContacts(t *testing.T) {
 	host := func(i byte) flow.Host { return flow.Host{Pseudonym: flow.Pseudonym{i}, Shard: flow.Shard(i)} }
@@ -26,7 +27,8 @@ func TestContacts(t *testing.T) {
 	call(1, 2, 5, 700)
 	call(9, 3, 9, 900) // a stranger
 	known := cases.New(24)
-	group := cases.Group{Kind: "overlay", Gain: 1}
+	group := cases.Group{}
+	group.Kind, group.Gain = "overlay", 1
 	for i := range byte(4) { // the last one is in the case, but has left the window
 		group.Members = append(group.Members, cases.Member{Host: host(i + 1), Generation: 1})
 	}
@@ -35,7 +37,7 @@ func TestContacts(t *testing.T) {
 	e, x := &epoch.Epoch{Window: epoch.Window{Slice: 9, End: end, View: g.Freeze()}}, known.Find(1)
 	d := details(e, x, 10)
 	new(API).tellContacts(t.Context(), e, known, x, d.Members)
-	for i, want := range []Contact{{end(5), 700, 17, 500}, {end(5), 700, 17, 700}, {end(4), 500, 17, 600}, {}} {
+	for i, want := range []Contact{{end(5), 700, 17, 500, end(4), 2}, {end(5), 700, 17, 700, end(3), 2}, {end(4), 500, 17, 600, end(3), 2}, {}} {
 		if got := d.Members[i].Contact; got != want {
 			t.Errorf("member %d: got %+v, want %+v", i+1, got, want)
 		}
@@ -45,7 +47,7 @@ func TestContacts(t *testing.T) {
 	known.Rename(map[wire.Name]wire.Name{was: is})
 	renamed := details(e, known.Find(1), 10)
 	new(API).tellContacts(t.Context(), e, known, known.Find(1), renamed.Members)
-	want := CaseMember{Pseudonym: is.Pseudonym.Text(2), Since: end(9), Contact: Contact{end(5), 700, 17, 700}}
+	want := CaseMember{Pseudonym: is.Pseudonym.Text(2), Since: end(9), Contact: Contact{end(5), 700, 17, 700, end(3), 2}}
 	if !slices.Contains(renamed.Members, want) {
 		t.Errorf("after the keys rotated: got %+v, want %+v among them", renamed.Members, want)
 	}
@@ -56,7 +58,7 @@ func TestContacts(t *testing.T) {
 	x.Kind, x.Period, x.Centre = "star", 300, host(2).Pseudonym
 	star := details(e, x, 10)
 	new(API).tellContacts(t.Context(), e, known, x, star.Members)
-	if got, want := star.Members[2].Contact, (Contact{end(3), 600, 17, 600}); star.Members[0].Role != cases.Server || got != want {
+	if got, want := star.Members[2].Contact, (Contact{end(3), 600, 17, 600, time.Time{}, 1}); star.Members[0].Role != signs.Server || got != want {
 		t.Errorf("star: got %+v, want %+v", got, want)
 	}
 

@@ -48,28 +48,28 @@ type Host struct {
 
 // SuspectHost is what is known of a host because it is a suspect.
 type SuspectHost struct {
-	Place    int           `json:"place"`          // among the suspects, from 1
-	Since    time.Time     `json:"since,omitzero"` // when it joined the case
-	Cluster  epoch.Cluster `json:"cluster"`
-	Evidence []string      `json:"evidence"`
+	Place    int         `json:"place"`          // among the suspects, from 1
+	Since    time.Time   `json:"since,omitzero"` // when it joined the case
+	Group    epoch.Group `json:"cluster"`
+	Evidence []string    `json:"evidence"`
 }
 
 // Peer is a host that has a link with the one that is explained.
 type Peer struct {
-	Pseudonym   string    `json:"pseudonym"`
-	Score       float64   `json:"score"`
-	Suspect     bool      `json:"suspect"`
-	SameCluster bool      `json:"same_cluster"`
-	Seed        bool      `json:"seed"`
-	Feeds       []string  `json:"feeds,omitempty"` // the lists that have it, if it is a seed
-	Out         bool      `json:"out"`             // it was sent to
-	In          bool      `json:"in"`              // it sent
-	Answered    bool      `json:"answered"`
-	LastSeen    time.Time `json:"last_seen"` // end of the slice
-	Flows       uint32    `json:"flows"`
-	Bytes       uint64    `json:"bytes"`
-	Port        uint16    `json:"port"`
-	Proto       uint8     `json:"proto"`
+	Pseudonym string    `json:"pseudonym"`
+	Score     float64   `json:"score"`
+	Suspect   bool      `json:"suspect"`
+	SameGroup bool      `json:"same_cluster"`
+	Seed      bool      `json:"seed"`
+	Feeds     []string  `json:"feeds,omitempty"` // the lists that have it, if it is a seed
+	Out       bool      `json:"out"`             // it was sent to
+	In        bool      `json:"in"`              // it sent
+	Answered  bool      `json:"answered"`
+	LastSeen  time.Time `json:"last_seen"` // end of the slice
+	Flows     uint32    `json:"flows"`
+	Bytes     uint64    `json:"bytes"`
+	Port      uint16    `json:"port"`
+	Proto     uint8     `json:"proto"`
 
 	vertex graph.Vertex
 }
@@ -116,7 +116,7 @@ func (h *Host) findCase(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 }
 
 // explain says everything that an epoch knows of a host, with its strongest
-// peers: those of its cluster first, then by score.
+// peers: those of its group first, then by score.
 func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	n := float64(e.Hosts)
 	h := Host{
@@ -127,13 +127,13 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	h.ClientRank, h.ServerRank = e.Multiples(x)
 	h.ClientShare, h.ServerShare = e.Shares(x)
 	h.Out, h.In = e.View.Degrees(x)
-	if e.Seeded.Client != nil {
-		client, server := n*e.Seeded.Client[x], n*e.Seeded.Server[x]
+	if seeded := e.Seeded(); seeded.Client != nil {
+		client, server := n*seeded.Client[x], n*seeded.Server[x]
 		h.SeededClientRank, h.SeededServerRank = &client, &server
 	}
 	if i, ok := e.Place(x); ok {
 		s := e.Suspects[i]
-		h.Suspect = &SuspectHost{Place: i + 1, Since: s.Since, Cluster: e.Cluster(s.Cluster), Evidence: s.Evidence}
+		h.Suspect = &SuspectHost{Place: i + 1, Since: s.Since, Group: e.Group(s.Group), Evidence: s.Evidence}
 	}
 	h.Beats = beats(e, x)
 	all := peers(e, x)
@@ -145,29 +145,29 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	return h
 }
 
-// cluster returns the number of a suspect's cluster, 0 for none.
-func cluster(e *epoch.Epoch, x graph.Vertex) int {
+// groupOf returns the number of a suspect's group, 0 for none.
+func groupOf(e *epoch.Epoch, x graph.Vertex) int {
 	if i, ok := e.Place(x); ok {
-		return e.Suspects[i].Cluster
+		return e.Suspects[i].Group
 	}
 	return 0
 }
 
 // peers returns the peers of x, the strongest first, without what their links are.
 func peers(e *epoch.Epoch, x graph.Vertex) []Peer {
-	row, own := e.View.Of(x), cluster(e, x)
+	row, own := e.View.Of(x), groupOf(e, x)
 	peers := make([]Peer, len(row))
 	for i, p := range row {
 		y := p.Vertex()
 		_, suspect := e.Place(y)
-		c := cluster(e, y)
-		peers[i] = Peer{vertex: y, Score: e.Score(y), Suspect: suspect, SameCluster: c > 0 && c == own, Seed: e.IsSeed(y)}
+		c := groupOf(e, y)
+		peers[i] = Peer{vertex: y, Score: e.Score(y), Suspect: suspect, SameGroup: c > 0 && c == own, Seed: e.IsSeed(y)}
 	}
 	slices.SortStableFunc(peers, func(a, b Peer) int {
 		switch {
-		case a.SameCluster == b.SameCluster:
+		case a.SameGroup == b.SameGroup:
 			return cmp.Compare(b.Score, a.Score)
-		case a.SameCluster:
+		case a.SameGroup:
 			return -1
 		}
 		return 1

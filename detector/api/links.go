@@ -11,14 +11,14 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// CaseLinks is the answer of /api/v1/cases/{number}/links: some members of a case
+// CaseLinks is the answer of /api/v1/cases/{number}/links: some hosts of a case
 // with all links among them, for a picture.
 type CaseLinks struct {
 	Hosts []LinkedHost `json:"hosts"`
 	Links [][2]uint32  `json:"links"` // pairs of places in Hosts
 }
 
-// LinkedHost is a member of a case in its picture.
+// LinkedHost is a host of a case in its picture.
 type LinkedHost struct {
 	CaseMember
 	Seed bool `json:"seed"`
@@ -49,6 +49,12 @@ func newCaseMember(e *epoch.Epoch, x *cases.Case, m cases.Member) CaseMember {
 	c := CaseMember{Pseudonym: m.Host.Pseudonym.Text(m.Generation), Since: e.End(m.Since), Role: x.Role(m)}
 	if m.Last > 0 {
 		c.Until = e.End(m.Last)
+	}
+	if m.First > 0 {
+		c.FirstContact = e.End(m.First)
+	}
+	if m.Contact > 0 {
+		c.LastContact = e.End(m.Contact)
 	}
 	return c
 }

@@ -69,7 +69,7 @@ func (a *API) postDrain(w http.ResponseWriter, r *http.Request) error {
 	switch {
 	case at < 0:
 		return &apiError{http.StatusNotFound, "no detector " + strconv.Quote(name) + " is heard"}
-	case !slices.ContainsFunc(all, func(m Member) bool { return m.Name != name && !m.Heard.IsZero() }):
+	case !slices.ContainsFunc(all, func(m Member) bool { return m.Name != name && !m.Heard.IsZero() && m.Missed.IsZero() }):
 		return &apiError{http.StatusConflict, "no other detector is heard that could take the shards of " + name + " over"}
 	}
 	if _, err := a.ask(r.Context(), wire.Member{Name: name, Address: all[at].Address}, askLeave); err != nil {

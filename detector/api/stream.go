@@ -46,17 +46,26 @@ func (a *API) getStream(all stream) func(w http.ResponseWriter, r *http.Request)
 		if e == nil {
 			return errNoEpoch
 		}
-		select {
-		case a.streams <- struct{}{}:
-			defer func() { <-a.streams }()
-		default:
-			a.refused.Add(1)
+		if !a.admitStream() {
 			return errStreams
 		}
+		defer func() { <-a.streams }()
 		w.Header().Set("Content-Type", "application/jsonl")
 		w.Header().Set("Flowhound-Slice", strconv.FormatUint(uint64(e.Slice), 10))
 		a.send(r.Context(), w, all, all.part(e))
 		return nil
+	}
+}
+
+// admitStream reports whether one more answer of the whole graph may be written now. Whoever
+// is let in gives the place back: it receives from streams.
+func (a *API) admitStream() bool {
+	select {
+	case a.streams <- struct{}{}:
+		return true
+	default:
+		a.refused.Add(1)
+		return false
 	}
 }
 

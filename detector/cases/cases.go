@@ -1,5 +1,5 @@
 // Package cases gives groups a life. An epoch finds groups of hosts; a group that
-// has at least half of the members of an earlier one is the same case, with the
+// has at least half of the hosts of an earlier one is the same case, with the
 // same number. A person judges a case once, and the verdict holds from epoch to
 // epoch. All of it is a function of the epochs and verdicts in their order.
 package cases
@@ -16,7 +16,7 @@ import (
 // forgotten first.
 const (
 	maxCases  = 1 << 12
-	maxWeight = 1 << 21 // members, former ones too, and pairs, of 28 and 8 bytes
+	maxWeight = 1 << 21 // hosts, former ones too, and pairs, of 36 and 8 bytes
 )
 
 // keepDays is how long a case is remembered after it was seen last.
@@ -57,8 +57,8 @@ func (c *Cases) Copy() *Cases {
 // All returns all cases that are remembered, ascending by number.
 func (c *Cases) All() []Case { return c.Known }
 
-// Open returns how many cases are open.
-func (c *Cases) Open() (n int) {
+// CountOpen returns how many cases are open.
+func (c *Cases) CountOpen() (n int) {
 	for i := range c.Known {
 		if c.Known[i].Open() {
 			n++
@@ -94,23 +94,22 @@ func (c *Cases) Hourly(x *Case) []int {
 // Confirmed reports whether a person called a case a botnet, and it is not gone for a day.
 func (c *Cases) Confirmed(x *Case) bool { return x.Verdict.Is == Botnet && c.At-x.Seen < c.day }
 
-// JoinedLately returns how many of a case's members joined in the day before the newest
+// JoinedLately returns how many of a case's hosts joined in the day before the newest
 // epoch.
-func (c *Cases) JoinedLately(x *Case) (n int) {
-	for _, m := range x.Members {
-		if c.At-m.Since < c.day {
-			n++
-		}
-	}
-	return n
+func (c *Cases) JoinedLately(x *Case) int { return x.JoinedAfter(c.At - min(c.At, c.day)) }
+
+// JoinedConfirmed is JoinedLately for a botnet that a person confirmed: who was there by
+// then is not new.
+func (c *Cases) JoinedConfirmed(x *Case) int {
+	return x.JoinedAfter(max(x.Verdict.Since, c.At-min(c.At, c.day)))
 }
 
 // Of returns the case that a host is in, or was in last, then the least likely one; nil if
-// there is none. left is when it was a member last, 0 if it did not leave.
+// there is none. left is when it was there last, 0 if it did not leave.
 func (c *Cases) Of(p flow.Pseudonym) (found *Case, left flow.Slice) {
 	p = c.names.host(flow.Host{Pseudonym: p}).Pseudonym
 	is := func(m Member) bool { return m.Host.Pseudonym == p }
-	newest := flow.Slice(0) // when it was a member of found
+	newest := flow.Slice(0) // when it was in found
 	for i := range c.Known {
 		x := &c.Known[i]
 		at, gone := x.Seen, flow.Slice(0)
@@ -132,9 +131,9 @@ func (c *Cases) Of(p flow.Pseudonym) (found *Case, left flow.Slice) {
 	return found, left
 }
 
-// Number returns the number of the case that a group of the newest epoch is, 0 if
+// NumberOf returns the number of the case that a group of the newest epoch is, 0 if
 // there was no room for one.
-func (c *Cases) Number(g *Group) uint32 {
+func (c *Cases) NumberOf(g *Group) uint32 {
 	first := c.names.host(g.Members[0].Host)
 	for i := range c.Known {
 		x := &c.Known[i]
@@ -166,7 +165,7 @@ func (c *Cases) Step(s flow.Slice, groups []Group, seeds []flow.Host) {
 	of := c.continued(overlaps, len(groups))
 	for i, g := range groups {
 		if of[i] == none {
-			of[i] = c.open(i, overlaps)
+			of[i] = c.begin(i, overlaps)
 		}
 		c.Known[of[i]].see(s, g, bots, c.day)
 	}
@@ -196,8 +195,8 @@ func (c *Cases) admit(groups []Group) []Group {
 	return admitted
 }
 
-// open opens a case for a group that continues none, and returns its place.
-func (c *Cases) open(group int, overlaps []overlap) int {
+// begin begins a case for a group that continues none, and returns its place.
+func (c *Cases) begin(group int, overlaps []overlap) int {
 	event := Event{Slice: c.At, What: Appeared}
 	for _, o := range overlaps {
 		if o.group == group && o.mostOfGroup() && c.Known[o.known].Life != Gone {
@@ -212,7 +211,7 @@ func (c *Cases) open(group int, overlaps []overlap) int {
 	return len(c.Known) - 1
 }
 
-// leave ends the cases that were not seen for an hour. One whose members are
+// leave ends the cases that were not seen for an hour. One whose hosts are
 // mostly in the group of another merged into that.
 func (c *Cases) leave(overlaps []overlap, of []int) {
 	for i := range c.Known {

@@ -2,8 +2,10 @@ package cases
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +24,8 @@ func host(x int) flow.Host {
 
 // group returns a group with a host for each letter, all linked to the next.
 func group(letters string) Group {
-	g := Group{Kind: "overlay", Gain: float64(len(letters)), Links: len(letters), Evidence: []string{strings.Repeat("−", maxSentence)}}
+	g := Group{}
+	g.Kind, g.Gain, g.Links, g.Evidence = "overlay", float64(len(letters)), len(letters), []string{strings.Repeat("−", maxSentence)}
 	for i, l := range []byte(letters) {
 		g.Members = append(g.Members, Member{Host: host(int(l)), Generation: 1})
 		if i > 0 {
@@ -115,6 +118,45 @@ func TestFormer(t *testing.T) {
 	f("ab", "c 1-6 e 1-6")
 }
 
+// A case remembers when its hosts had contact last, those that left it too, also from a
+// checkpoint and when it is gone.
+func TestContacts(t *testing.T) {
+	c := New(day)
+	f := func(words, want string) {
+		t.Helper()
+		var groups []Group
+		if words != "" {
+			g := group(words)
+			for i := range g.Members {
+				g.Members[i].Contact = c.At + 1 - flow.Slice(i)%2
+			}
+			groups = append(groups, g)
+		}
+		c.Step(c.At+1, groups, nil)
+		saved := c.Save()
+		if c = New(day); c.Restore(saved) != nil || !bytes.Equal(c.Save(), saved) {
+			t.Fatalf("a checkpoint that does not load as it was: %s", saved)
+		}
+		got := ""
+		for _, m := range slices.Concat(c.Find(1).Members, Members(c.Find(1).Former)) {
+			got += fmt.Sprintf("%c%d ", rune(m.Host.Shard), m.Contact)
+		}
+		if got = strings.TrimSpace(got); got != want {
+			t.Errorf("slice %d, %q: got %q, want %q", c.At, words, got, want)
+		}
+	}
+	f("abcd", "a1 b0 c1 d0")
+	f("abcd", "a2 b1 c2 d1")
+	f("abc", "a3 b2 c3 d1")
+	f("", "a3 b2 c3 d1")
+	f("", "a3 b2 c3 d1")
+	f("abd", "a6 b5 d6 c3")
+	f("abde", "a7 b6 d7 e6 c3")
+	if x := c.Find(1); x.Members[0].First != 1 || x.Members[3].First != 6 || x.Former[0].First != 1 {
+		t.Errorf("got %+v and %+v, want the first contacts of a and c in slice 1, of e in 6", x.Members, x.Former)
+	}
+}
+
 // A checkpoint of the release that knew no former members loads, and its cases go on.
 func TestCheckpointBefore(t *testing.T) {
 	saved, err := os.ReadFile("testdata/before-former.json")
@@ -132,6 +174,25 @@ func TestCheckpointBefore(t *testing.T) {
 	epoch(c, "ab")
 	if x := c.Find(1); list(c) != "1:ab!" || len(x.Former) != 2 || x.Former[0].Host != host('c') || x.Former[0].Last != 3 {
 		t.Errorf("got %s, former members %v, want c and d", list(c), x.Former)
+	}
+}
+
+// The release before finds all that it knows of a case in a checkpoint, by its own names.
+func TestCheckpointForBefore(t *testing.T) {
+	type known struct {
+		Kind                           string
+		Hosts, Seeds, Links            int
+		Expected, Gain, Period, Jitter float64
+		FileSharing                    bool
+		Evidence                       []string
+	}
+	c, g := New(day), group("abcd")
+	g.Kind, g.Expected, g.Period, g.Jitter, g.FileSharing, g.Evidence = "star", .1, 300, .5, true, []string{"WHY"}
+	c.Step(1, []Group{g}, []flow.Host{host('a')})
+	var got struct{ Known []known }
+	want := []known{{"star", 4, 1, 4, .1, 4, 300, .5, true, []string{"WHY"}}}
+	if err := json.Unmarshal(c.Save(), &got); err != nil || !reflect.DeepEqual(got.Known, want) {
+		t.Errorf("got %+v (%v), want %+v", got.Known, err, want)
 	}
 }
 
@@ -313,6 +374,27 @@ func TestTakeBack(t *testing.T) {
 	}
 	if got, want := history(c.Find(1)), "1 appeared; 1 botnet (malware); 1 open"; got != want || !c.Find(1).Open() {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// That hosts were named stands in the history, also of a case that is gone, and is no verdict.
+func TestRevealed(t *testing.T) {
+	c := New(day)
+	epoch(c, "abcd")
+	for _, v := range []wire.Verdict{{Case: 1, Is: Botnet}, {Case: 1, Is: Revealed, By: "ben", Note: "ticket 7"}} {
+		if err := c.Judge(c.Judged+1, v); err != nil {
+			t.Fatal(err)
+		}
+	}
+	place := c.Find(1).Verdict.Place
+	epoch(c, "")
+	epoch(c, "")
+	if err := c.Judge(c.Judged+1, wire.Verdict{Case: 1, Is: Revealed}); err != nil {
+		t.Error(err)
+	}
+	x := c.Find(1)
+	if n := len(x.History); x.State() != Botnet || x.Verdict.Place != place || x.History[2].Note != "ticket 7" || x.History[n-1].What != Revealed {
+		t.Errorf("got %+v after %s", x.Verdict, history(x))
 	}
 }
 

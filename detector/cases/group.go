@@ -9,35 +9,29 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Group is what one epoch found: hosts that belong together.
+// Group is what one epoch found of hosts that belong together.
 type Group struct {
-	Kind string  // of the detector that found it: overlay, seeded, …
-	Gain float64 // how surprising it is; e^−Gain bounds the chance
-	// Hosts is the number of members. Members has them in canonical order, or
-	// the first ones of very many.
-	Hosts   int
+	// Facts describe it. In groups of the release before there are few until they are seen again.
+	signs.Facts
+	// Members has its hosts in canonical order, or the first ones of very many.
 	Members Members
-	// Links is the number of pairs of members that are linked. Pairs has them
-	// as places in Members, by the later place, then the earlier one: what is cut
-	// off leaves all pairs among the first members.
-	Links    int
-	Expected float64 // links that chance gives to such hosts
-	Pairs    Pairs
+	// Pairs are those that are linked, as places in Members, by the later place, then the earlier
+	// one: what is cut off leaves all pairs among the first hosts.
+	Pairs Pairs
 	// Ports are the services that the Pairs use, the most used first.
-	Ports       []Port
-	FileSharing bool // it looks like file sharing
-	// Feeds are the names of the lists that have known bots among the members, ascending.
+	Ports []Port
+	// Feeds are the names of the lists that have known bots among the hosts, ascending.
 	Feeds []string `json:",omitempty"`
-	// Period and Jitter are those of the clock of a star or fan: seconds, and the standard
-	// deviation as a share.
-	Period   float64  `json:",omitzero"`
-	Jitter   float64  `json:",omitzero"`
-	Evidence []string // sentences that say why
-	// Facts are what the signs for and against a botnet come from. Groups of earlier
-	// releases have none until they are seen again.
-	Facts signs.Facts `json:",omitzero"`
-	// Centre is the server of a star or the caller of a fan, zero for other kinds.
+	// Centre is the host that all others are linked with, zero if the kind has none.
 	Centre flow.Pseudonym `json:",omitzero"`
+}
+
+// Role returns the role of a host, "" unless it is the centre.
+func (g *Group) Role(m Member) string {
+	if m.Host.Pseudonym != g.Centre {
+		return ""
+	}
+	return signs.KindOf(g.Kind).Role
 }
 
 // Members are hosts in canonical order.
@@ -51,7 +45,9 @@ type Member struct {
 	Host       flow.Host
 	Generation flow.Generation
 	Since      flow.Slice // when it joined; a case knows it, a group does not
-	Last       flow.Slice // of a former member: when it was one last
+	Last       flow.Slice // of a host that left: when it was there last
+	Contact    flow.Slice // when it had contact with the others last, as far as an epoch told
+	First      flow.Slice // the Contact with which it joined, 0 if no epoch told it
 }
 
 // Port is a service and the number of pairs that use it.
@@ -92,11 +88,11 @@ func (g Group) cut() Group {
 	return g
 }
 
-// weight is what a group takes of the memory for all, in members and pairs.
+// weight is what a group takes of the memory for all, in hosts and pairs.
 func (g *Group) weight() int { return len(g.Members) + len(g.Pairs) }
 
-// comparable returns how many members of g the other group would name if it had
-// them: all, or those up to its last if it names only its first members.
+// comparable returns how many hosts of g the other group would name if it had
+// them: all, or those up to its last if it names only its first hosts.
 // Pseudonyms are random, so these are a fair sample.
 func (g *Group) comparable(other *Group) int {
 	if other.Hosts == len(other.Members) || len(other.Members) == 0 {
@@ -109,7 +105,7 @@ func (g *Group) comparable(other *Group) int {
 	return n
 }
 
-// canonical reports whether members are in their order, each once.
+// canonical reports whether hosts are in their order, each once.
 func (ms Members) canonical() bool {
 	for i := 1; i < len(ms); i++ {
 		if ms[i-1].Host.Compare(ms[i].Host) >= 0 {
@@ -119,7 +115,7 @@ func (ms Members) canonical() bool {
 	return true
 }
 
-// find returns the place of a host among members, or where it would stand.
+// find returns the place of a host in a list, or where it would stand.
 func find(members []Member, h flow.Host) (place int, found bool) {
 	return slices.BinarySearchFunc(members, h, func(m Member, h flow.Host) int { return m.Host.Compare(h) })
 }

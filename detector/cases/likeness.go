@@ -12,17 +12,17 @@ func (c *Cases) Alike(x *Case) (alike []*Case) {
 	for i := range slices.Backward(c.Known) {
 		known := &c.Known[i]
 		same := func(y *Case) bool { return y.Verdict.Family == known.Verdict.Family }
-		if known.Verdict.Family != "" && x.behavesLike(&known.Group) && !slices.ContainsFunc(alike, same) {
+		if known.Verdict.Family != "" && x.BehavesLike(&known.Group) && !slices.ContainsFunc(alike, same) {
 			alike = append(alike, known)
 		}
 	}
 	return alike
 }
 
-// behavesLike reports whether two groups are of one kind, use mainly the same port, and
+// BehavesLike reports whether two groups are of one kind, use mainly the same port, and
 // have periods that differ by a fifth at most. Without a clock the port has to say it
 // all, which those below 1024 cannot: everybody uses them.
-func (g *Group) behavesLike(h *Group) bool {
+func (g *Group) BehavesLike(h *Group) bool {
 	port, ok := g.mainPort()
 	other, too := h.mainPort()
 	return g.Kind == h.Kind && ok && too && port.Number == other.Number && port.Proto == other.Proto &&

@@ -107,7 +107,8 @@ func many(seed, groups, members int) (gs []Group) {
 		pairs = append(pairs, [2]uint32{i, i + 1})
 	}
 	for i := range groups {
-		g := Group{Members: make(Members, members), Pairs: pairs, Gain: math.NaN(), Evidence: make([]string, 100), Ports: make([]Port, 100)}
+		g := Group{Members: make(Members, members), Pairs: pairs, Ports: make([]Port, 100)}
+		g.Gain, g.Evidence = math.NaN(), make([]string, 100)
 		for j := range g.Members {
 			binary.BigEndian.PutUint64(g.Members[j].Host.Pseudonym[:], uint64((seed*groups+i)*members+j))
 		}

@@ -11,7 +11,7 @@ import (
 // a day the graph has both: such hosts are there twice, and so are their groups.
 type names map[flow.Pseudonym]wire.Name
 
-// Rename gives hosts the names that they have since the keys rotated: the members of
+// Rename gives hosts the names that they have since the keys rotated: the hosts of
 // cases, and from now on whoever is asked for or comes in groups, seeds and rules.
 func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 	if c.names = nil; len(now) == 0 {
@@ -50,7 +50,7 @@ func (ns names) all(hosts Members) Members {
 	return unique(hosts)
 }
 
-// now returns a member by the name that its host has now.
+// now returns a host by the name that its host has now.
 func (ns names) now(m Member) Member {
 	for {
 		n, former := ns[m.Host.Pseudonym]
@@ -63,7 +63,7 @@ func (ns names) now(m Member) Member {
 
 func (ns names) host(h flow.Host) flow.Host { return ns.now(Member{Host: h}).Host }
 
-// rename returns a group with its members' names of now. Two that have the same one
+// rename returns a group with its hosts' names of now. Two that have the same one
 // are one host.
 func (ns names) rename(g Group) Group {
 	if !slices.ContainsFunc(g.Members, func(m Member) bool { return ns.now(m) != m }) {
@@ -90,7 +90,7 @@ func (ns names) rename(g Group) Group {
 }
 
 // again reports whether a group is there already by the other names of its hosts.
-// The map has the members of the groups before it: their names of now, and those in
+// The map has the hosts of the groups before it: their names of now, and those in
 // the graph.
 func (ns names) again(g *Group, before map[flow.Host]flow.Host) bool {
 	if len(ns) == 0 {

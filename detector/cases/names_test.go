@@ -41,7 +41,7 @@ func TestRename(t *testing.T) {
 			t.Errorf("slice %d: %s: got %s, want %s", c.At, words, got, want)
 		}
 		for i := range groups {
-			if c.Number(&groups[i]) == 0 {
+			if c.NumberOf(&groups[i]) == 0 {
 				t.Errorf("slice %d: %s: group %d is no case", c.At, words, i)
 			}
 		}
@@ -83,11 +83,12 @@ func TestRename(t *testing.T) {
 // more rotation joins them, in the older one with its verdict.
 func TestRenameLate(t *testing.T) {
 	by := func(g flow.Generation) Group {
-		var ms Members
+		var x Group
 		for l := byte('a'); l < 'g'; l++ {
-			ms = append(ms, named(l, g))
+			x.Members = append(x.Members, named(l, g))
 		}
-		return Group{Kind: "overlay", Gain: 10, Members: ms}
+		x.Kind, x.Gain = "overlay", 10
+		return x
 	}
 	c := New(day)
 	c.Step(1, []Group{by(1)}, nil)
@@ -106,8 +107,8 @@ func TestRenameLate(t *testing.T) {
 		c.Rename(now)
 		c.Step(s, []Group{by(1), by(2), by(3)}, nil)
 	}
-	if one, two := c.Find(1), c.Find(2); one.State() != Harmless || two.Into != 1 || c.Open() != 0 {
-		t.Errorf("got case 1 %s, case 2 in %d, %d open", one.State(), two.Into, c.Open())
+	if one, two := c.Find(1), c.Find(2); one.State() != Harmless || two.Into != 1 || c.CountOpen() != 0 {
+		t.Errorf("got case 1 %s, case 2 in %d, %d open", one.State(), two.Into, c.CountOpen())
 	}
 }
 

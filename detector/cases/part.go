@@ -5,18 +5,18 @@ import (
 	"slices"
 )
 
-// Part returns the places of at most n members, and all links among them as pairs of
-// places in that list. The member with the most links comes first, then its peers,
-// then theirs, so that they hang together. Members whose links were not all kept are
+// Part returns the places of at most n hosts, and all links among them as pairs of
+// places in that list. The host with the most links comes first, then its peers,
+// then theirs, so that they hang together. Hosts whose links were not all kept are
 // left out.
-func (x *Case) Part(n int) (places []uint32, links Pairs) {
-	peers := x.peers()
+func (g *Group) Part(n int) (places []uint32, links Pairs) {
+	peers := g.peers()
 	hubs := make([]uint32, len(peers))
 	for i := range hubs {
 		hubs[i] = uint32(i)
 	}
 	slices.SortStableFunc(hubs, func(a, b uint32) int { return cmp.Compare(len(peers[b]), len(peers[a])) })
-	order := make(map[uint32]uint32, n) // of a member's place in places
+	order := make(map[uint32]uint32, n) // of a host's place in places
 	add := func(members ...uint32) {
 		for _, m := range members {
 			if _, known := order[m]; !known && len(places) < n {
@@ -42,15 +42,15 @@ func (x *Case) Part(n int) (places []uint32, links Pairs) {
 	return places, links
 }
 
-// peers returns the peers of each member, up to the last one whose links to those
+// peers returns the peers of each host, up to the last one whose links to those
 // before it are all in Pairs.
-func (x *Case) peers() [][]uint32 {
-	whole := len(x.Members)
-	if len(x.Pairs) == MaxPairs {
-		whole = int(x.Pairs[MaxPairs-1][1])
+func (g *Group) peers() [][]uint32 {
+	whole := len(g.Members)
+	if len(g.Pairs) == MaxPairs {
+		whole = int(g.Pairs[MaxPairs-1][1])
 	}
 	peers := make([][]uint32, whole)
-	for _, p := range x.Pairs {
+	for _, p := range g.Pairs {
 		if int(p[1]) < whole {
 			peers[p[0]], peers[p[1]] = append(peers[p[0]], p[1]), append(peers[p[1]], p[0])
 		}

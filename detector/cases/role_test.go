@@ -15,8 +15,8 @@ func TestCentre(t *testing.T) {
 	for i := range g.Members {
 		g.Members[i].Host.Pseudonym[2] = byte(i)
 	}
-	g.Kind, g.Period, g.Centre = "star", 300, g.Members[2].Host.Pseudonym
-	g.Facts.Scanners, g.Facts.Callers = 7, 7 // and hardly anybody else calls it
+	g.Kind, g.Gain, g.Period, g.Centre = "star", 100, 300, g.Members[2].Host.Pseudonym
+	g.Scanners, g.Callers = 7, 7 // and hardly anybody else calls it
 	c.Step(1, []Group{g}, nil)
 	next := wire.Name{Generation: 2}
 	next.Pseudonym[3] = 9
@@ -31,7 +31,7 @@ func TestCentre(t *testing.T) {
 		for _, m := range x.Members {
 			if role := x.Role(m); role != "" {
 				roles++
-				if role != Server || m.Host.Pseudonym != next.Pseudonym {
+				if role != signs.Server || m.Host.Pseudonym != next.Pseudonym {
 					t.Errorf("got role %q of %v", role, m)
 				}
 			}
@@ -41,7 +41,7 @@ func TestCentre(t *testing.T) {
 		}
 	}
 	f(signs.Likely)
-	g.Facts.Strangers, g.Centre = 1e6, next.Pseudonym
+	g.Strangers, g.Centre = 1e6, next.Pseudonym
 	g.Members[2].Host.Pseudonym = next.Pseudonym
 	c.Step(2, []Group{g}, nil)
 	f(signs.Maybe)

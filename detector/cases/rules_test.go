@@ -22,8 +22,8 @@ func TestRules(t *testing.T) {
 			sources[string(rune('a'+len(sources)))] = r
 		}
 		c.Rule(sources)
-		if got := list(c); got != want || c.Open()+c.Ruled() != 3 {
-			t.Errorf("%+v: got %s, %d open, %d ruled, want %s", rules, got, c.Open(), c.Ruled(), want)
+		if got := list(c); got != want || c.CountOpen()+c.CountRuled() != 3 {
+			t.Errorf("%+v: got %s, %d open, %d ruled, want %s", rules, got, c.CountOpen(), c.CountRuled(), want)
 		}
 	}
 	routers := func(letters string) (r wire.Rules) {

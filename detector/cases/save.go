@@ -12,7 +12,12 @@ import (
 
 // Save returns the state: the same bytes for the same state.
 func (c *Cases) Save() []byte {
-	b, err := json.Marshal(c.state)
+	s := c.state
+	s.Known = slices.Clone(s.Known)
+	for i := range s.Known {
+		s.Known[i].packContacts()
+	}
+	b, err := json.Marshal(s)
 	if err != nil {
 		panic("BUG: cases do not encode: " + err.Error())
 	}
@@ -32,6 +37,7 @@ func (c *Cases) Restore(b []byte) error {
 			return fmt.Errorf("cases: case %d after %d makes no sense", x.Number, before)
 		}
 		before = x.Number
+		x.unpackContacts()
 	}
 	if !s.Servers.canonical() {
 		return errors.New("cases: the servers of the first week are out of order")
@@ -51,7 +57,7 @@ func (x *Case) valid() bool {
 		slices.IsSortedFunc(x.Pairs, comparePairs) && !slices.ContainsFunc(x.Pairs, outside)
 }
 
-// valid reports whether former members are some that a case could have.
+// valid reports whether former hosts are some that a case could have.
 func (f Former) valid(x *Case) bool {
 	return Members(f).canonical() && !slices.ContainsFunc(f, func(m Member) bool {
 		_, still := find(x.Members, m.Host)
@@ -59,10 +65,49 @@ func (f Former) valid(x *Case) bool {
 	})
 }
 
-// memberBytes is the size of a packed member: pseudonym, shard, generation, since.
+func lastContact(m *Member) *flow.Slice  { return &m.Contact }
+func firstContact(m *Member) *flow.Slice { return &m.First }
+
+// packContacts sets Contacts and FirstContacts, if there are any.
+func (x *Case) packContacts() {
+	x.Contacts, x.FirstContacts = x.packField(lastContact), x.packField(firstContact)
+}
+
+// unpackContacts takes over what packContacts wrote.
+func (x *Case) unpackContacts() {
+	x.unpackField(lastContact, x.Contacts)
+	x.unpackField(firstContact, x.FirstContacts)
+	x.Contacts, x.FirstContacts = nil, nil
+}
+
+// packField returns one field of all hosts, then of the former ones; nil if it is 0 in all.
+func (x *Case) packField(field func(*Member) *flow.Slice) (b []byte) {
+	told := false
+	for _, list := range [][]Member{x.Members, x.Former} {
+		for i := range list {
+			s := *field(&list[i])
+			b, told = binary.LittleEndian.AppendUint32(b, uint32(s)), told || s > 0
+		}
+	}
+	if !told {
+		return nil
+	}
+	return b
+}
+
+// unpackField sets a field to what packField returned.
+func (x *Case) unpackField(field func(*Member) *flow.Slice, b []byte) {
+	for _, list := range [][]Member{x.Members, x.Former} {
+		for i := range list[:min(len(list), len(b)/4)] {
+			*field(&list[i]), b = min(x.Seen, flow.Slice(binary.LittleEndian.Uint32(b))), b[4:]
+		}
+	}
+}
+
+// memberBytes is the size of a packed host: pseudonym, shard, generation, since.
 const memberBytes = len(flow.Pseudonym{}) + 1 + 1 + 4
 
-// MarshalJSON packs the members: there may be millions.
+// MarshalJSON packs the hosts: there may be millions.
 func (ms Members) MarshalJSON() ([]byte, error) {
 	b := make([]byte, 0, len(ms)*memberBytes)
 	for _, m := range ms {
@@ -96,8 +141,8 @@ func (ms *Members) UnmarshalJSON(text []byte) error {
 	return err
 }
 
-// Former are hosts that left, in canonical order: packed as members, and when they were
-// some last.
+// Former are hosts that left, in canonical order: packed as Members, with when they
+// were there last.
 type Former Members
 
 // MarshalJSON packs them.

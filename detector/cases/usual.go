@@ -44,7 +44,7 @@ func (c *Cases) Learn(s flow.Slice, servers []Member) {
 	c.Servers = c.Servers[:min(len(c.Servers), maxUsual)]
 }
 
-// unique puts members in their order, each once, as it joined first.
+// unique puts hosts in their order, each once, as it joined first.
 func unique(members Members) Members {
 	slices.SortFunc(members, func(a, b Member) int { return cmp.Or(a.Host.Compare(b.Host), cmp.Compare(a.Since, b.Since)) })
 	return slices.CompactFunc(members, func(a, b Member) bool { return a.Host == b.Host })

@@ -27,6 +27,10 @@ var Reasons = map[string][]string{
 	Later:    {"investigating", "waiting"},
 }
 
+// Revealed is no verdict: the holder of the key named the hosts to somebody. The history
+// tells it, so that whoever asked learns that they have an answer.
+const Revealed = "revealed"
+
 // maxDays bounds how long a case is put off.
 const maxDays = 365
 
@@ -59,6 +63,10 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 		return err
 	}
 	x := c.Find(v.Case)
+	if v.Is == Revealed {
+		x.tell(Event{Slice: c.At, What: v.Is, By: v.By, Note: v.Note})
+		return nil
+	}
 	x.Verdict = Verdict{Is: v.Is, Reason: v.Reason, Family: v.Family, Since: c.At, Hosts: x.Hosts, Seeds: x.Seeds, By: v.By, Note: v.Note, Place: at}
 	if v.Is == Later {
 		x.Verdict.Until = c.At + flow.Slice(v.Days)*c.day
@@ -76,7 +84,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 	reasons, ok := Reasons[v.Is]
 	x := c.Find(v.Case)
 	switch {
-	case !ok:
+	case !ok && v.Is != Revealed:
 		return fmt.Errorf("verdict %q: want botnet, harmless, later or open", v.Is)
 	case v.Reason == "" && v.Is == Harmless:
 		return fmt.Errorf("harmless needs a reason: %s", strings.Join(reasons, ", "))
@@ -98,7 +106,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("%s holds for good: only later ends after some days", v.Is)
 	case x == nil:
 		return fmt.Errorf("there is no case %d", v.Case)
-	case x.Life == Gone:
+	case x.Life == Gone && v.Is != Revealed:
 		return c.gone(x)
 	case v.Is == Open && x.Verdict.Is == Open:
 		return fmt.Errorf("case %d: there is no verdict to take back", v.Case)

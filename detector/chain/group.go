@@ -45,8 +45,8 @@ func (p *Paces) Merge(o *Paces) {
 	}
 }
 
-// Group is the pairs of one host that share a pace. Pairs in which many call one port of
-// the host are a star, pairs in which the host calls many peers are a fan.
+// Group is pairs of one host that share a pace, not yet a group of hosts. Pairs in which many
+// call one port of the host become a star, pairs in which it calls many peers a fan.
 type Group struct {
 	Members     []int   // places of the pairs, ascending
 	Recurring   int     // all recurring pairs of the host, the members too

@@ -53,14 +53,22 @@ func TestCompute(t *testing.T) {
 	if !reflect.DeepEqual(one, two) {
 		t.Error("two epochs of one window differ")
 	}
+	if one.SeededSupersteps() != 0 || !reflect.DeepEqual(one.Seeded(), two.Seeded()) || one.SeededSupersteps() < 5 || one.Seeded().Client[980] < .1 {
+		t.Errorf("ranks from the known bots: got %d supersteps, %v", one.SeededSupersteps(), one.Seeded().Client[980])
+	}
 	if len(one.Suspects) != 30 || len(one.Groups) != 1 {
 		t.Fatalf("got %d suspects in %d clusters, want the 30 bots in one", len(one.Suspects), len(one.Groups))
 	}
+	two.places = nil // it counts anew who has a rank as high
 	for i, s := range one.Suspects {
 		x, _ := one.View.Find(s.Host)
 		place, ok := one.Place(x)
 		if x < 970 || !ok || place != i || s.Seed != one.IsSeed(x) || s.Pseudonym != one.Pseudonym(x) {
 			t.Errorf("suspect %d: got %+v in place %d", i, s, place)
+		}
+		c, r := one.Shares(x)
+		if client, server := two.Shares(x); c != client || r != server {
+			t.Errorf("suspect %d: ranks as high as of %v and %v hosts, counted anew %v and %v", i, c, r, client, server)
 		}
 	}
 }
@@ -88,12 +96,12 @@ func TestWords(t *testing.T) {
 	var got strings.Builder
 	for _, s := range e.Suspects[10:] {
 		x, _ := e.View.Find(s.Host)
-		fmt.Fprintf(&got, "%d cluster %d seed %v: %s\n", x, s.Cluster, s.Seed, strings.Join(s.Evidence, "; "))
+		fmt.Fprintf(&got, "%d cluster %d seed %v: %s\n", x, s.Group, s.Seed, strings.Join(s.Evidence, "; "))
 	}
-	const group = "linked to 11 of 12 in its group and to 1 known bot; 12 hosts have 66 links among them, where chance gives 8.0; chance has a group like it anywhere with a probability of at most e^-66"
+	const group = "linked to 11 of 12 in its group and to 1 known bot; 12 hosts have 66 links among them, where chance gives 8.0; the probability that chance alone makes such a group is at most e^-66"
 	const want = "9 cluster 1 seed false: " + group + "; client rank 0.99 × the average (top 99 %); server rank 1.0 × the average (top 3 %)\n" +
 		"10 cluster 1 seed false: " + group + "; client rank 0.99 × the average (top 99 %); server rank 1.0 × the average (top 3 %)\n" +
-		"100 cluster 0 seed true: is a known bot; client rank 1.0 × the average (top 96 %); server rank 1.00 × the average (top 99 %)\n"
+		"100 cluster 0 seed true: is a known bot; client rank 1.0 × the average (top 96 %); server rank 1.0 × the average (top 99 %)\n"
 	if got.String() != want {
 		t.Errorf("got\n%swant\n%s", got.String(), want)
 	}

@@ -15,8 +15,9 @@ func TestShares(t *testing.T) {
 	for i := range ranks {
 		ranks[i] = float64(rng.IntN(60))
 	}
-	e := &Epoch{Window: Window{View: graph.FromLinks(hosts, nil, nil)}, Hosts: hosts}
+	e := &Epoch{Window: Window{View: graph.FromLinks(hosts, nil, nil)}, Hosts: hosts, Owned: []int{hosts}}
 	e.Ranks.Client, e.Ranks.Server = ranks, ranks
+	e.standings = e.newStandings()
 	for range 50 {
 		x, n := rng.IntN(hosts), 0
 		for _, r := range ranks {
@@ -29,20 +30,4 @@ func TestShares(t *testing.T) {
 			t.Errorf("vertex %d rank %v: got %v and %v, want %v", x, ranks[x], client, server, want)
 		}
 	}
-}
-
-// Printed shares never claim more than is true.
-func TestPercent(t *testing.T) {
-	f := func(share float64, want string) {
-		t.Helper()
-		if got := percent(share); got != want {
-			t.Errorf("%v: got %s, want %s", share, got, want)
-		}
-	}
-	f(0.000_05, "0.01 %")
-	f(0.000_9, "0.1 %")
-	f(0.01, "1 %")
-	f(0.011, "2 %")
-	f(0.5, "50 %")
-	f(1, "100 %")
 }

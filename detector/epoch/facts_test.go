@@ -8,8 +8,8 @@ import (
 	"github.com/flowhound/flowhound/detector/signs"
 )
 
-// With a member of the release before, which tells no facts, nobody uses any: all show the
-// same, and groups stay in the order of their gain.
+// With a member of the release before, which tells nothing of hosts and pairs, nobody uses that: all
+// show the same, and groups stay in the order of their gain.
 func TestNoFacts(t *testing.T) {
 	v := graph.FromLinks(20, nil, nil)
 	e := &Epoch{Window: Window{View: v}, Hosts: 20, Bulk: []int{0, 0, 0}}
@@ -21,18 +21,19 @@ func TestNoFacts(t *testing.T) {
 		e.Groups = append(e.Groups, g)
 	}
 	told := e.tellFacts(nil)
-	f := func(told []int, known bool, first float64) {
+	f := func(told []int, first float64) {
 		t.Helper()
-		e.takeFacts([][]int{told})
-		e.sortGroups()
-		if e.Facts != nil != known || e.Groups[0].Gain != first {
-			t.Errorf("%d numbers: got facts %+v, first a gain of %v, want %v and %v", len(told), e.Facts, e.Groups[0].Gain, known, first)
+		if e.takeFacts([][]int{told}) {
+			e.sortGroups()
+		}
+		if got := e.Groups[0].Gain; got != first || e.Facts[0].Gain != first {
+			t.Errorf("%d numbers: the first has a gain of %v, want %v", len(told), got, first)
 		}
 	}
-	f(nil, false, 9)
-	f(told[1:], false, 9)
-	if l := e.Judge(0).Level; l != signs.Unclear {
+	f(nil, 9)
+	f(told[1:], 9)
+	if l := signs.Judge(e.Facts[0]).Level; l != signs.Unclear {
 		t.Errorf("without facts a group is %s", l)
 	}
-	f(told, true, 5) // which has a known bot
+	f(told, 5) // which has a known bot
 }

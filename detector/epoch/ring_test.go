@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -51,14 +53,14 @@ func (t table) round(self int) func(out [][]byte) ([][]byte, error) {
 func told(e *Epoch) (own map[flow.Host]string, all string) {
 	own = map[flow.Host]string{}
 	for x := range e.View.OwnedVertices() {
-		own[e.View.Host(x)] = fmt.Sprint(e.Ranks.Client[x], e.Ranks.Server[x], e.Score(x), e.Seeded.Client[x])
+		own[e.View.Host(x)] = fmt.Sprint(e.Ranks.Client[x], e.Ranks.Server[x], e.Score(x), e.Seeded().Client[x])
 	}
 	all = fmt.Sprintln(e.Hosts, e.Links, e.LeftOut, len(e.Bots))
 	for _, s := range e.Suspects {
 		all += fmt.Sprintln(s)
 	}
 	for _, g := range e.Groups {
-		all += fmt.Sprintln(g.Kind, g.Members, g.Links, g.Pairs, g.Expected, g.Seeds, g.Gain)
+		all += fmt.Sprintln(g.Kind, g.Members, g.Links, g.Pairs, g.Expected, g.Seeds, g.Gain, g.League)
 	}
 	return own, all + fmt.Sprintln(e.Facts)
 }
@@ -83,16 +85,26 @@ func TestRingIsOne(t *testing.T) {
 		}
 	}
 	seeds := map[string][]wire.Seed{"api": {{Host: host(980)}, {Host: host(981)}}, "pop-1": {{Host: host(980), Feed: "feodo"}}}
+	hosts := func(first, n graph.Vertex) (list []wire.Host) {
+		for x := first; x < first+n; x++ {
+			list = append(list, wire.Host{Host: host(x), Generation: 1})
+		}
+		return list
+	}
+	league := wire.League{AtMS: 1, Groups: []wire.LeagueGroup{
+		{Hosts: hosts(970, 30), Customers: 12, Operators: 3, All: 412, Links: 2904, Expected: 61, Gain: 90},
+		{Hosts: append(hosts(100, 8), hosts(0, 20)...), Customers: 8, Operators: 2, All: 60, Links: 300, Expected: 3, Gain: 70},
+	}}
 	cfg := DefaultConfig()
-	cfg.MaxSuspects = 25 // of 30
-	compute := func(most uint32, owned []flow.Shard, r Ring) *Epoch {
+	cfg.MaxSuspects = 25 // of 58
+	compute := func(most uint32, owned flow.ShardSet, r Ring) *Epoch {
 		c := graph.DefaultConfig()
-		c.MaxOutDegree, c.Owned = most, owned
-		g := graph.New(c)
+		c.MaxOutDegree = most
+		g := graph.Of(owned, c)
 		g.Apply(1, contacts)
 		w := Window{View: g.Freeze(), Ring: r}
 		if r.Self == 0 { // the others came late
-			w.Ring.Seeds, w.Seeds = seeds, FindSeeds(w.View, seeds)
+			w.Ring.Seeds, w.Seeds, w.League = seeds, FindSeeds(w.View, seeds), league
 		}
 		e, err := Compute(w, cfg, time.Now)
 		if err != nil {
@@ -101,15 +113,19 @@ func TestRingIsOne(t *testing.T) {
 		return e
 	}
 	for _, most := range []uint32{1 << 20, 40} {
-		one, all := told(compute(most, nil, Ring{}))
-		if !strings.Contains(all, "looks like file sharing") || !strings.Contains(all, "is a known bot, listed by api, feodo") {
+		whole := compute(most, flow.AllShards(), Ring{})
+		one, all := told(whole)
+		if !strings.Contains(all, "2 operators see it together: 60 hosts") || !strings.Contains(all, "3 operators see it together: 412 hosts") {
+			t.Error("what operators found together is not there")
+		}
+		if !slices.ContainsFunc(whole.Facts, func(f signs.Facts) bool { return f.FileSharing }) || !strings.Contains(all, "is a known bot, listed by api, feodo") {
 			t.Error("no group looks like file sharing, or nobody lists a bot")
 		}
 		for nodes := 2; nodes < 5; nodes++ {
-			owners, owned := make([]byte, flow.Shards), make([][]flow.Shard, nodes)
+			owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
 			for s := range owners {
 				i := rng.IntN(nodes)
-				owners[s], owned[i] = byte(i), append(owned[i], flow.Shard(s))
+				owners[s], owned[i][s] = byte(i), true
 			}
 			members, at, done := make([]wire.Member, nodes), newTable(nodes), make(chan *Epoch)
 			for self := range nodes {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -28,13 +29,17 @@ func TestFileSharing(t *testing.T) {
 		if err := e.countBulk(); err != nil {
 			t.Fatal(err)
 		}
-		if got := e.fileSharing(0); got != want {
-			t.Errorf("%d of 10 members, %d of 100 others: got %q, want %q", members, others, got, want)
+		said := ""
+		for _, s := range signs.Judge(e.Facts[0]).Signs {
+			said += s.Text
+		}
+		if said != want || e.Facts[0].FileSharing != (want != "") {
+			t.Errorf("%d of 10 members, %d of 100 others: got %q, want %q", members, others, said, want)
 		}
 	}
 	f(0, 0, "")
-	f(2, 0, "looks like file sharing: 20 % of its hosts moved 1 MB or more on a high port, of all others 0.01 %")
-	f(2, 10, "looks like file sharing: 20 % of its hosts moved 1 MB or more on a high port, of all others 10 %")
+	f(2, 0, "some of its hosts share files: 20 % of them moved 1 MB or more on a high port, of all others 0.01 %")
+	f(2, 10, "some of its hosts share files: 20 % of them moved 1 MB or more on a high port, of all others 10 %")
 	f(2, 12, "")
 	f(10, 50, "looks like file sharing: 100 % of its hosts moved 1 MB or more on a high port, of all others 50 %")
 	f(10, 52, "")

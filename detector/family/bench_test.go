@@ -14,7 +14,7 @@ import (
 func BenchmarkBotScanner(b *testing.B) {
 	records := slices.Collect(traffic.Subscribers{Hosts: 3000, Bots: 40, Seed: 1}.Records(0))
 	chains := build(records)
-	all, hosts := chains.habits(), chains.Hosts(2)
+	all, hosts := chains.habits(2), chains.Hosts(2)
 	points := make([]Point, len(hosts))
 	for i := range hosts {
 		points[i] = hosts[i].Point
@@ -28,7 +28,7 @@ func BenchmarkBotScanner(b *testing.B) {
 			}
 		})
 	}
-	stage("SparkG", func() { build(records).habits() })
+	stage("SparkG", func() { build(records).habits(workers) })
 	stage("SparkNG", func() { eachHost(all, hosts, workers, (*habits).inGraph) })
 	stage("SparkAC", func() { eachHost(all, hosts, workers, (*habits).inChains) })
 	stage("kmeans", func() { Cluster(points, 50, 1, workers) })
@@ -36,8 +36,8 @@ func BenchmarkBotScanner(b *testing.B) {
 
 func build(records []flow.Record) *Chains {
 	c := NewChains()
-	for i := range records {
-		c.Add(&records[i])
+	for some := range slices.Chunk(records, 1<<14) {
+		c.AddAll(some, runtime.GOMAXPROCS(0))
 	}
 	return c
 }

@@ -5,7 +5,6 @@
 package family
 
 import (
-	"maps"
 	"math"
 	"slices"
 
@@ -47,7 +46,7 @@ type Host struct {
 // Hosts returns the hosts that call others, by address. The number of workers changes no
 // bit of it.
 func (c *Chains) Hosts(workers int) []Host {
-	all := c.habits()
+	all := c.habits(workers)
 	hosts := make([]Host, len(all))
 	for _, set := range []func(*habits, *Point){(*habits).inGraph, (*habits).inChains} {
 		eachHost(all, hosts, workers, set)
@@ -73,19 +72,39 @@ type habits struct {
 	others  []int // for each chain, how many hosts call its server
 }
 
+// link is a pair and its chain.
+type link struct {
+	pair
+	*chain
+}
+
+// links returns all pairs, by client and server.
+func (c *Chains) links(workers int) []link {
+	var of [parts][]link
+	parallel.For(parts, workers, func(_, i int) {
+		part := &c.parts[i]
+		part.settle()
+		for p, x := range part.of {
+			of[i] = append(of[i], link{p, x})
+		}
+	})
+	all := slices.Concat(of[:]...)
+	slices.SortFunc(all, func(a, b link) int { return a.pair.compare(b.pair) })
+	return all
+}
+
 // habits returns those of all clients, by address.
-func (c *Chains) habits() (all []habits) {
-	c.settle()
-	callers := make(map[flow.Addr]int)
-	for p := range c.of {
+func (c *Chains) habits(workers int) (all []habits) {
+	callers, links := make(map[flow.Addr]int), c.links(workers)
+	for _, p := range links {
 		callers[p.server]++
 	}
-	for _, p := range slices.SortedFunc(maps.Keys(c.of), pair.compare) {
+	for _, p := range links {
 		if len(all) == 0 || all[len(all)-1].client != p.client {
 			all = append(all, habits{client: p.client, callers: callers[p.client]})
 		}
 		h := &all[len(all)-1]
-		h.chains, h.others = append(h.chains, c.of[p]), append(h.others, callers[p.server])
+		h.chains, h.others = append(h.chains, p.chain), append(h.others, callers[p.server])
 	}
 	return all
 }

@@ -16,7 +16,7 @@ type dealings struct {
 }
 
 // addUntold takes a record that does not tell who called.
-func (c *Chains) addUntold(r *flow.Record) {
+func (c *part) addUntold(r *flow.Record) {
 	p, from := pair{r.Src, r.Dst}, uint8(0)
 	if bytes.Compare(r.Src[:], r.Dst[:]) > 0 {
 		p, from = pair{r.Dst, r.Src}, 1
@@ -38,7 +38,7 @@ func (c *Chains) addUntold(r *flow.Record) {
 
 // settle decides who called in the records that do not tell it. Others of the same pair
 // may have told.
-func (c *Chains) settle() {
+func (c *part) settle() {
 	for p, d := range c.untold {
 		ends := [2]flow.Addr{p.client, p.server}
 		if _, called := c.of[pair{p.server, p.client}]; called {

@@ -86,22 +86,21 @@ func (g *Graph) start(s flow.Slice) {
 }
 
 // refresh updates a pair all of whose directions in the contact are live
-// already, and reports whether it is such a pair.
+// already, and reports whether it is such a pair. It notes where the pair is.
 func (g *Graph) refresh(l *lookup) bool {
 	ps := &g.pairs[l.lo.Shard]
-	local := l.place
-	if !ps.holds(local, l.refLo, l.refHi) {
+	if !ps.holds(l.place, l.refLo, l.refHi) {
 		var ok bool
-		if local, ok = ps.find(l.hash, l.refLo, l.refHi); !ok {
+		if l.place, ok = ps.find(l.hash, l.refLo, l.refHi); !ok {
 			return false
 		}
 	}
-	p := &ps.entries[local]
+	p := &ps.entries[l.place]
 	if l.bits&^p.bits != 0 {
 		return false
 	}
 	g.notePort(p, l)
-	g.note(makeRef(l.lo.Shard, local), l)
+	g.note(makeRef(l.lo.Shard, l.place), l)
 	return true
 }
 
@@ -118,7 +117,7 @@ func (g *Graph) note(r ref, l *lookup) {
 	}
 	if l.count {
 		p.add(uint64(c.Out.Flows)+uint64(c.In.Flows), satAdd(c.Out.Bytes, c.In.Bytes))
-		g.pairs[r.shard()].chains.note(r.local(), c)
+		g.pairs[r.shard()].chains.note(p, r.local(), c)
 	}
 }
 
@@ -199,13 +198,11 @@ func (g *Graph) link(l *lookup, gen flow.Generation) {
 // after taking the directions that the degree cap refuses out of l.bits. ok is
 // false if nothing is left to enter.
 func (g *Graph) pairFor(l *lookup, gen flow.Generation) (p *pair, r ref, fresh, ok bool) {
-	if l.known {
-		if local, ok := g.pairs[l.lo.Shard].find(l.hash, l.refLo, l.refHi); ok {
-			r = makeRef(l.lo.Shard, local)
-			p = g.pairEntry(r)
-			l.bits = l.bits&p.bits | g.admit(l, l.bits&^p.bits)
-			return p, r, false, true
-		}
+	if l.known && l.place != absent {
+		r = makeRef(l.lo.Shard, l.place)
+		p = g.pairEntry(r)
+		l.bits = l.bits&p.bits | g.admit(l, l.bits&^p.bits)
+		return p, r, false, true
 	}
 	if reason := g.refuses(l.contact); reason != Reasons {
 		g.stats.Drops[reason]++
@@ -214,21 +211,21 @@ func (g *Graph) pairFor(l *lookup, gen flow.Generation) (p *pair, r ref, fresh, 
 	if l.bits = g.admit(l, l.bits); l.bits == 0 {
 		return nil, 0, false, false
 	}
-	if r, ok = g.newPairOf(l.lo, l.hi, gen, gen); !ok {
+	if r, ok = g.newPairOf(l, gen, gen); !ok {
 		return nil, 0, false, false
 	}
 	return g.pairEntry(r), r, true, true
 }
 
-// newPairOf adds a pair without a live direction, which the caller sets at once, and
-// its hosts if needed. ok is false if there is no number left for one of them.
-func (g *Graph) newPairOf(lo, hi *flow.Host, genLo, genHi flow.Generation) (r ref, ok bool) {
-	a, ok := g.hold(lo, genLo)
+// newPairOf adds a pair of located hosts without a live direction, which the caller sets
+// at once, and the hosts if needed. ok is false if there is no number left for one of them.
+func (g *Graph) newPairOf(l *lookup, genLo, genHi flow.Generation) (r ref, ok bool) {
+	a, ok := g.hold(l.lo, genLo, l.hashLo, l.placeLo)
 	if !ok {
 		g.stats.Drops[Full]++
 		return 0, false
 	}
-	b, ok := g.hold(hi, genHi)
+	b, ok := g.hold(l.hi, genHi, l.hashHi, l.placeHi)
 	if !ok {
 		g.stats.Drops[Full]++
 		g.release(a)

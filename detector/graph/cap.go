@@ -51,12 +51,11 @@ func (g *Graph) admit(l *lookup, dirs uint8) uint8 {
 		if dirs&(1<<dir) == 0 {
 			continue
 		}
-		from, to, hash := l.lo, l.hi, l.hashLo
+		from, to, local := l.lo, l.hi, l.placeLo
 		if dir == backward {
-			from, to, hash = l.hi, l.lo, l.hashHi
+			from, to, local = l.hi, l.lo, l.placeHi
 		}
-		local, ok := g.hosts[from.Shard].find(hash, &from.Pseudonym)
-		if !ok {
+		if local == absent {
 			continue
 		}
 		source := makeRef(from.Shard, local)

@@ -1,12 +1,13 @@
 package graph
 
 import (
-	"cmp"
+	"runtime"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/chain"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/huge"
+	"github.com/flowhound/flowhound/internal/parallel"
 )
 
 // Most pairs are seen once and never again. So a pair gets an access chain in the third
@@ -21,7 +22,7 @@ const recurring = 2
 type chains struct {
 	states []chain.State
 	free   []uint32 // numbers
-	calls  []call   // since the last Expire
+	calls  []call   // of pairs that recur, since the last Expire
 }
 
 // call is a call of the pair at a place.
@@ -34,8 +35,12 @@ type call struct {
 func (p *pair) slices() uint8 { return p.bits >> slicesShift & slicesMask }
 
 // note notes the call that a contact is of the pair at a place, if it is one.
-func (cs *chains) note(local uint32, c *flow.Contact) {
-	if made, ok := chain.CallOf(c); ok {
+func (cs *chains) note(p *pair, local uint32, c *flow.Contact) {
+	switch made, ok := chain.CallOf(c); {
+	case !ok:
+	case p.slices() < recurring:
+		p.bits |= calledBit
+	default:
 		cs.calls = append(cs.calls, call{local, made})
 	}
 }
@@ -72,37 +77,56 @@ func (cs *chains) remove(number uint32) {
 }
 
 // takeCalls adds the calls of a slice to the chains of their pairs.
-func (ps *pairs) takeCalls() {
-	slices.SortFunc(ps.chains.calls, func(a, b call) int {
-		return cmp.Or(cmp.Compare(a.pair, b.pair), a.Call.Compare(b.Call))
-	})
-	room := ps.chains.calls[:0]
-	if 4*len(ps.chains.calls) < cap(room) { // a burst is over
-		room = nil
-	}
-	for calls := ps.chains.calls; len(calls) > 0; {
-		n := 1
-		for n < len(calls) && calls[n].pair == calls[0].pair {
-			n++
-		}
-		ps.extend(&ps.entries[calls[0].pair], calls[:n])
-		calls = calls[n:]
-	}
-	ps.chains.calls = room
+func (g *Graph) takeCalls() {
+	rooms := make([]callsByPair, runtime.GOMAXPROCS(0))
+	parallel.For(flow.Shards, len(rooms), func(worker, s int) { g.pairs[s].takeCalls(&rooms[worker]) })
 }
 
-// extend adds the calls of one slice to a pair's chain, if it has or gets one.
-func (ps *pairs) extend(p *pair, calls []call) {
-	switch {
-	case p.bits&liveBits == 0: // the degree cap dropped it since
-		return
-	case p.slices() < recurring:
-		p.bits += 1 << slicesShift
-		return
+func (ps *pairs) takeCalls(room *callsByPair) {
+	room.deal(ps.chains.calls, len(ps.entries))
+	begin := uint32(0)
+	for local, end := range room.ends {
+		switch p := &ps.entries[local]; {
+		case p.bits&liveBits == 0: // the degree cap may have dropped it since
+		case p.bits&calledBit != 0:
+			p.bits = p.bits&^calledBit + 1<<slicesShift
+		case end > begin:
+			ps.extend(p, room.calls[begin:end])
+		}
+		begin = end
 	}
-	s := ps.chains.state(p.chain)
+	if 4*len(ps.chains.calls) < cap(ps.chains.calls) { // a burst is over
+		ps.chains.calls = nil
+	}
+	ps.chains.calls = ps.chains.calls[:0]
+}
+
+// callsByPair has the calls of each pair of a shard together.
+type callsByPair struct {
+	calls []chain.Call
+	ends  []uint32 // by the place of a pair, where its calls end
+}
+
+// deal takes the calls of a shard with so many pairs, in place of those that it had.
+func (by *callsByPair) deal(calls []call, pairs int) {
+	by.calls, by.ends = slices.Grow(by.calls[:0], len(calls))[:len(calls)], slices.Grow(by.ends[:0], pairs)[:pairs]
+	clear(by.ends)
 	for _, c := range calls {
-		s.Add(c.Call)
+		by.ends[c.pair]++
+	}
+	begins(by.ends, 0)
+	for _, c := range calls {
+		by.calls[by.ends[c.pair]] = c.Call
+		by.ends[c.pair]++
+	}
+}
+
+// extend adds the calls of one slice to a pair's chain, which may be a new one.
+func (ps *pairs) extend(p *pair, calls []chain.Call) {
+	s := ps.chains.state(p.chain)
+	slices.SortFunc(calls, chain.Call.Compare)
+	for _, c := range calls {
+		s.Add(c)
 	}
 	if p.chain == 0 {
 		p.chain = ps.chains.add(s)

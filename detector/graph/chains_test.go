@@ -14,9 +14,7 @@ import (
 func TestChains(t *testing.T) {
 	for seed := range uint64(20) {
 		rng := rand.New(rand.NewPCG(seed, 3))
-		some := DefaultConfig()
-		some.Owned = []flow.Shard{100}
-		whole, part := New(DefaultConfig()), New(some)
+		whole, part := New(DefaultConfig()), Of(flow.SomeShards(100), DefaultConfig())
 		type twin struct {
 			slices int
 			last   flow.Slice

@@ -6,9 +6,11 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Config says which part of the host graph a node holds and how much of it.
+// Config bounds what a graph holds.
 type Config struct {
-	// Owned lists the shards of this node; nil means all of them.
+	// Owned lists the shards that [New] gives to the graph; nil means all.
+	//
+	// Deprecated: use [Of].
 	Owned []flow.Shard
 	// MaxOutDegree bounds the links that one source may have, at least 1 and
 	// by default 2^20. Beyond it a fixed pseudo-random choice of the source's
@@ -26,7 +28,7 @@ type Config struct {
 	Seed uint64
 }
 
-// DefaultConfig returns the configuration of a node that owns all shards.
+// DefaultConfig returns the configuration that bounds the out-degree only.
 func DefaultConfig() Config { return Config{MaxOutDegree: 1 << 20} }
 
 // Validate reports a configuration that no graph can have.
@@ -34,25 +36,7 @@ func (c Config) Validate() error {
 	if c.MaxOutDegree < 1 {
 		return fmt.Errorf("graph: max out-degree %d: want at least 1", c.MaxOutDegree)
 	}
-	var seen [flow.Shards]bool
-	for _, s := range c.Owned {
-		if seen[s] {
-			return fmt.Errorf("graph: owned shard %d: listed twice", s)
-		}
-		seen[s] = true
-	}
 	return nil
-}
-
-// owned returns the set of owned shards.
-func (c Config) owned() (set [flow.Shards]bool) {
-	for s := range set {
-		set[s] = c.Owned == nil
-	}
-	for _, s := range c.Owned {
-		set[s] = true
-	}
-	return set
 }
 
 // What a host and a pair take in bytes, the ranking of the graph included: in

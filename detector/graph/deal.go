@@ -40,11 +40,7 @@ func (ps *pairs) dealGreater() (d dealtHosts) {
 	for i := range ps.entries {
 		d.ends[ps.entries[i].hi.shard()]++
 	}
-	at := uint32(0)
-	for s, size := range d.ends {
-		d.ends[s] = at
-		at += size
-	}
+	begins(d.ends[:], 0)
 	d.list = huge.Make[uint32](len(ps.entries))
 	for i := range ps.entries {
 		p := &ps.entries[i]

@@ -21,7 +21,7 @@ import (
 func (g *Graph) Expire(oldest flow.Slice) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	inParallel(flow.Shards, func(s int) { g.pairs[s].takeCalls() })
+	g.takeCalls()
 	g.expire(oldest, &g.stats.Expired)
 	for g.taken() > 1 && g.oldest < g.newest {
 		g.expire(g.oldest+1, &g.stats.Drops[LinkLimit])

@@ -18,10 +18,10 @@ import (
 // Graph is the live store. It is safe for concurrent use: Apply and Expire exclude
 // each other and the readers Freeze, Stats, Link, [View.Link] and [Saver].
 type Graph struct {
-	cfg Config // constant; its shards are those of the beginning
+	cfg Config // constant
 
 	mu     sync.RWMutex // guards everything below
-	owned  [flow.Shards]bool
+	owned  flow.ShardSet
 	hosts  [flow.Shards]hosts
 	pairs  [flow.Shards]pairs
 	due    map[flow.Slice][]ref // the pairs to look at when a slice expires
@@ -35,14 +35,17 @@ type Graph struct {
 	stats   Stats
 }
 
-// New returns an empty graph of the configured shards. It panics if the
-// configuration is not valid.
-func New(cfg Config) *Graph {
+// New returns an empty graph of all shards, see [Of].
+func New(cfg Config) *Graph { return Of(listed(cfg.Owned), cfg) }
+
+// Of returns an empty graph of some shards. It panics if the configuration is not
+// valid.
+func Of(owned flow.ShardSet, cfg Config) *Graph {
 	if err := cfg.Validate(); err != nil {
 		panic("BUG: " + err.Error())
 	}
 	g := &Graph{
-		cfg: cfg, owned: cfg.owned(),
+		cfg: cfg, owned: owned,
 		due: map[flow.Slice][]ref{}, capped: map[ref]*cappedSource{},
 	}
 	for s := range g.hosts {

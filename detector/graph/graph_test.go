@@ -99,11 +99,11 @@ func TestTwoNodesAgreeWithOne(t *testing.T) {
 	whole.Apply(1, contacts)
 	want := whole.Freeze()
 	for node := range 2 {
-		cfg := DefaultConfig()
-		for s := range flow.Shards / 2 {
-			cfg.Owned = append(cfg.Owned, flow.Shard(s+node*flow.Shards/2))
+		var half flow.ShardSet
+		for s := range half {
+			half[s] = s/(flow.Shards/2) == node
 		}
-		g := New(cfg)
+		g := Of(half, DefaultConfig())
 		g.Apply(1, contacts)
 		v := g.Freeze()
 		refused := g.Stats().Drops[NotOwned]
@@ -158,9 +158,8 @@ func compareEvidence(t *testing.T, want, got *View) {
 // Every refused contact is counted under its reason.
 func TestDrops(t *testing.T) {
 	cfg := DefaultConfig()
-	cfg.Owned = []flow.Shard{1}
 	cfg.MaxLinks = 3
-	g := New(cfg)
+	g := Of(flow.SomeShards(1), cfg)
 	g.Expire(1000)
 	a := flow.Host{Pseudonym: flow.Pseudonym{1}, Shard: 1}
 	to := func(b byte) flow.Host { return flow.Host{Pseudonym: flow.Pseudonym{2, b}, Shard: 1} }

@@ -42,19 +42,17 @@ func (hs *hosts) fetchKey(local uint32) {
 	}
 }
 
-// hold returns the place of h in the store, creating it if needed, for one pair
-// more. ok is false if the shard has no number left.
-func (g *Graph) hold(h *flow.Host, gen flow.Generation) (r ref, ok bool) {
+// hold counts one pair more for the host h, which is at a place in the store or, if that
+// is absent, gets one. ok is false if the shard has no number left.
+func (g *Graph) hold(h *flow.Host, gen flow.Generation, hash, local uint32) (r ref, ok bool) {
 	hs := &g.hosts[h.Shard]
-	hash := g.hashHost(&h.Pseudonym)
-	if local, ok := hs.find(hash, &h.Pseudonym); ok {
+	if local != absent {
 		hs.entries[local].pairs++
 		return makeRef(h.Shard, local), true
 	}
 	if hs.full() {
 		hs.rehash(g)
 	}
-	var local uint32
 	if n := len(hs.free); n > 0 {
 		local = hs.free[n-1]
 		hs.free = hs.free[:n-1]

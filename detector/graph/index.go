@@ -35,16 +35,18 @@ type index struct {
 }
 
 // Load limits: probes stay short up to 4/5; growing by 5/4 keeps the mean load
-// near 0.72, which is 5.6 bytes per entry.
+// near 0.72, which is 5.6 bytes per entry. Up to small entries, an index doubles.
 const (
 	loadNum, loadDen = 4, 5
 	minSlots         = 16
+	small            = 1 << 12
 )
 
 // reset empties the index and makes it large enough for n entries and a
-// quarter more.
+// quarter more, or twice as many if they are few.
 func (x *index) reset(n int) {
-	x.slots = huge.Make[uint32](max(minSlots, (n*5/4+1)*loadDen/loadNum))
+	more := max(n/4, min(n, small))
+	x.slots = huge.Make[uint32](max(minSlots, (n+more+1)*loadDen/loadNum))
 	x.used = 0
 }
 

@@ -12,7 +12,7 @@ import (
 // it. Self-links and duplicates are dropped. Unlike in a frozen graph a vertex
 // may have no link. It panics if an end is not below n.
 func FromLinks(n int, src, dst []uint32) *View {
-	v := &View{owned: Config{}.owned(), Rows: rowsOf(n, src, dst)}
+	v := &View{owned: flow.AllShards(), Rows: rowsOf(n, src, dst)}
 	for s := range v.bounds {
 		v.bounds[s] = Vertex(uint64(n) * uint64(s) / flow.Shards)
 	}

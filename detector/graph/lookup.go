@@ -1,10 +1,6 @@
 package graph
 
-import (
-	"encoding/binary"
-
-	"github.com/flowhound/flowhound/internal/flow"
-)
+import "github.com/flowhound/flowhound/internal/flow"
 
 // group is the number of contacts whose look-ups are done stage by stage, so
 // that the cache misses of many overlap instead of following each other. What
@@ -24,7 +20,7 @@ type lookup struct {
 	hash           uint32 // of the pair
 	refLo, refHi   ref
 	// placeLo, placeHi and place are where the hosts and the pair probably
-	// are, or absent.
+	// are, or absent. The hosts are there once they were looked up.
 	placeLo, placeHi, place uint32
 }
 
@@ -32,7 +28,7 @@ type lookup struct {
 func (g *Graph) orient(c *flow.Contact) lookup {
 	l := lookup{contact: c, lo: &c.Local, hi: &c.Remote, count: true, place: absent}
 	out, in := c.Bits&flow.BitOut != 0, c.Bits&flow.BitIn != 0
-	if less(l.hi, l.lo) {
+	if l.hi.Less(l.lo) {
 		l.lo, l.hi, out, in = l.hi, l.lo, in, out
 		l.count = !g.owned[c.Remote.Shard]
 	}
@@ -49,18 +45,6 @@ func (g *Graph) orient(c *flow.Contact) lookup {
 	g.hosts[l.lo.Shard].fetch(l.hashLo)
 	g.hosts[l.hi.Shard].fetch(l.hashHi)
 	return l
-}
-
-// less is flow.Host.Compare in words of eight bytes.
-func less(a, b *flow.Host) bool {
-	if a.Shard != b.Shard {
-		return a.Shard < b.Shard
-	}
-	x, y := binary.BigEndian.Uint64(a.Pseudonym[:8]), binary.BigEndian.Uint64(b.Pseudonym[:8])
-	if x != y {
-		return x < y
-	}
-	return binary.BigEndian.Uint64(a.Pseudonym[8:]) < binary.BigEndian.Uint64(b.Pseudonym[8:])
 }
 
 // guessHosts notes where both hosts probably are.
@@ -81,23 +65,23 @@ func (g *Graph) checkHosts(l *lookup) {
 		g.locate(l)
 		return
 	}
-	l.foundAt(l.placeLo, l.placeHi)
+	l.found()
 	g.pairs[l.lo.Shard].fetch(l.hash)
 }
 
 // locate looks both hosts up.
 func (g *Graph) locate(l *lookup) {
-	a, okA := g.hosts[l.lo.Shard].find(l.hashLo, &l.lo.Pseudonym)
-	b, okB := g.hosts[l.hi.Shard].find(l.hashHi, &l.hi.Pseudonym)
-	if l.known = okA && okB; l.known {
-		l.foundAt(a, b)
+	l.placeLo, _ = g.hosts[l.lo.Shard].find(l.hashLo, &l.lo.Pseudonym)
+	l.placeHi, _ = g.hosts[l.hi.Shard].find(l.hashHi, &l.hi.Pseudonym)
+	if l.known = l.placeLo != absent && l.placeHi != absent; l.known {
+		l.found()
 	}
 }
 
-// foundAt notes the hosts' places.
-func (l *lookup) foundAt(lo, hi uint32) {
+// found notes that both hosts are at their places.
+func (l *lookup) found() {
 	l.known = true
-	l.refLo, l.refHi = makeRef(l.lo.Shard, lo), makeRef(l.hi.Shard, hi)
+	l.refLo, l.refHi = makeRef(l.lo.Shard, l.placeLo), makeRef(l.hi.Shard, l.placeHi)
 	l.hash = hashPair(l.refLo, l.refHi)
 }
 

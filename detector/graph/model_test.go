@@ -21,8 +21,8 @@ type model struct {
 	cap      int
 }
 
-func newModel(cap int) *model {
-	return &model{seen: map[[2]flow.Host]flow.Slice{}, answered: map[[2]flow.Host]bool{}, cap: cap}
+func newModel(limit int) *model {
+	return &model{seen: map[[2]flow.Host]flow.Slice{}, answered: map[[2]flow.Host]bool{}, cap: limit}
 }
 
 // pairKey names a pair of hosts.

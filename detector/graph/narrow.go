@@ -2,12 +2,12 @@ package graph
 
 import "github.com/flowhound/flowhound/internal/flow"
 
-// Narrow gives all shards away but some, and forgets the links that are left without
+// Keep gives all shards away but some, and forgets the links that are left without
 // an owner here. What remains is what a graph of those shards would hold.
-func (g *Graph) Narrow(owned []flow.Shard) {
+func (g *Graph) Keep(owned flow.ShardSet) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.owned = Config{Owned: owned}.owned()
+	g.owned = owned
 	for s := range g.pairs {
 		for local := range g.pairs[s].entries {
 			r := makeRef(flow.Shard(s), uint32(local))

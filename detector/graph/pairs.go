@@ -35,6 +35,8 @@ const (
 	// staleBit says that the service is not of the newest slice, or a guess. It means
 	// nothing once a slice is over, and is not saved.
 	staleBit = 1 << 6
+	// calledBit says that a pair which does not recur yet called in this slice. It is not saved.
+	calledBit = 1 << 7
 )
 
 // maxSpan bounds the slices that a graph holds at once: 16384 slices of five

@@ -31,10 +31,7 @@ func (g *Graph) Parts(shards []flow.Shard) iter.Seq2[flow.Shard, *Saver] {
 func (g *Graph) pairsOf(shards []flow.Shard) (refs [flow.Shards][]ref) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	var wanted [flow.Shards]bool
-	for _, s := range shards {
-		wanted[s] = true
-	}
+	wanted := flow.SomeShards(shards...)
 	for s := range g.pairs {
 		for local := range g.pairs[s].entries {
 			p := &g.pairs[s].entries[local]
@@ -108,7 +105,9 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	p := from.pairEntry(other)
 	a, b := from.hostEntry(p.lo), from.hostEntry(p.hi)
 	lo, hi := flow.Host{Pseudonym: a.key, Shard: p.lo.shard()}, flow.Host{Pseudonym: b.key, Shard: p.hi.shard()}
-	r, ok := g.newPairOf(&lo, &hi, a.gen, b.gen)
+	l := lookup{lo: &lo, hi: &hi, hashLo: g.hashHost(&a.key), hashHi: g.hashHost(&b.key)}
+	g.locate(&l)
+	r, ok := g.newPairOf(&l, a.gen, b.gen)
 	if !ok {
 		return
 	}

@@ -27,8 +27,7 @@ func TestJoin(t *testing.T) {
 			}
 		}
 		rng.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
-		cfg.Owned = []flow.Shard{}
-		h := New(cfg)
+		h := Of(flow.ShardSet{}, cfg)
 		for _, part := range parts {
 			h.Join(part)
 		}

@@ -27,7 +27,7 @@ func TestRestorerRefuses(t *testing.T) {
 			},
 		}
 		change(&s)
-		r, err := NewRestorer(DefaultConfig(), Window{Oldest: 100, Newest: 103, Started: true, Owned: DefaultConfig().owned()})
+		r, err := NewRestorer(DefaultConfig(), Window{Oldest: 100, Newest: 103, Started: true, Owned: flow.AllShards()})
 		if err != nil {
 			t.Fatal(err)
 		}

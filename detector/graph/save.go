@@ -45,7 +45,7 @@ type SavedPair struct {
 // called at the same time.
 type Saver struct {
 	g            *Graph
-	owned        [flow.Shards]bool
+	owned        flow.ShardSet
 	number       [flow.Shards]placeNumbers // of the hosts that are given out
 	refs         []ref                     // the pairs of one shard; nil for all
 	hosts, pairs []stretch

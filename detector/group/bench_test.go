@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -53,27 +54,31 @@ func BenchmarkFind(b *testing.B) {
 	b.ReportMetric(float64(len(v.Peers))*n/b.Elapsed().Seconds()/1e6, "Mlinks/s")
 }
 
-// BenchmarkRing reports what each node receives, and the processor time of each, on
+// BenchmarkRing reports what each member receives, and the processor time of each, on
 // a network of the test bench.
 func BenchmarkRing(b *testing.B) {
 	for _, background := range []string{"isp", "flat"} {
 		v, _ := draw(b, background, botnet.Chord, 300_000, 1)
 		contacts := contactsOf(v, 0)
-		for _, nodes := range []int{1, 3, 8} {
-			b.Run(fmt.Sprintf("%s/%d", background, nodes), func(b *testing.B) {
+		for _, members := range []int{1, 3, 8} {
+			b.Run(fmt.Sprintf("%s/%d", background, members), func(b *testing.B) {
 				bytes, cpu := 0, 0.
 				for b.Loop() {
 					b.StopTimer()
 					rng := rand.New(rand.NewPCG(1, 1))
-					ring := newRing(b, nodes, contacts, nil, rng)
+					all := newMembers(members, contacts, nil, rng)
 					before := cpuSeconds(b)
 					b.StartTimer()
-					bytes += run(b, ring, rng)
+					sent, err := together(all, func(*round.Ring) {})
+					if err != nil {
+						b.Fatal(err)
+					}
+					bytes += sent
 					cpu += cpuSeconds(b) - before
 				}
-				each := float64(b.N * nodes)
+				each := float64(b.N * members)
 				b.ReportMetric(float64(bytes)/each/float64(len(v.Peers)/2), "B/pair")
-				b.ReportMetric(cpu/each, "cpu-s/node")
+				b.ReportMetric(cpu/each, "cpu-s/member")
 			})
 		}
 	}

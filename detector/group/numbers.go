@@ -6,6 +6,23 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 )
 
+// hostSet is a set of hosts, a bit each.
+type hostSet []uint64
+
+func newHostSet(n int) hostSet { return make(hostSet, n/64+1) }
+
+func (s hostSet) add(x graph.Vertex) { s[x/64] |= 1 << (x % 64) }
+
+func (s hostSet) has(x graph.Vertex) bool { return s[x/64]>>(x%64)&1 != 0 }
+
+// among returns how many of some peers are in the set.
+func (s hostSet) among(peers []graph.Peer) (n uint64) {
+	for _, p := range peers {
+		n += s[p.Vertex()/64] >> (p.Vertex() % 64) & 1
+	}
+	return n
+}
+
 // numbers is a set of hosts that tells the place of each in ascending order, by
 // counting bits. It is small, so that asking it for every peer is cheap.
 type numbers []block
@@ -22,29 +39,12 @@ func newNumbers(n int, listed []graph.Vertex) numbers {
 	for _, x := range listed {
 		s[x/64].in |= 1 << (x % 64)
 	}
-	s.number()
-	return s
-}
-
-// numbersOf returns the set of the hosts below n for which has is true.
-func numbersOf(n int, has func(x int) bool) numbers {
-	s := make(numbers, n/64+1)
-	for x := range n {
-		if has(x) {
-			s[x/64].in |= 1 << (x % 64)
-		}
-	}
-	s.number()
-	return s
-}
-
-// number numbers the hosts when all are in the set.
-func (s numbers) number() {
 	before := uint32(0)
 	for i := range s {
 		s[i].before = before
 		before += uint32(bits.OnesCount64(s[i].in))
 	}
+	return s
 }
 
 func (s numbers) has(x graph.Vertex) bool { return s[x/64].in>>(x%64)&1 != 0 }

@@ -1,6 +1,12 @@
 package group
 
-import "github.com/flowhound/flowhound/detector/graph"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Result are the groups of an epoch.
 type Result struct {
@@ -31,4 +37,46 @@ func newResult(v *graph.View, groups []Group) Result {
 		}
 	}
 	return r
+}
+
+// mostGroups bounds how many groups are compared for a host that they share. Popular
+// servers are in thousands, and tell none of them apart.
+const mostGroups = 64
+
+// With returns the result with more groups, but for those that are nearly the same hosts as
+// a better one or one that there is: that share more than half of the larger one's members.
+func (r Result) With(v *graph.View, more []Group) Result {
+	if len(more) == 0 {
+		return r
+	}
+	var groups []Group
+	in := map[flow.Host][]int{} // the first mostGroups groups of a host
+	add := func(g Group) {
+		for _, m := range g.Members {
+			if of := in[m.Host]; len(of) < mostGroups {
+				in[m.Host] = append(of, len(groups))
+			}
+		}
+		groups = append(groups, g)
+	}
+	for _, g := range r.Groups {
+		add(g)
+	}
+	slices.SortFunc(more, func(a, b Group) int {
+		return cmp.Or(cmp.Compare(b.Gain, a.Gain), a.centre().Compare(b.centre()), cmp.Compare(a.Kind, b.Kind))
+	})
+	for _, g := range more {
+		again, shared := false, map[int]int{}
+		for _, m := range g.Members {
+			for _, i := range in[m.Host] {
+				shared[i]++
+				again = again || 2*shared[i] > max(len(g.Members), len(groups[i].Members))
+			}
+		}
+		if !again {
+			add(g)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(b.Gain, a.Gain) })
+	return newResult(v, groups)
 }

@@ -1,13 +1,17 @@
 package group
 
-import "github.com/flowhound/flowhound/detector/graph"
+import (
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/parallel"
+)
 
 // scanner finds groups that have no host in common.
 type scanner struct {
 	network
-	chance        // of what is not taken
-	taken  []bool // by host, whether it is in a group already
-	ties   []ties // by host, room that is empty between calls; see growth
+	chance                // of what is not taken
+	taken  hostSet        // hosts that are in a group already
+	ties   []ties         // by host, those with the group that grows; empty between calls, nil before the first
+	around []graph.Vertex // hosts that have, or had, a peer in the group that grows
 
 	workers int
 	levels  int           // of groups inside groups
@@ -17,69 +21,52 @@ type scanner struct {
 func newScanner(n network, c *chance, workers, levels int) *scanner {
 	return &scanner{
 		network: n, chance: *c, workers: workers, levels: levels,
-		taken: make([]bool, n.len()), ties: make([]ties, n.len()), beside: make(chan struct{}, max(0, workers-1)),
+		taken: newHostSet(n.len()), beside: make(chan struct{}, max(0, workers-1)),
 	}
-}
-
-// part returns the network of some hosts, ascending, and the links between them.
-// Its hosts are numbered by their places and keep their degrees.
-func (n network) part(hosts []graph.Vertex) network {
-	in := newNumbers(n.len(), hosts)
-	p := network{degrees: make([]uint32, len(hosts)), peers: make([]peers, len(hosts))}
-	p.Start = make([]uint32, 1, len(hosts)+1)
-	for i, x := range hosts {
-		p.degrees[i], p.peers[i] = n.degrees[x], n.peers[x]
-		for _, peer := range n.Of(x) {
-			if place, ok := in.of(peer.Vertex()); ok {
-				p.Peers = append(p.Peers, peer.At(place))
-			}
-		}
-		p.Start = append(p.Start, uint32(len(p.Peers)))
-	}
-	return p
 }
 
 // take makes the hosts of a group no part of the network any more.
 func (s *scanner) take(group []graph.Vertex) {
 	for _, x := range group {
-		s.taken[x] = true
-		p := &s.peers[x]
-		for layer, all := range p.all {
-			s.volume[layer] -= uint64(all)
-			s.within[layer] -= 2 * uint64(all-p.near[layer])
-			s.near[layer] -= uint64(p.near[layer])
+		s.taken.add(x)
+		for _, t := range s.layers.of(x) {
+			s.volume[t.layer] -= uint64(t.all)
+			s.within[t.layer] -= 2 * uint64(t.all-t.near)
+			s.near[t.layer] -= uint64(t.near)
 		}
 		for _, peer := range s.Of(x) {
-			if !s.taken[peer.Vertex()] {
+			if !s.taken.has(peer.Vertex()) {
 				s.within[peer.Layer()] -= 2
 			}
 		}
 	}
 }
 
-// found is a group of hosts, ascending, with its numbers.
-type found struct {
-	kind           string
-	hosts          []graph.Vertex
-	links, seeds   int
-	expected, gain float64
+// found returns a group of some hosts, ascending, with its numbers.
+func (c *chance) found(hosts []graph.Vertex, now *sums) Group {
+	return Group{Hosts: hosts, Links: int(now.ends / 2), Expected: c.expected(now), Gain: c.gain(now)}
 }
 
-func (c *chance) found(group []graph.Vertex, now *sums) found {
-	return found{hosts: group, links: int(now.ends / 2), expected: c.expected(now), gain: c.gain(now)}
-}
-
-// weigh returns the numbers of a group.
-func (c *chance) weigh(n network, group []graph.Vertex) found {
-	in := newNumbers(n.len(), group)
-	var now sums
-	for _, x := range group {
-		now.add(&n, x)
-		for _, p := range n.Of(x) {
-			if in.has(p.Vertex()) {
-				now.ends++
-			}
-		}
+// weigh counts the links of some hosts, and returns them as a group.
+func (s *scanner) weigh(n network, hosts []graph.Vertex) Group {
+	const step = 1 << 10
+	in := newHostSet(n.len())
+	for _, x := range hosts {
+		in.add(x)
 	}
-	return c.found(group, &now)
+	parts := make([]sums, len(hosts)/step+1)
+	parallel.Ranges(len(hosts), step, s.workers, func(lo, hi int) {
+		var part sums
+		for _, x := range hosts[lo:hi] {
+			part.add(&n, x)
+		}
+		for _, x := range hosts[lo:hi] {
+			part.ends += in.among(n.Of(x))
+		}
+		parts[lo/step] = part
+	})
+	for i := range parts[1:] {
+		parts[0].join(&parts[i+1])
+	}
+	return s.found(hosts, &parts[0])
 }

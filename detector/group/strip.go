@@ -4,18 +4,41 @@ import (
 	"math"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/huge"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
-// touch reads the values at some places, so that they are in the cache when they
+// batch is how many hosts' peers are asked of the memory together.
+const batch = 64
+
+// touch reads the values of some peers, so that they are in the cache when they
 // are needed: in so short a loop many cache misses are under way at once. The
 // sum keeps the compiler from leaving the reads out.
 //
 //go:noinline
-func touch[T uint16 | graph.Peer, P uint32 | graph.Vertex](values []T, places []P) (sum T) {
-	for _, i := range places {
-		sum += values[i]
+func touch[T uint8 | ~uint32](values []T, peers []graph.Peer) (sum T) {
+	for _, p := range peers {
+		sum += values[p.Vertex()]
 	}
 	return sum
+}
+
+// ahead returns the peers of a batch of hosts, from x on.
+func ahead(r graph.Rows, x graph.Vertex) []graph.Peer {
+	return r.Peers[r.Start[x]:r.Start[min(int(x)+batch, len(r.Start)-1)]]
+}
+
+// peersOfLast takes a batch of hosts, which have peers, off the end of a list. It returns the rest,
+// and their peers in room.
+func peersOfLast(r graph.Rows, hosts []graph.Vertex, room []graph.Peer) (rest []graph.Vertex, peers []graph.Peer) {
+	rest, peers = hosts[:max(0, len(hosts)-batch)], room[:0]
+	for _, x := range hosts[len(rest):] {
+		prefetch.Value(&r.Peers[r.Start[x]])
+	}
+	for _, x := range hosts[len(rest):] {
+		peers = append(peers, r.Of(x)...)
+	}
+	return rest, peers
 }
 
 // stripper takes hosts away until those that remain have enough peers left. It
@@ -30,25 +53,26 @@ type stripper struct {
 	when []uint16
 	now  uint16
 
-	peers []graph.Vertex // room for strip
+	peers []graph.Peer // room for strip
 }
 
-// batch is how many hosts tell their peers together that they went.
-const batch = 64
-
-// begin returns the 2-core of the hosts within the largest cap, by degree.
-func (p *stripper) begin() []graph.Vertex {
+// newStripper returns the 2-core of the hosts within the largest cap.
+func newStripper(n network) *stripper {
+	p := &stripper{network: n, left: huge.Make[uint16](n.len())}
 	for x := range graph.Vertex(p.len()) {
 		p.left[x] = uint16(min(p.Degree(x), math.MaxUint16))
 	}
 	for x := range graph.Vertex(p.len()) {
-		if p.Degree(x) < 2 || p.degree(x) > caps[len(caps)-1] {
+		if p.Degree(x) < 2 || p.degree(x) > largestCap {
 			p.remove(x, 2)
 		}
 	}
 	p.strip(2)
-	return p.byDegree()
+	return p
 }
+
+// gone reports whether a host went.
+func (p *stripper) gone(x graph.Vertex) bool { return p.left[x] == 0 }
 
 // byDegree returns the hosts that are there, by degree and then as they were.
 func (p *stripper) byDegree() []graph.Vertex {
@@ -103,45 +127,52 @@ func (p *stripper) drop(x graph.Vertex) {
 // gone, until there are none.
 func (p *stripper) strip(k uint16) {
 	for len(p.went) > 0 {
-		rest := max(0, len(p.went)-batch)
-		p.gather(p.went[rest:])
-		p.went = p.went[:rest]
-		p.tell(k)
+		all := p.went
+		p.went, p.peers = peersOfLast(p.Rows, all, p.peers)
+		if p.when != nil {
+			for _, x := range all[len(p.went):] {
+				p.when[x] = p.now
+			}
+		}
+		for _, y := range p.there(p.peers) {
+			switch left := p.left[y.Vertex()]; {
+			case left > k:
+				p.left[y.Vertex()] = left - 1
+				p.ends--
+			case left > 0:
+				p.drop(y.Vertex())
+			}
+		}
 	}
 }
 
-// gather lists the peers of hosts that went, which have some.
-func (p *stripper) gather(gone []graph.Vertex) {
-	var first [batch]uint32
-	for i, x := range gone {
-		first[i] = p.Start[x]
+// there moves the peers that did not go to the front, and returns them. It has no branch, so that
+// many cache misses are under way at once.
+func (p *stripper) there(peers []graph.Peer) []graph.Peer {
+	n, left := 0, p.left
+	for _, y := range peers {
+		peers[n] = y
+		n += present(left[y.Vertex()])
 	}
-	touch(p.Peers, first[:len(gone)])
-	if p.when != nil {
-		for _, x := range gone {
-			p.when[x] = p.now
+	return peers[:n]
+}
+
+// present returns 1 for a host that has peers left, else 0.
+func present(left uint16) int { return (int(left) + math.MaxUint16) >> 16 }
+
+// recount goes to the k-core of some hosts, after all others went without telling their peers.
+func (p *stripper) recount(k uint16, hosts []graph.Vertex) {
+	p.ends = 0
+	for _, x := range hosts {
+		if p.gone(x) {
+			continue
 		}
-	}
-	peers := p.peers[:0]
-	for _, x := range gone {
+		peers := 0
 		for _, y := range p.Of(x) {
-			peers = append(peers, y.Vertex())
+			peers += present(p.left[y.Vertex()])
 		}
+		p.left[x] = uint16(max(1, peers)) // without any it goes as one with too few does
+		p.ends += uint64(p.left[x])
 	}
-	p.peers = peers
-}
-
-// tell takes one peer away from each of the gathered hosts.
-func (p *stripper) tell(k uint16) {
-	touch(p.left, p.peers)
-	for _, y := range p.peers {
-		switch left := p.left[y]; {
-		case left == 0:
-		case left <= k:
-			p.drop(y)
-		default:
-			p.left[y] = left - 1
-			p.ends--
-		}
-	}
+	p.raise(k, hosts)
 }

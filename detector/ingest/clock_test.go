@@ -33,7 +33,7 @@ var simStart = time.Date(2026, 12, 17, 8, 2, 0, 0, time.UTC)
 // for six hours, and returns when it closed which slice. The collectors are dead
 // during the minutes of silence.
 func simulateClocks(detector wall, silence [2]int, collectors ...wall) (closes []wire.Close, at []time.Time) {
-	m, c := New(Config{Ahead: 288, Slack: 0}, &recorded{}), NewCloser(time.Minute, 5*time.Minute)
+	m, c := New(flow.AllShards(), Config{Ahead: 288, Slack: 0}, &recorded{}), NewCloser(time.Minute, 5*time.Minute)
 	commits := make([]wire.Commit, len(collectors))
 	seq := uint64(0)
 	for now := simStart; now.Before(simStart.Add(6 * time.Hour)); now = now.Add(30 * time.Second) {

@@ -15,7 +15,7 @@ func TestCloser(t *testing.T) {
 	at := func(s flow.Slice, offset time.Duration) time.Time {
 		return time.UnixMilli(int64(s) * 1000).Add(offset)
 	}
-	m := New(Config{Ahead: 100, Slack: 60}, &recorded{})
+	m := New(flow.AllShards(), Config{Ahead: 100, Slack: 60}, &recorded{})
 	c := NewCloser(5*time.Second, time.Second)
 	seq := uint64(0)
 	commit := func(name string, ended flow.Slice) {
@@ -65,7 +65,7 @@ func TestCloser(t *testing.T) {
 // A collector that was left out counts while the window holds its contacts, and
 // not for ever: it was switched off for good.
 func TestGone(t *testing.T) {
-	m, seq := New(Config{Ahead: 100, Slack: 60}, &recorded{}), uint64(0)
+	m, seq := New(flow.AllShards(), Config{Ahead: 100, Slack: 60}, &recorded{}), uint64(0)
 	step := func(c wire.Control) {
 		seq++
 		_ = m.Step(wire.Entry{Seq: seq, Message: c.Message()})

@@ -4,10 +4,6 @@
 package ingest
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -26,49 +22,6 @@ type Sink interface {
 	CloseAgain(c wire.Close)
 }
 
-// State is what a detector knows from the log beside its graph. Slices are in
-// the log's count, see [Clock].
-type State struct {
-	At         uint64                 // the last message that took effect
-	Closed     flow.Slice             // the newest closed slice, 0 before the first
-	CloseAt    uint64                 // the newest Close
-	Open       flow.Slice             // contacts of slices ≤ Open are applied, later ones held
-	Clock      Clock                  // relates slices to what collectors say
-	Collectors map[string]*Collector  // by name
-	Seeds      map[string][]wire.Seed // by source
-	Verdicts   []Verdict              // the newest ones, oldest first
-	Rules      map[string]wire.Rules  // by collector
-	Renamed    Renamed                // hosts, since the keys rotated
-	Said       uint64                 // the last message that changed one of these three
-	Held       []Batch                // with contacts of later slices
-}
-
-// Verdict is a person's verdict and its place in the log.
-type Verdict struct {
-	At uint64
-	wire.Verdict
-}
-
-// maxVerdicts bounds those that are remembered here. The cases have their own
-// memory, which is seldom more than one slice behind.
-const maxVerdicts = 1 << 10
-
-// Collector is what the log tells about one collector.
-type Collector struct {
-	Commit  wire.Commit // the newest
-	Skipped bool        // a Close did not wait for it, and it has not caught up
-	Ends    flow.Slice  // how often it ended slices since the last Close
-}
-
-// Batch is a batch with contacts of slices in (Open, Limit] that are not applied
-// yet.
-type Batch struct {
-	Shard      flow.Shard
-	Generation flow.Generation
-	Payload    []byte
-	Limit      flow.Slice
-}
-
 // Stats counts what a Machine did since it was made.
 type Stats struct {
 	Batches, Contacts, Commits, Closes uint64
@@ -84,27 +37,27 @@ type Stats struct {
 // Machine is a [State] that follows the log. It is not safe for concurrent use.
 type Machine struct {
 	State
-	cfg Config
-	out Sink
+	cfg   Config
+	owned flow.ShardSet // whose hosts' contacts are let through
+	out   Sink
 
-	flush []wire.Entry // batches whose commit follows
-	buf   []flow.Contact
-	stats Stats
+	flush     []wire.Entry // batches whose commit follows
+	buf, wait []flow.Contact
+	stats     Stats
 }
 
-// Config says whose contacts count, and bounds how long they wait.
+// Config bounds how long contacts wait.
 type Config struct {
-	// Owned lists the shards whose contacts are let through; nil means all.
-	Owned []flow.Shard
 	Ahead flow.Slice // contacts wait for their slice within so many
 	Slack flow.Slice // of a collector that ends more slices at once the clock is wrong
 	Hold  uint64     // bytes of batches that may wait; 0 is no bound
 }
 
-// New returns a machine before the first message.
-func New(cfg Config, out Sink) *Machine {
-	return &Machine{cfg: cfg, out: out,
-		State: State{Collectors: map[string]*Collector{}, Seeds: map[string][]wire.Seed{}, Rules: map[string]wire.Rules{}}}
+// New returns a machine before the first message, which lets the contacts of the owned
+// shards' hosts through.
+func New(owned flow.ShardSet, cfg Config, out Sink) *Machine {
+	return &Machine{cfg: cfg, owned: owned, out: out,
+		State: State{Place: Place{Collectors: map[string]*Collector{}}, Told: Told{Seeds: map[string][]wire.Seed{}, Rules: map[string]wire.Rules{}}}}
 }
 
 // Stats returns the counts.
@@ -121,10 +74,7 @@ func (m *Machine) Step(e wire.Entry) error {
 		m.flush = nil
 	}
 	m.At = e.Seq
-	if shard, ok := e.Shard(); ok {
-		if !m.owns(shard) {
-			e.Payload = nil // only that it was there counts
-		}
+	if _, ok := e.Shard(); ok {
 		m.flush = append(m.flush, e)
 		return nil
 	}
@@ -135,59 +85,13 @@ func (m *Machine) Step(e wire.Entry) error {
 		m.stats.Unreadable++
 		return err
 	}
-	switch c.(type) {
-	case wire.Rules, wire.Names, wire.Verdict:
-		m.Said = e.Seq
-	}
 	switch c := c.(type) {
 	case wire.Commit:
 		return m.commit(c, flush)
 	case wire.Close:
 		m.close(e.Seq, c)
-	case wire.Seeds:
-		if m.Seeds[c.Source] = c.Hosts; len(c.Hosts) == 0 {
-			delete(m.Seeds, c.Source)
-		}
-	case wire.Rules:
-		m.Rules = maps.Clone(m.Rules) // readers may have the old ones
-		if m.Rules[c.Collector] = c; c.Empty() {
-			delete(m.Rules, c.Collector)
-		}
-	case wire.Names:
-		m.Renamed.add(c, m.Open)
-	case wire.Verdict:
-		m.Verdicts = append(m.Verdicts, Verdict{e.Seq, c})
-		m.Verdicts = m.Verdicts[max(0, len(m.Verdicts)-maxVerdicts):]
-	}
-	return nil
-}
-
-// Narrow lets only the contacts of some shards through from now on.
-func (m *Machine) Narrow(owned []flow.Shard) {
-	m.cfg.Owned = owned
-	held := m.Held
-	m.Held, m.stats.HeldBytes = nil, 0
-	for _, b := range held {
-		if m.owns(b.Shard) {
-			m.hold(b)
-		}
-	}
-}
-
-// owns reports whether the contacts of a shard are let through.
-func (m *Machine) owns(s flow.Shard) bool {
-	return m.cfg.Owned == nil || slices.Contains(m.cfg.Owned, s)
-}
-
-// checkKeys returns an error if the window has contacts of a collector with another key
-// file than that of a commit. Collectors look themselves before they write: this is for
-// two that were the first at the same time.
-func (m *Machine) checkKeys(c wire.Commit) error {
-	for _, name := range m.Names() {
-		src := m.Collectors[name]
-		if err := src.Commit.CheckKeys(c.Keys); err != nil && !m.Gone(src) {
-			return fmt.Errorf("collector %q: %w", c.Collector, err)
-		}
+	default:
+		m.hear(e.Seq, c, m.Open)
 	}
 	return nil
 }
@@ -215,9 +119,6 @@ func (m *Machine) commit(c wire.Commit, flush []wire.Entry) (err error) {
 	limit := m.limit(src)
 	for _, e := range flush {
 		shard, _ := e.Shard()
-		if !m.owns(shard) {
-			continue
-		}
 		if bad := m.apply(Batch{shard, c.Generation, e.Payload, limit}); bad != nil {
 			m.stats.Unreadable++
 			err = bad
@@ -230,31 +131,10 @@ func (m *Machine) commit(c wire.Commit, flush []wire.Entry) (err error) {
 	return err
 }
 
-// Ended returns the newest slice that a collector ended. It fits unless the
-// collector ended more slices since the last Close than it can have: then its
-// clock stepped, or nothing ran for a while.
-func (m *Machine) Ended(src *Collector) (s flow.Slice, fits bool) {
-	s = m.Clock.ToLog(src.Commit.Ended)
-	return s, m.Closed == 0 || s <= shift(m.Closed, int64(src.Ends)+int64(m.cfg.Slack))
-}
-
-// limit returns the last slice for which contacts of a collector wait: none
-// beyond the open one if its clock does not fit.
-func (m *Machine) limit(src *Collector) flow.Slice {
-	ended, fits := m.Ended(src)
-	switch {
-	case m.Closed == 0:
-		return ^flow.Slice(0)
-	case !fits:
-		return m.Open
-	}
-	return shift(max(ended, m.Closed), int64(m.cfg.Ahead))
-}
-
-// apply lets the contacts of a batch through whose slice is open, and holds the
-// batch if it has later ones up to its limit. All others go into the open slice:
-// they are late, or of a clock that is wrong, or there is no room for them to wait.
-// Before the first Close there is no such slice, and they are dropped.
+// apply lets the contacts of a batch through whose slice is open, and holds those
+// of later slices up to the batch's limit. All others go into the open slice: they
+// are late, or of a clock that is wrong, or there is no room for them to wait. Before
+// the first Close there is no such slice, and they are dropped.
 func (m *Machine) apply(b Batch) (err error) {
 	full := m.cfg.Hold > 0 && m.stats.HeldBytes+uint64(len(b.Payload)) > m.cfg.Hold
 	if full {
@@ -263,16 +143,22 @@ func (m *Machine) apply(b Batch) (err error) {
 	if m.buf, err = wire.ReadBatch(b.Payload, b.Shard, m.buf[:0]); err != nil {
 		return err
 	}
-	n, later, offset := 0, uint64(0), m.Clock.Offset()
+	n, offset := 0, m.Clock.Offset()
+	m.wait = m.wait[:0]
 	for i := range m.buf {
 		c := &m.buf[i]
-		switch c.Slice = shift(c.Slice, offset); {
-		case m.Closed > 0 && (c.Slice <= m.Closed || c.Slice > b.Limit):
+		if !m.concerns(c) || c.Remote.Less(&c.Local) { // releases until ec259b1 told the greater host, too
+			continue
+		}
+		switch s := shift(c.Slice, offset); {
+		case m.Closed > 0 && (s <= m.Closed || s > b.Limit):
 			m.stats.Late++
 			c.Slice = m.Open
-		case c.Slice > m.Open:
-			later++
+		case s > m.Open:
+			m.wait = append(m.wait, *c)
 			continue
+		default:
+			c.Slice = s
 		}
 		if n != i {
 			m.buf[n] = *c
@@ -282,59 +168,24 @@ func (m *Machine) apply(b Batch) (err error) {
 	m.stats.Batches++
 	m.emit(b.Generation, m.buf[:n])
 	if full {
-		m.stats.Unheld += later
-	} else if later > 0 {
-		m.hold(b)
+		m.stats.Unheld += uint64(len(m.wait))
+	} else {
+		m.hold(b, m.wait)
 	}
 	return nil
 }
 
-func (m *Machine) hold(b Batch) {
-	m.Held = append(m.Held, b)
-	m.stats.HeldBytes += uint64(len(b.Payload))
-}
-
+// emit lets contacts through, each as a host of an owned shard sees it.
 func (m *Machine) emit(g flow.Generation, cs []flow.Contact) {
+	for i := range cs {
+		if !m.owned[cs[i].Local.Shard] {
+			cs[i] = cs[i].Flip()
+		}
+	}
 	if len(cs) > 0 {
 		m.stats.Contacts += uint64(len(cs))
 		m.out.Apply(g, cs)
 	}
-}
-
-// settle opens the slice after a close. It waits for the next message, so that
-// the state at a close can be saved with nothing of the next slice in it.
-func (m *Machine) settle() {
-	if m.Closed > 0 && m.Open == m.Closed {
-		m.advance(m.Closed+1, m.cfg.Ahead)
-	}
-}
-
-// advance lets the held contacts of slices ≤ to through, and into slice to those
-// that would have to wait for more than ahead slices.
-func (m *Machine) advance(to, ahead flow.Slice) {
-	waiting, last := m.Held, shift(to, int64(ahead))
-	m.Held, m.stats.HeldBytes = m.Held[:0], 0
-	for _, held := range waiting {
-		m.buf, _ = wire.ReadBatch(held.Payload, held.Shard, m.buf[:0]) // was read before
-		now, later := m.buf[:0], false
-		for _, c := range m.buf {
-			switch c.Slice = m.Clock.ToLog(c.Slice); {
-			case c.Slice <= m.Open || c.Slice > held.Limit: // it did not wait
-			case c.Slice > to && c.Slice <= last:
-				later = true
-			default:
-				c.Slice = min(c.Slice, to)
-				now = append(now, c)
-			}
-		}
-		m.emit(held.Generation, now)
-		if later {
-			held.Limit = min(held.Limit, last)
-			m.hold(held)
-		}
-	}
-	clear(waiting[len(m.Held):])
-	m.Open = to
 }
 
 // close ends a slice. The first Close of a slice counts: a further one can name
@@ -353,7 +204,7 @@ func (m *Machine) close(seq uint64, c wire.Close) {
 		m.Clock = m.Clock.step(c.Slice, c.Offset)
 	}
 	m.Closed = c.Slice
-	m.Renamed.forget(c.Slice, m.cfg.Ahead)
+	m.forget(c.Slice, m.cfg.Ahead)
 	for _, src := range m.Collectors {
 		src.Ends = 0
 	}
@@ -366,19 +217,38 @@ func (m *Machine) close(seq uint64, c wire.Close) {
 	m.out.Close(c)
 }
 
-// LeftOut reports whether no slice is waited for a collector: it is behind, or
-// its clock does not fit.
-func (m *Machine) LeftOut(src *Collector) bool {
-	_, fits := m.Ended(src)
-	return src.Skipped || !fits
+// settle opens the slice after a close. It waits for the next message, so that
+// the state at a close can be saved with nothing of the next slice in it.
+func (m *Machine) settle() {
+	if m.Closed > 0 && m.Open == m.Closed {
+		m.advance(m.Closed+1, m.cfg.Ahead)
+	}
 }
 
-// Gone reports whether the window has no contacts of a collector any more: it was
-// switched off for good.
-func (m *Machine) Gone(src *Collector) bool {
-	ended, _ := m.Ended(src)
-	return m.LeftOut(src) && ended+m.cfg.Ahead <= m.Closed
+// advance lets the held contacts of slices ≤ to through, and into slice to those
+// that would have to wait for more than ahead slices.
+func (m *Machine) advance(to, ahead flow.Slice) {
+	waiting, last := m.Held, shift(to, int64(ahead))
+	m.Held, m.stats.HeldBytes = nil, 0
+	for _, held := range waiting {
+		m.buf, _ = wire.ReadBatch(held.Payload, held.Shard, m.buf[:0]) // was read before
+		now := m.buf[:0]
+		m.wait = m.wait[:0]
+		for _, c := range m.buf {
+			switch s := m.Clock.ToLog(c.Slice); {
+			case s <= m.Open || s > held.Limit: // it did not wait
+			case s > to && s <= last:
+				m.wait = append(m.wait, c)
+			default:
+				if c.Slice = min(s, to); c.Remote.Less(&c.Local) { // saved by release ec259b1
+					c = c.Flip()
+				}
+				now = append(now, c)
+			}
+		}
+		m.emit(held.Generation, now)
+		held.Limit = min(held.Limit, last)
+		m.hold(held, m.wait)
+	}
+	m.Open = to
 }
-
-// Names returns the names of the collectors, ascending.
-func (m *Machine) Names() []string { return slices.Sorted(maps.Keys(m.Collectors)) }

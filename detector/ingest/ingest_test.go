@@ -76,7 +76,7 @@ func simulate(rng *rand.Rand, n int) []wire.Entry {
 		var cs []flow.Contact
 		for range rng.IntN(8) {
 			id++
-			cs = append(cs, flow.Contact{Local: flow.Host{Shard: 7}, Slice: c.Ended + flow.Slice(rng.IntN(4)), FirstMS: id, Bits: flow.BitOut})
+			cs = append(cs, flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: c.Ended + flow.Slice(rng.IntN(4)), FirstMS: id, Bits: flow.BitOut})
 		}
 		c.Ended += flow.Slice(rng.IntN(2))
 		w.flush(*c, cs...)
@@ -140,7 +140,7 @@ func TestIsTheDefinition(t *testing.T) {
 		log = log[rng.IntN(12):]
 		want := naive(log)
 		out := &recorded{}
-		m := New(Config{Ahead: 1000, Slack: 1000}, out)
+		m := New(flow.AllShards(), Config{Ahead: 1000, Slack: 1000}, out)
 		type saved struct {
 			state []byte
 			out   *recorded
@@ -156,7 +156,7 @@ func TestIsTheDefinition(t *testing.T) {
 				s := saves[rng.IntN(len(saves))]
 				out, restarts = s.out.clone(), restarts+1
 				all.Late, all.Cut, all.Closes = all.Late+m.stats.Late, all.Cut+m.stats.Cut, all.Closes+m.stats.Closes
-				m = New(Config{Ahead: 1000, Slack: 1000}, out)
+				m = New(flow.AllShards(), Config{Ahead: 1000, Slack: 1000}, out)
 				if err := m.Restore(s.state); err != nil {
 					t.Fatal(err)
 				}
@@ -183,11 +183,11 @@ func TestIsTheDefinition(t *testing.T) {
 func TestUnreadable(t *testing.T) {
 	out, w := &recorded{}, new(writer)
 	w.add(wire.Message{Key: wire.BatchKey(7), Payload: []byte("noise")})
-	w.flush(wire.Commit{Collector: "a", Batches: 1, Ended: 4}, flow.Contact{Local: flow.Host{Shard: 7}, Slice: 5})
+	w.flush(wire.Commit{Collector: "a", Batches: 1, Ended: 4}, flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: 5})
 	w.add(wire.Message{Key: wire.CommitKey("a"), Payload: []byte("noise")})
 	w.add(wire.Message{Key: "owners.9", Payload: []byte("of a later release")})
 	w.add(wire.Close{Slice: 5}.Message())
-	m, failed := New(Config{Ahead: 100, Slack: 100}, out), 0
+	m, failed := New(flow.AllShards(), Config{Ahead: 100, Slack: 100}, out), 0
 	for _, e := range w.log {
 		if m.Step(e) != nil {
 			failed++
@@ -201,11 +201,11 @@ func TestUnreadable(t *testing.T) {
 // What a collector with another key file writes does not count, and is counted. When the
 // window has nothing of the others any more, a new key file may come.
 func TestOtherKeys(t *testing.T) {
-	m, w := New(Config{Ahead: 100, Slack: 1000}, &recorded{}), new(writer)
+	m, w := New(flow.AllShards(), Config{Ahead: 100, Slack: 1000}, &recorded{}), new(writer)
 	f := func(collector, keys string, ended flow.Slice, want string) {
 		t.Helper()
 		first, before := len(w.log), m.Stats()
-		w.flush(wire.Commit{Collector: collector, Keys: keys, Ended: ended}, flow.Contact{Local: flow.Host{Shard: 7}, Slice: ended + 1})
+		w.flush(wire.Commit{Collector: collector, Keys: keys, Ended: ended}, flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: ended + 1})
 		var err error
 		for _, e := range w.log[first:] {
 			err = m.Step(e)
@@ -231,10 +231,10 @@ func TestOtherKeys(t *testing.T) {
 // A contact waits for its slice only within the window; beyond, it counts in the
 // slice at hand. None is lost.
 func TestFutureContacts(t *testing.T) {
-	m, w := New(Config{Ahead: 3, Slack: 3}, &recorded{}), new(writer)
+	m, w := New(flow.AllShards(), Config{Ahead: 3, Slack: 3}, &recorded{}), new(writer)
 	var cs []flow.Contact
 	for s := range flow.Slice(12) {
-		cs = append(cs, flow.Contact{Local: flow.Host{Shard: 7}, Slice: 5 + s})
+		cs = append(cs, flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: 5 + s})
 	}
 	w.add(wire.Close{Slice: 4}.Message())
 	w.flush(wire.Commit{Collector: "a", Ended: 4}, cs...)
@@ -258,9 +258,10 @@ func TestFutureContacts(t *testing.T) {
 // Batches of a slice to come wait up to a bound, also after a restart; beyond it
 // their contacts count in the open slice, if there is one.
 func TestHoldsWithinBounds(t *testing.T) {
-	contacts := []flow.Contact{{Local: flow.Host{Shard: 7}, Slice: 5}, {Local: flow.Host{Shard: 7}, Slice: 6}}
+	local, remote := flow.Host{Shard: 7}, flow.Host{Shard: 8}
+	contacts := []flow.Contact{{Local: local, Remote: remote, Slice: 5}, {Local: local, Remote: remote, Slice: 6}}
 	cfg := Config{Ahead: 1000, Slack: 1000, Hold: 3 * uint64(len(wire.AppendBatch(nil, 7, contacts)))}
-	m, w := New(cfg, &recorded{}), new(writer)
+	m, w := New(flow.AllShards(), cfg, &recorded{}), new(writer)
 	f := func(what string, applied, late, unheld uint64, held int) {
 		t.Helper()
 		for _, e := range w.log {
@@ -278,33 +279,34 @@ func TestHoldsWithinBounds(t *testing.T) {
 	}
 	f("before the first close", 0, 0, 2, 3)
 	w.add(wire.Close{Slice: 4}.Message())
+	flush() // there is room again: only those of slice 6 wait on
 	flush()
-	f("in the slice after it", 3+2, 1, 2, 3) // those of slice 6 wait on
-	again := New(cfg, &recorded{})
+	f("in the slice after it", 3+1+2, 1, 2, 4)
+	again := New(flow.AllShards(), cfg, &recorded{})
 	if err := again.Restore(m.Save()); err != nil {
 		t.Fatal(err)
 	}
 	m = again
 	flush()
-	f("after a restart", 2, 1, 0, 3)
+	f("after a restart", 2, 1, 0, 4)
 	w.add(wire.Close{Slice: 5}.Message())
 	flush()
-	f("in the next slice", 2+3+2, 1+1, 0, 0)
+	f("in the next slice", 2+4+2, 1+1, 0, 0)
 }
 
 // Every cut and every change of a saved state is an error or reads as some
 // state, with which the machine goes on; it never panics.
 func FuzzRestore(f *testing.F) {
 	log := simulate(rand.New(rand.NewPCG(3, 3)), 50)
-	m := New(Config{Ahead: 1000, Slack: 1000}, &recorded{})
+	m := New(flow.AllShards(), Config{Ahead: 1000, Slack: 1000}, &recorded{})
 	for _, e := range log[:len(log)/2] {
 		_ = m.Step(e)
 	}
 	state := m.Save()
 	f.Add(state)
 	f.Add(state[:len(state)/2])
-	f.Fuzz(func(t *testing.T, b []byte) {
-		m := New(Config{Ahead: 1000, Slack: 1000}, &recorded{})
+	f.Fuzz(func(_ *testing.T, b []byte) {
+		m := New(flow.AllShards(), Config{Ahead: 1000, Slack: 1000}, &recorded{})
 		if m.Restore(b) != nil {
 			return
 		}

@@ -41,13 +41,6 @@ func (r *Renamed) use(g flow.Generation, open flow.Slice) {
 	}
 }
 
-// forget forgets the names once the window has no former ones.
-func (r *Renamed) forget(closed, window flow.Slice) {
-	if closed > shift(r.Former, int64(window)) {
-		*r = Renamed{}
-	}
-}
-
 // maxRotations bounds how often a host was renamed: names that go round have no end.
 const maxRotations = 255
 

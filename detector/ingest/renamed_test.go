@@ -16,13 +16,13 @@ func TestRenamed(t *testing.T) {
 	names := func(g flow.Generation) wire.Names {
 		return wire.Names{Now: map[wire.Name]wire.Name{name(g): name(g + 1)}}
 	}
-	m := New(Config{Ahead: window, Slack: 1}, new(recorded))
+	m := New(flow.AllShards(), Config{Ahead: window, Slack: 1}, new(recorded))
 	f := func(c wire.Control, want int) {
 		t.Helper()
 		if err := m.Step(wire.Entry{Seq: m.At + 1, Message: c.Message()}); err != nil {
 			t.Fatal(err)
 		}
-		again := New(m.cfg, new(recorded))
+		again := New(flow.AllShards(), m.cfg, new(recorded))
 		if err := again.Restore(m.Save()); err != nil || len(again.Renamed.Now) != len(m.Renamed.Now) {
 			t.Errorf("restored: %d names, %v", len(again.Renamed.Now), err)
 		}
@@ -53,7 +53,7 @@ func TestKnownBots(t *testing.T) {
 	seed := func(host byte, g flow.Generation) wire.Seed {
 		return wire.Seed{Host: flow.Host{Pseudonym: name(host, g).Pseudonym, Shard: flow.Shard(host)}, Generation: g, Feed: "feodo"}
 	}
-	m := New(Config{Ahead: 10, Slack: 1}, new(recorded))
+	m := New(flow.AllShards(), Config{Ahead: 10, Slack: 1}, new(recorded))
 	for _, c := range []wire.Control{
 		wire.Seeds{Source: "api", Hosts: []wire.Seed{seed(1, 3), seed(2, 3)}}, // renamed twice; never
 		wire.Seeds{Source: "pop-a", Hosts: []wire.Seed{seed(1, 2)}},           // not restarted since the last rotation

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
 )
 
 var benchHosts = flag.Int("hosts", 1<<20, "hosts of the benchmarks' graph; BotCloud's operator had 16000000")
@@ -62,27 +63,21 @@ func cpuSeconds(b *testing.B) float64 {
 	return float64(u.Utime.Sec+u.Stime.Sec) + float64(u.Utime.Usec+u.Stime.Usec)/1e6
 }
 
-func mustMachine(b *testing.B, v *graph.View, p Params) *Machine {
-	m, err := NewMachine(v, Config{Params: p})
+// supersteps ranks a view and returns what comes before the first superstep, and the middle
+// of the supersteps' times.
+func supersteps(b *testing.B, v *graph.View, p Params) (before, each time.Duration) {
+	var took []time.Duration
+	begin := time.Now()
+	_, err := Together(v, p, &round.Ring{Exchange: func(out [][]byte) ([][]byte, error) {
+		took, begin = append(took, time.Since(begin)), time.Now()
+		return out, nil
+	}})
 	if err != nil {
 		b.Fatal(err)
 	}
-	return m
-}
-
-// supersteps finishes a ranking and returns the middle of the supersteps' times.
-func supersteps(b *testing.B, m *Machine) time.Duration {
-	var took []time.Duration
-	for done := false; !done; {
-		begin := time.Now()
-		ready, err := m.Step(Event{})
-		if err != nil {
-			b.Fatal(err)
-		}
-		took, done = append(took, time.Since(begin)), ready.Done
-	}
+	before = took[0]
 	slices.Sort(took)
-	return took[len(took)/2]
+	return before, took[len(took)/2]
 }
 
 // BenchmarkWeights ranks by two weights at once, and compares with one.
@@ -94,8 +89,8 @@ func BenchmarkWeights(b *testing.B) {
 	for b.Loop() {
 		for i, weights := range [][]Weight{{{}}, {{}, {[]graph.Vertex{1, 2, 3}, 1}}} {
 			p.Weights = weights
-			m, begin := mustMachine(b, v, p), cpuSeconds(b)
-			took[i] = supersteps(b, m)
+			begin := cpuSeconds(b)
+			_, took[i] = supersteps(b, v, p)
 			cpu[i] += cpuSeconds(b) - begin
 		}
 		b.ReportMetric(took[0].Seconds()*1e3, "ms/one")
@@ -111,10 +106,9 @@ func BenchmarkSuperstep(b *testing.B) {
 	v := benchView()
 	b.ReportAllocs()
 	for b.Loop() {
-		begin := time.Now()
-		m := mustMachine(b, v, Params{Damping: 0.5, Iterations: 10})
-		b.ReportMetric(time.Since(begin).Seconds()*1e3, "ms/prepare")
-		b.ReportMetric(supersteps(b, m).Seconds()*1e3, "ms/superstep")
+		before, each := supersteps(b, v, Params{Damping: 0.5, Iterations: 10, Tolerance: 1e-5})
+		b.ReportMetric(before.Seconds()*1e3, "ms/prepare")
+		b.ReportMetric(each.Seconds()*1e3, "ms/superstep")
 	}
 	b.ReportMetric(float64(v.Links()), "links")
 }

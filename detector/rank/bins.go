@@ -1,6 +1,7 @@
 package rank
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 
@@ -9,45 +10,80 @@ import (
 	"github.com/flowhound/flowhound/internal/parallel"
 )
 
-// Bounds of the number of vertices of a tile, as powers of two. The largest is
-// what 16 bits address; its shares, or its sums, fit the second-level cache.
-// Smaller graphs get smaller tiles, so that there are some for each processor.
+// Bounds of the number of hosts of a tile, as powers of two. The largest is what 16 bits
+// address; its shares, or its sums, fit the second-level cache. Smaller graphs get smaller
+// tiles: as small as leaves wantLinks from one to another, on average.
 const (
 	minTileBits = 10
 	maxTileBits = 16
-	wantTiles   = 128
+	wantLinks   = 256
 )
 
-func tileBitsFor(vertices int) int {
-	return min(maxTileBits, max(minTileBits, bits.Len(uint(vertices/wantTiles))))
+func tileBitsFor(hosts, links int) int {
+	tiles := 1 + int(math.Sqrt(float64(links/wantLinks)))
+	return min(maxTileBits, max(minTileBits, bits.Len(uint(hosts/tiles))))
 }
 
-// bins are the links of one rank in the order in which a superstep carries
-// shares over them: propagation blocking (Beamer, Asanović and Patterson 2017)
-// in a fixed order (Lakhotia, Kannan and Prasanna 2018).
+// bins are links in the order in which a superstep carries shares over them: propagation
+// blocking (Beamer, Asanović and Patterson 2017) in a fixed order (Lakhotia, Kannan and
+// Prasanna 2018).
 //
 //	shares ──one sending tile at a time──► values ──one receiving tile at a time──► sums
 //
-// A link's value is written and read in sequence, and all random reads and
-// writes fall into one tile. A receiving tile's values lie together: sending
-// tile by sending tile, within it by receiver, within that by sender. So a row
-// is added up in the order of the view, whatever the tiles.
+// A link's value is written and read in sequence, and all random reads and writes fall into
+// one tile. A receiving tile's values lie together, sending tile by sending tile.
 type bins struct {
-	begin []uint32 // by receiving tile · (sending tiles + 1) + sending tile
-	from  []uint16 // by link: the sender's place in its tile
-	to    []uint16 // by link: the receiver's place in its tile
+	tileBits  int
+	senders   int      // sending tiles
+	receivers int      // hosts that receive
+	begin     []uint32 // by receiving tile · (sending tiles + 1) + sending tile
+	from      []uint16 // by link: the sender's place in its tile
+	to        []uint16 // by link: the receiver's place in its tile
 }
 
-// place returns the bins of the links by which a rank comes to the vertices of
-// the receiving tiles: those to the peers in the entering directions.
-func place(rows graph.Rows, entering graph.Peer, tiles []tile, senders, tileBits, workers int) bins {
-	b := bins{begin: huge.Make[uint32](len(tiles) * (senders + 1))}
-	parallel.For(len(tiles), workers, func(_, i int) {
-		t := tiles[i]
-		sizes := b.begin[i*(senders+1):][:senders+1]
-		for _, x := range rows.Peers[rows.Start[t.lo]:rows.Start[t.hi]] {
-			if x.Has(entering) {
-				sizes[x.Vertex()>>tileBits]++
+// none is the place of a host whose share is not needed.
+const none = ^uint32(0)
+
+// links says which links go into bins: those by which a rank comes to some hosts.
+type links struct {
+	graph.Rows
+	receivers []graph.Vertex // by place; nil if every vertex receives in its own place
+	entering  graph.Peer     // the directions by which the rank comes
+	place     []uint32       // of each vertex as a sender; nil if it is the vertex
+	senders   int            // places
+}
+
+// of returns the peers of the receiver in a place.
+func (l *links) of(place int) []graph.Peer {
+	if l.receivers == nil {
+		return l.Of(graph.Vertex(place))
+	}
+	return l.Of(l.receivers[place])
+}
+
+// sender returns the place of a peer whose share comes, and none for others.
+func (l *links) sender(p graph.Peer) uint32 {
+	switch {
+	case !p.Has(l.entering):
+		return none
+	case l.place == nil:
+		return uint32(p.Vertex())
+	}
+	return l.place[p.Vertex()]
+}
+
+// put puts links into bins.
+func (l *links) put(receivers, tileBits, workers int) *bins {
+	b := &bins{tileBits: tileBits, senders: (l.senders + 1<<tileBits - 1) >> tileBits, receivers: receivers}
+	b.begin = huge.Make[uint32](b.tiles() * (b.senders + 1))
+	parallel.For(b.tiles(), workers, func(_, i int) {
+		sizes := b.begin[i*(b.senders+1):][:b.senders+1]
+		lo, hi := b.tile(i)
+		for y := lo; y < hi; y++ {
+			for _, p := range l.of(y) {
+				if x := l.sender(p); x != none {
+					sizes[x>>tileBits]++
+				}
 			}
 		}
 	})
@@ -57,29 +93,36 @@ func place(rows graph.Rows, entering graph.Peer, tiles []tile, senders, tileBits
 		at += size
 	}
 	b.from, b.to = huge.Make[uint16](int(at)), huge.Make[uint16](int(at))
-	parallel.For(len(tiles), workers, func(_, i int) {
-		next := slices.Clone(b.begin[i*(senders+1):][:senders])
-		mask := graph.Vertex(1)<<tileBits - 1
-		start := rows.Start[tiles[i].lo : tiles[i].hi+1]
-		for y := range len(start) - 1 {
-			for _, p := range rows.Peers[start[y]:start[y+1]] {
-				if !p.Has(entering) {
-					continue
+	parallel.For(b.tiles(), workers, func(_, i int) {
+		next := slices.Clone(b.begin[i*(b.senders+1):][:b.senders])
+		lo, hi := b.tile(i)
+		for y := lo; y < hi; y++ {
+			for _, p := range l.of(y) {
+				if x := l.sender(p); x != none {
+					k := next[x>>tileBits]
+					next[x>>tileBits] = k + 1
+					b.from[k], b.to[k] = uint16(x&(1<<tileBits-1)), uint16(y-lo)
 				}
-				x := p.Vertex()
-				k := next[x>>tileBits]
-				next[x>>tileBits] = k + 1
-				b.from[k], b.to[k] = uint16(x&mask), uint16(y)
 			}
 		}
 	})
 	return b
 }
 
-// scatter writes the shares of one sending tile to all its links' values.
-func scatter(b *bins, s, senders, tiles int, shares *[1 << maxTileBits]float64, values []float64) {
-	for i := range tiles {
-		begin, end := b.begin[i*(senders+1)+s], b.begin[i*(senders+1)+s+1]
+// tiles returns the number of receiving tiles.
+func (b *bins) tiles() int { return (b.receivers + 1<<b.tileBits - 1) >> b.tileBits }
+
+// tile returns the places of a receiving tile.
+func (b *bins) tile(i int) (lo, hi int) {
+	return i << b.tileBits, min(b.receivers, (i+1)<<b.tileBits)
+}
+
+// scatter carries the shares of one sending tile over its links. After the last share
+// there is room for a tile.
+func scatter[T share](b *bins, s int, all, values []T) {
+	shares := (*[1 << maxTileBits]T)(all[s<<b.tileBits:])
+	for i := range b.tiles() {
+		begin, end := b.begin[i*(b.senders+1)+s], b.begin[i*(b.senders+1)+s+1]
 		out := values[begin:end]
 		from := b.from[begin:end:end][:len(out)]
 		for k, x := range from {
@@ -88,12 +131,12 @@ func scatter(b *bins, s, senders, tiles int, shares *[1 << maxTileBits]float64, 
 	}
 }
 
-// gather adds the values of one receiving tile's links to its sums.
-func gather(b *bins, i, senders int, values []float64, sums *[1 << maxTileBits]float64) {
-	begin, end := b.begin[i*(senders+1)], b.begin[i*(senders+1)+senders]
+// gather adds what came over one receiving tile's links to its sums.
+func gather[T share](b *bins, i int, values []T, sums *[1 << maxTileBits]int64) {
+	begin, end := b.begin[i*(b.senders+1)], b.begin[i*(b.senders+1)+b.senders]
 	in := values[begin:end]
 	to := b.to[begin:end:end][:len(in)]
 	for k, y := range to {
-		sums[y] += in[k]
+		sums[y] += int64(in[k])
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Weight is a W of equations 2 and 3: the share of every rank that each host gets
@@ -22,66 +21,65 @@ func (p Params) weights() []Weight {
 	return p.Weights
 }
 
-// weight is a W among the nodes.
+// weight is a W among the members.
 type weight struct {
 	lambda float64
-	seed   []uint64         // a bit per vertex; nil if this node has no seed
-	seeds  [flow.Shards]int // of the owned shards
-	all    int              // seeds of the owned shards in round 0, then over all nodes
+	seed   []uint64 // a bit for each own host, by place; nil if none is a seed
+	seeds  int      // of all members
 }
 
-func newWeight(v *graph.View, given Weight) weight {
+// newWeight returns a W with the own seeds.
+func newWeight(v *graph.View, own []graph.Vertex, given Weight) weight {
 	w := weight{lambda: given.Lambda}
 	seeds := slices.Clone(given.Seeds)
 	slices.Sort(seeds)
 	for _, x := range slices.Compact(seeds) {
-		shard := v.ShardOf(x)
-		if !v.Owned(shard) {
+		place, is := int(x), true
+		if own != nil {
+			place, is = slices.BinarySearch(own, x)
+		}
+		if !is {
 			continue
 		}
 		if w.seed == nil {
 			w.seed = make([]uint64, v.Len()/64+1)
 		}
-		w.seed[x/64] |= 1 << (x % 64)
-		w.seeds[shard]++
-		w.all++
+		w.seed[place/64] |= 1 << (place % 64)
+		w.seeds++
 	}
 	return w
 }
 
-// parts returns W of other hosts and of seeds, given the hosts of all nodes.
+// parts returns W of other hosts and of seeds, given the hosts of all members.
 func (w *weight) parts(hosts int) (parts [2]float64) {
 	n := float64(hosts)
-	if w.all == 0 {
+	if w.seeds == 0 {
 		return [2]float64{1 / n, 1 / n}
 	}
 	rest := (1 - w.lambda) / n
-	return [2]float64{rest, rest + w.lambda/float64(w.all)}
+	return [2]float64{rest, rest + w.lambda/float64(w.seeds)}
 }
 
 // update is how a superstep makes new ranks by one weight: base + scale·sum of a
-// row, by rank (server, client).
+// row.
 type update struct {
-	scale [2]float64
-	base  [2][2]float64 // for other hosts and for seeds
+	scale float64       // the same for both ranks; 0 if there are no shares yet
+	base  [2][2]float64 // by rank (server, client), for other hosts and for seeds
 }
 
-// update returns base = (1-d)·W + d·(dangling mass's part) and scale, which is
-// d but for the mass that rounding shares took or added: correcting
-// it keeps the sum of the ranks at 1, and ranks of 0 at 0.
-func (w *weight) update(params *Params, hosts int, t WeightSums) *update {
-	u := new(update)
+// update returns base = (1-d)·W + d·(the part of what hosts have that no link carries), and
+// scale = d.
+func (w *weight) update(params *Params, hosts int, t *totals) *update {
+	u := &update{scale: params.Damping}
 	parts := w.parts(hosts)
 	for which := range u.base {
-		if t.Mass[which] > 0 {
-			u.scale[which] = params.Damping * (1 - t.Dangling[which]) / t.Mass[which]
-		}
+		dangling := float64(t.Dangling[which]) / finest
 		for seed, w := range parts {
 			dangles := 1 / float64(hosts)
 			if params.DanglingW {
 				dangles = w
 			}
-			u.base[which][seed] = float64((1-params.Damping)*w) + float64(params.Damping*t.Dangling[which]*dangles)
+			u.base[which][seed] = float64((1-params.Damping)*w) + float64(params.Damping*dangling*dangles)
 		}
 	}
 	return u

@@ -8,8 +8,10 @@ import (
 	"html/template"
 	"io"
 	"math"
+	"strconv"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/chart"
 	"github.com/flowhound/flowhound/detector/signs"
 )
 
@@ -31,17 +33,12 @@ type Thing []Group
 
 // Group is a group of hosts.
 type Group struct {
-	ID   int
-	Kind string
+	ID int
 	signs.Summary
-	Hosts, Links int
-	Partners     int     // of a host within the group: the middle of all
-	Bytes        uint64  // of a linked pair, the middle of all; 0 if nobody knows
-	Clock        string  // how often it calls, "" without a clock
-	Services     string  // that its hosts use among them
-	Gain         float64 // chance has one like it with a probability of at most e^-Gain
-	Members      []Member
-	// Drawn are places of members that hang together, Pairs the links among them as places
+	Clock    string // how often it calls, "" without a clock
+	Services string // that its hosts use among them
+	Members  []Member
+	// Drawn are places of members that are linked, Pairs the links among them as places
 	// in Drawn.
 	Drawn []uint32
 	Pairs [][2]uint32
@@ -51,14 +48,14 @@ type Group struct {
 type Member struct {
 	Name     string
 	Role     string // "server", "caller" or ""
-	Partners int    // other members that it is linked with
+	Partners int    // others of the group that it is linked with
 	Bot      bool   // a known one
 }
 
 // Beat is one host that calls one server on a clock.
 type Beat struct{ Client, Server, Service, Clock string }
 
-// shownMembers is how many members of a group a page lists. More make it slow to open.
+// shownMembers is how many hosts of a group a page lists. More make it slow to open.
 const shownMembers = 5000
 
 //go:embed page.html
@@ -68,15 +65,22 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"count": func(n int) string { return signs.English.Sprintf("%d", n) },
 	"gain":  func(x float64) string { return signs.English.Sprint(math.Floor(10*x) / 10) }, // not more than it is
 	"utc":   func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
-	"class": class,
+	"class": chart.Class,
+	"style": func() template.CSS { return template.CSS(chart.Style) },
 }).Parse(source))
 
 // Write writes the page.
 func (p *Page) Write(w io.Writer) error { return page.Execute(w, p) }
 
-// class returns the class that a level has in the style sheet.
-func class(l signs.Level) string {
-	return map[signs.Level]string{signs.Likely: "likely", signs.Maybe: "maybe", signs.Unclear: "unclear", signs.Harmless: "harmless"}[l]
+// Chart shows all groups by partners and data.
+func (p *Page) Chart() template.HTML {
+	var all []chart.Group
+	for _, t := range p.Things {
+		for _, g := range t {
+			all = append(all, chart.Group{ID: g.ID, Link: "#group-" + strconv.Itoa(g.ID), Summary: g.Summary})
+		}
+	}
+	return chart.Draw("group", "partners", all)
 }
 
 // Harmless reports whether all of its groups are probably harmless.

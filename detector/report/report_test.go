@@ -12,8 +12,11 @@ import (
 func TestWrite(t *testing.T) {
 	const evil = `"></title><script>alert(1)</script><img src=x>{{.}}`
 	g := Group{
-		ID: 1, Kind: evil, Hosts: 2, Links: 1, Partners: 1, Bytes: 900, Clock: evil, Services: evil, Gain: 0.86,
-		Summary: signs.Summary{Level: evil, Looks: evil, Says: evil, Signs: []signs.Sign{{Text: evil}}},
+		ID: 1, Clock: evil, Services: evil,
+		Summary: signs.Summary{
+			Group: signs.Group{Kind: evil, Hosts: 2, Links: 1, Partners: 1, Bytes: 900, Gain: 0.86},
+			Level: evil, Looks: evil, Says: evil, Signs: []signs.Sign{{Text: evil}},
+		},
 		Members: []Member{{Name: evil, Role: evil}, {Name: evil}}, Drawn: []uint32{0, 1}, Pairs: [][2]uint32{{0, 1}},
 	}
 	p := Page{Things: []Thing{{g}, {g, g}}, Beats: []Beat{{evil, evil, evil, evil}}, Notes: []string{evil}, Files: []string{evil}, Version: evil}
@@ -30,41 +33,6 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-// A group's place tells its partners and data, by the logarithm; all dots are in the chart,
-// whatever the numbers.
-func TestChart(t *testing.T) {
-	var things []Thing
-	for i, g := range []Group{{Partners: 1, Bytes: 1000}, {Partners: 10, Bytes: 1e6}, {Partners: 100, Bytes: 1e6}, {Partners: 0, Bytes: 1}, {Partners: 1e6, Bytes: math.MaxUint64}, {Partners: 9}} {
-		g.ID, g.Hosts = i+1, 9-i // the largest first
-		things = append(things, Thing{g})
-	}
-	c := (&Page{Things: things[:3]}).Chart()
-	a, b, d := c.Dots[0], c.Dots[1], c.Dots[2]
-	if b.X-a.X != d.X-b.X || b.Y != d.Y || a.X != c.Columns[0].At || a.Y != c.Rows[0].At || c.Rows[0].Text != "1 kB" || d.X != c.Columns[2].At || c.Columns[2].Text != "100" {
-		t.Errorf("got %+v", c)
-	}
-	c = (&Page{Things: things}).Chart()
-	if len(c.Dots) != 5 {
-		t.Errorf("%d dots, want none of the group whose data nobody knows", len(c.Dots))
-	}
-	for _, x := range c.Dots {
-		if x.X-x.R < chartLeft || x.X+x.R > chartRight || x.Y-x.R < chartTop || x.Y+x.R > chartBottom {
-			t.Errorf("%+v is not in the chart", x)
-		}
-	}
-	c = (&Page{Things: []Thing{things[0], things[0], things[0], things[0], things[0]}}).Chart()
-	seen := map[int]int{}
-	for _, x := range c.Dots {
-		seen[x.Label]++
-	}
-	if len(seen) != 5 || seen[0] != 1 {
-		t.Errorf("five groups at one place have their numbers at %v, want four places and one without", seen)
-	}
-	if (&Page{Things: things[5:]}).Chart() != nil {
-		t.Error("there is a chart of an edge list")
-	}
-}
-
 // Linked hosts stand nearer to each other than others, and all are in the picture, also
 // those at one place.
 func TestLayout(t *testing.T) {
@@ -77,5 +45,15 @@ func TestLayout(t *testing.T) {
 		if !(p[0] >= 0 && p[0] <= pictureWidth && p[1] >= 0 && p[1] <= pictureHeight) {
 			t.Errorf("%v is not in the picture", p)
 		}
+	}
+}
+
+// The server of a star is named before anybody unfolds the list of hosts.
+func TestServerIsNamed(t *testing.T) {
+	p := Page{Things: []Thing{{{ID: 1, Members: []Member{{Name: "203.0.113.7", Role: signs.Server}, {Name: "10.0.9.1"}}}}}}
+	var b strings.Builder
+	err := p.Write(&b)
+	if open, _, _ := strings.Cut(b.String(), "<details"); err != nil || !strings.Contains(open, "Its server</dt><dd>203.0.113.7") {
+		t.Errorf("got %v and\n%s", err, open)
 	}
 }

@@ -3,6 +3,7 @@ package signs
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
 )
@@ -58,7 +59,8 @@ func TestJudge(t *testing.T) {
 			}
 		}
 	}
-	random, overlay := Service{17, 23_456}, Facts{Kind: "overlay"}
+	random, kind := Service{17, 23_456}, func(name string, period float64) Facts { return Facts{Group: Group{Kind: name}, Period: period} }
+	overlay := kind("overlay", 0)
 	h, p := talk(100, 20, 0, random, 900)
 	for i := range p {
 		p[i].Service.Port += uint16(i % 100)
@@ -83,7 +85,9 @@ func TestJudge(t *testing.T) {
 
 	shared.Seeds = 2 // a fiftieth: that says what all of them are
 	f(shared, h, p, Likely, "100 hosts exchange much data with many partners each: this looks like a botnet")
-	f(Facts{Kind: "overlay", Seeds: 1}, h, nil, Likely, "100 hosts hold together, their services and data are unknown: this looks like a botnet")
+	bot := overlay
+	bot.Seeds = 1
+	f(bot, h, nil, Likely, "100 hosts are linked with each other, their services and data are unknown: this looks like a botnet")
 	h, p = talk(30, 20, 0, Service{Proto: 50}, 900) // tunnels between the offices of a company
 	f(overlay, h, p, Harmless, "30 hosts share ordinary services on IP protocol 50: this looks like ordinary use")
 
@@ -108,7 +112,7 @@ func TestJudge(t *testing.T) {
 	f(overlay, h, p, Harmless, "122 hosts share ordinary services on TCP 443: this looks like ordinary use", "false 100 % of the links are ordinary use")
 
 	h, p = call(30, 1, 0, Service{6, 8443})
-	star := Facts{Kind: "star", Period: 300}
+	star := kind("star", 300)
 	f(star, h, p, Maybe, "30 hosts call one server on TCP 8443 every 5 minutes: this may be a botnet", "hardly anybody else calls the server: 0 hosts")
 	star.Strangers = 5000
 	f(star, h, p, Unclear, "30 hosts call one server on TCP 8443 every 5 minutes: cannot tell what it is")
@@ -116,10 +120,10 @@ func TestJudge(t *testing.T) {
 	for i := range uint32(30) {
 		h[i] = Host{Scans: true}
 	}
-	f(Facts{Kind: "star", Period: 60}, h, p, Harmless, "30 hosts call one server on TCP 22 every 60 seconds: this looks like guessing passwords", "false the callers try to log in (TCP 22)")
+	f(kind("star", 60), h, p, Harmless, "30 hosts call one server on TCP 22 every 60 seconds: this looks like guessing passwords", "false the callers try to log in (TCP 22)")
 
 	h, p = call(1, 20, 0, Service{6, 80})
-	fan := Facts{Kind: "fan", Period: 7200}
+	fan := kind("fan", 7200)
 	f(fan, h, p, Maybe, "one host calls 20 others on TCP 80 every 2 hours: this may be a botnet")
 	for i := range p {
 		p[i].Answered = false
@@ -131,7 +135,7 @@ func TestJudge(t *testing.T) {
 	for i := range p {
 		p[i].Flows = 0
 	}
-	f(overlay, h, p, Unclear, "21 hosts hold together, their services and data are unknown: cannot tell what it is")
+	f(overlay, h, p, Unclear, "21 hosts are linked with each other, their services and data are unknown: cannot tell what it is")
 	if rest != "" {
 		t.Errorf("nothing is known, but there are signs: %q", rest)
 	}
@@ -153,12 +157,12 @@ func TestAnyFacts(t *testing.T) {
 				Answered: rng.IntN(2) == 0, Bytes: rng.Uint64N(1 << 40), Flows: uint32(rng.IntN(3)),
 			})
 		}
-		kind := []string{"overlay", "star", "fan", ""}[rng.IntN(4)]
-		one, two := Facts{Kind: kind, Hosts: n}, Facts{Kind: kind, Hosts: n}
+		one := Facts{Group: Group{Kind: []string{"overlay", "star", "fan", ""}[rng.IntN(4)], Hosts: n}}
+		two := one
 		one.Add(hosts, pairs)
 		rng.Shuffle(len(pairs), func(i, j int) { pairs[i], pairs[j] = pairs[j], pairs[i] })
 		two.Add(hosts, pairs)
-		if one != two || Judge(one).Says == "" {
+		if !reflect.DeepEqual(one, two) || Judge(one).Says == "" {
 			t.Fatalf("seed %d: got %+v and %+v", seed, one, two)
 		}
 	}
@@ -174,12 +178,43 @@ func TestWords(t *testing.T) {
 	f(every(3600), "every 60 minutes")
 	f(every(86_400), "every 24 hours")
 	f(every(1), "every second")
-	f(size(999), "999 B")
-	f(size(1000), "1.0 kB")
-	f(size(999_600), "1.0 MB")
-	f(size(70_000), "70 kB")
+	f(Size(999), "999 B")
+	f(Size(1000), "1.0 kB")
+	f(Size(999_600), "1.0 MB")
+	f(Size(70_000), "70 kB")
 	f(part(999, 1000), "99 %")
 	f(Service{6, 443}.String(), "TCP 443")
 	f(Service{1, 0}.String(), "ICMP")
 	f(Service{47, 0}.String(), "IP protocol 47")
+}
+
+// Printed shares never claim more than is true.
+func TestPercent(t *testing.T) {
+	f := func(share float64, want string) {
+		t.Helper()
+		if got := Percent(share); got != want {
+			t.Errorf("%v: got %s, want %s", share, got, want)
+		}
+	}
+	f(0.000_05, "0.01 %")
+	f(0.000_9, "0.1 %")
+	f(0.01, "1 %")
+	f(0.011, "2 %")
+	f(0.5, "50 %")
+	f(1, "100 %")
+}
+
+// Where no large transfer was seen of anybody, it is unknown whether a group shares files.
+func TestSharesFiles(t *testing.T) {
+	f := func(facts Facts, want string) {
+		t.Helper()
+		if got := Judge(facts).SharesFiles; got != want {
+			t.Errorf("%+v: got %q, want %q", facts, got, want)
+		}
+	}
+	f(Facts{}, "unknown") // an edge list
+	f(Facts{Pairs: 100}, "unknown")
+	f(Facts{Pairs: 100, Bulk: .08, Others: .09}, "no")
+	f(Facts{Pairs: 100, Bulk: .9, Others: .09, FileSharing: true}, "yes")
+	f(Facts{Pairs: 100, Sharing: 90}, "yes") // by its ports
 }

@@ -17,23 +17,15 @@ func appendWindow(b []byte, w graph.Window) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(w.Oldest))
 	b = binary.LittleEndian.AppendUint32(b, uint32(w.Newest))
 	b = append(b, flag(w.Started, 1))
-	for s := 0; s < flow.Shards && w.Owned != allShards; s += 8 {
-		var owned byte
-		for bit := range 8 {
-			owned |= flag(w.Owned[s+bit], 1<<bit)
-		}
-		b = append(b, owned)
+	if w.Owned == flow.AllShards() {
+		return b // it does not list them
 	}
-	return b
+	var owned [flow.Shards / 8]byte
+	for s, is := range w.Owned {
+		owned[s/8] |= flag(is, 1<<(s%8))
+	}
+	return append(b, owned[:]...)
 }
-
-// allShards are those of a node that is alone. Its window does not list them.
-var allShards = func() (all [flow.Shards]bool) {
-	for s := range all {
-		all[s] = true
-	}
-	return all
-}()
 
 func parseWindow(b []byte) (w graph.Window, err error) {
 	const span, shards = 9, flow.Shards / 8
@@ -44,7 +36,7 @@ func parseWindow(b []byte) (w graph.Window, err error) {
 		Oldest:  flow.Slice(binary.LittleEndian.Uint32(b)),
 		Newest:  flow.Slice(binary.LittleEndian.Uint32(b[4:])),
 		Started: b[8] == 1,
-		Owned:   allShards,
+		Owned:   flow.AllShards(),
 	}
 	for i, owned := range b[span:] {
 		for bit := range 8 {

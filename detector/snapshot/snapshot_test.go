@@ -34,8 +34,8 @@ func contacts(rng *rand.Rand, n, count int, first flow.Slice) (cs []flow.Contact
 	return cs
 }
 
-func makeGraph(rng *rand.Rand, cfg graph.Config, n, count int) *graph.Graph {
-	g := graph.New(cfg)
+func makeGraph(rng *rand.Rand, owned flow.ShardSet, cfg graph.Config, n, count int) *graph.Graph {
+	g := graph.Of(owned, cfg)
 	g.Expire(1000)
 	g.Apply(3, contacts(rng, n, count, 1000))
 	g.Expire(1002)
@@ -72,10 +72,11 @@ func TestRoundTrip(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		cfg := graph.DefaultConfig()
 		cfg.MaxOutDegree = []uint32{4, 1 << 20}[seed%2]
-		if seed%4 > 1 {
-			cfg.Owned = shards(rng)
+		owned := flow.AllShards()
+		for s := range owned {
+			owned[s] = seed%4 < 2 || rng.IntN(3) > 0
 		}
-		g := makeGraph(rng, cfg, 300, 2000)
+		g := makeGraph(rng, owned, cfg, 300, 2000)
 		header := []byte(fmt.Sprint("positions ", seed))
 		got, h, err := Read(bytes.NewReader(write(t, header, g)), cfg)
 		if err != nil {
@@ -116,19 +117,9 @@ func TestVersion2(t *testing.T) {
 	}
 }
 
-// shards returns some of the shards.
-func shards(rng *rand.Rand) (some []flow.Shard) {
-	for s := range flow.Shards {
-		if rng.IntN(3) > 0 {
-			some = append(some, flow.Shard(s))
-		}
-	}
-	return some
-}
-
 // small returns a snapshot with blocks of every kind.
 func small(t testing.TB) []byte {
-	return write(t, []byte("positions"), makeGraph(rand.New(rand.NewPCG(1, 1)), graph.DefaultConfig(), 12, 40))
+	return write(t, []byte("positions"), makeGraph(rand.New(rand.NewPCG(1, 1)), flow.AllShards(), graph.DefaultConfig(), 12, 40))
 }
 
 // Every changed byte and every missing or additional one is found, and the
@@ -216,7 +207,7 @@ func TestErrors(t *testing.T) {
 	f([]byte("PK\x03\x04 something else"), ErrNotSnapshot)
 	f([]byte("FHSNAP\x01\x00"), ErrVersion)
 	f([]byte("FHSNAP\x02\x00"), io.ErrUnexpectedEOF)
-	if err := Write(failing{}, nil, graph.NewSaver(makeGraph(rand.New(rand.NewPCG(1, 1)), graph.DefaultConfig(), 20_000, 50_000))); !errors.Is(err, io.ErrShortWrite) {
+	if err := Write(failing{}, nil, graph.NewSaver(makeGraph(rand.New(rand.NewPCG(1, 1)), flow.AllShards(), graph.DefaultConfig(), 20_000, 50_000))); !errors.Is(err, io.ErrShortWrite) {
 		t.Errorf("a full disk: got %v", err)
 	}
 }

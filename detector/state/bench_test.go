@@ -2,8 +2,13 @@ package state
 
 import (
 	"encoding/binary"
+	"math"
 	"math/rand/v2"
+	"runtime"
+	"slices"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/ingest"
@@ -19,46 +24,113 @@ func host(i uint32, shard flow.Shard) flow.Host {
 	return flow.Host{Pseudonym: p, Shard: shard}
 }
 
-// BenchmarkIngest applies flushes of 16 batches with 1000 contacts each, links that
-// are known and links that are new in equal parts.
-func BenchmarkIngest(b *testing.B) {
+// flushOf returns a collector's flush of some contacts, without its commit's name.
+func flushOf(contacts []flow.Contact, c wire.Commit) (flush []wire.Message) {
+	var shards [flow.Shards][]flow.Contact
+	for _, c := range contacts {
+		if c.Remote.Less(&c.Local) {
+			c = c.Flip()
+		}
+		shards[c.Local.Shard] = append(shards[c.Local.Shard], c)
+	}
+	for s, contacts := range shards {
+		if len(contacts) > 0 {
+			slices.SortFunc(contacts, func(a, b flow.Contact) int { return a.Local.Compare(b.Local) })
+			flush = append(flush, wire.Message{Key: wire.BatchKey(flow.Shard(s)), Payload: wire.AppendBatch(nil, flow.Shard(s), contacts)})
+		}
+	}
+	c.Batches = len(flush)
+	return append(flush, c.Message())
+}
+
+const benchFlush = 50_000 // contacts
+
+// benchFlushes are flushes of contacts among a million hosts, some of them popular; nine
+// of ten are answered.
+func benchFlushes(n int) (flushes [][]wire.Message) {
+	const hosts = 1 << 20
 	rng := rand.New(rand.NewPCG(1, 1))
-	s := New(Config{Window: 100}, nil, nil)
-	s.Graph = graph.New(graph.DefaultConfig())
-	m := ingest.New(ingest.Config{Ahead: 100, Slack: 60}, s)
-	const batches, contacts = 16, 1000
-	c := wire.Commit{Collector: "a", Ended: 99, Batches: batches}
-	m.Closed, m.Open = 99, 100
-	next := uint32(0)
-	size := 0
+	named := func(i uint32) flow.Host { return host(i, flow.Shard(i*2654435761>>24)) }
+	for range n {
+		contacts := make([]flow.Contact, benchFlush)
+		for i := range contacts {
+			c := &contacts[i]
+			*c = flow.Contact{Local: named(rng.Uint32N(hosts)), Remote: named(uint32(math.Pow(rng.Float64(), 3) * hosts)), Slice: 100,
+				FirstMS: 100_000, LastMS: 100_500, Bits: flow.BitOut, Out: flow.Counters{Flows: 1, Packets: 2, Bytes: 99}, Port: 443, Proto: 6}
+			if rng.IntN(10) > 0 {
+				c.Bits |= flow.BitIn | flow.BitAnswered
+				c.In = c.Out
+			}
+		}
+		flushes = append(flushes, flushOf(contacts, wire.Commit{Collector: "a", Ended: 99}))
+	}
+	return flushes
+}
+
+// BenchmarkLog takes contacts from the log into the graph: those of links that are new,
+// then the same again. By turns it does so as today, where the log has each contact once,
+// and as release ec259b1 did, which had and applied it for each of its hosts.
+func BenchmarkLog(b *testing.B) {
+	flushes := benchFlushes(40)
+	former := make([][]wire.Message, len(flushes))
+	for i, flush := range flushes {
+		former[i] = wire.ForFormerRing(flush)
+	}
+	var spent [2][2]float64
 	for b.Loop() {
-		b.StopTimer()
-		var flush []wire.Message
-		for i := range batches {
-			shard := flow.Shard(i)
-			cs := make([]flow.Contact, contacts)
-			for j := range cs {
-				to := rng.Uint32N(next + 1)
-				if j%2 == 0 {
-					next++
-					to = next
+		for form, take := range []func(*ingest.Machine, *State){
+			func(m *ingest.Machine, _ *State) {
+				for _, message := range slices.Concat(flushes...) {
+					if err := m.Step(wire.Entry{Seq: m.At + 1, Message: message}); err != nil {
+						b.Fatal(err)
+					}
 				}
-				cs[j] = flow.Contact{Local: host(rng.Uint32N(1<<16), shard), Remote: host(to, flow.Shard(to*167)), Slice: 100, FirstMS: 100_000, LastMS: 100_500, Bits: flow.BitOut, Out: flow.Counters{Flows: 1, Packets: 2, Bytes: 99}}
-			}
-			flush = append(flush, wire.Message{Key: wire.BatchKey(shard), Payload: wire.AppendBatch(nil, shard, cs)})
-			size += len(flush[i].Payload)
-		}
-		flush = append(flush, c.Message())
-		b.StartTimer()
-		for _, message := range flush {
-			if err := m.Step(wire.Entry{Seq: m.At + 1, Message: message}); err != nil {
-				b.Fatal(err)
+			},
+			func(_ *ingest.Machine, s *State) {
+				var contacts []flow.Contact
+				for _, message := range slices.Concat(former...) {
+					if shard, ok := message.Shard(); ok {
+						contacts, _ = wire.ReadBatch(message.Payload, shard, contacts[:0])
+						s.Apply(0, contacts)
+					}
+				}
+			},
+		} {
+			s := New(Config{Window: 100}, nil, nil)
+			s.Graph = graph.New(graph.DefaultConfig())
+			m := ingest.New(flow.AllShards(), ingest.Config{Ahead: 100, Slack: 60}, s)
+			m.Closed, m.Open = 99, 100
+			for known := range 2 {
+				for range 2 * known { // known pairs recur, so that their calls are kept
+					take(m, s)
+					s.Graph.Expire(0)
+				}
+				runtime.GC()
+				begin := cpuSeconds(b)
+				take(m, s)
+				spent[form][known] += cpuSeconds(b) - begin
+				s.Graph.Expire(0)
 			}
 		}
 	}
-	if int(m.Stats().Contacts) != b.N*batches*contacts {
-		b.Fatalf("%d contacts applied, want %d", m.Stats().Contacts, b.N*batches*contacts)
+	for form, name := range []string{"today", "former"} {
+		size := 0
+		for _, message := range slices.Concat([][][]wire.Message{flushes, former}[form]...) {
+			size += len(message.Payload)
+		}
+		b.ReportMetric(float64(size)/float64(len(flushes)*benchFlush), name+"-bytes/contact")
+		for known, links := range []string{"new", "known"} {
+			rate := float64(b.N*len(flushes)*benchFlush) / spent[form][known] / 1e6
+			b.ReportMetric(rate, name+"-"+links+"-Mcontacts/cpu-s")
+		}
 	}
-	b.ReportMetric(float64(b.N*batches*contacts)/b.Elapsed().Seconds(), "contacts/s")
-	b.ReportMetric(float64(size)/float64(b.N*batches*contacts), "bytes/contact")
+}
+
+// cpuSeconds returns the processor time of the process so far.
+func cpuSeconds(b *testing.B) float64 {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano()).Seconds()
 }

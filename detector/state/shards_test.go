@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -17,42 +18,44 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// randomLog returns a log of contacts among 300 hosts, both halves of each, and the
-// ends of n slices.
-func randomLog(rng *rand.Rand, n int) (log []wire.Entry) {
-	add := func(m wire.Message) { log = append(log, wire.Entry{Seq: uint64(len(log)) + 1, Message: m}) }
-	for s := flow.Slice(1000); s < 1000+flow.Slice(n); s++ {
-		var byShard [flow.Shards][]flow.Contact
+// randomLog returns a log of contacts among 300 hosts and the ends of n slices. Of the
+// first ones each contact is there for both its hosts, as release ec259b1 wrote them.
+func randomLog(rng *rand.Rand, n, former int) (log []wire.Entry) {
+	add := func(messages ...wire.Message) {
+		for _, m := range messages {
+			log = append(log, wire.Entry{Seq: uint64(len(log)) + 1, Message: m})
+		}
+	}
+	for i := range n {
+		s := 1000 + flow.Slice(i)
+		var contacts []flow.Contact
 		for range 400 {
 			from, to := rng.Uint32N(300), rng.Uint32N(300)
 			if rng.IntN(2) == 0 { // pairs that recur, and have an access chain
 				from, to = from%60, (from+1)%60
 			}
-			c := flow.Contact{Local: host(from, flow.Shard(from*167)), Remote: host(to, flow.Shard(to*167)),
+			contacts = append(contacts, flow.Contact{Local: host(from, flow.Shard(from*167)), Remote: host(to, flow.Shard(to*167)),
 				Slice: s + flow.Slice(rng.IntN(3)) - 1, Bits: flow.BitOut | flow.BitAnswered, Port: uint16(rng.IntN(9)), Proto: 17,
-				FirstMS: 300_000*int64(s) + rng.Int64N(300_000), Out: flow.Counters{Flows: 1, Bytes: 100}}
-			for _, half := range []flow.Contact{c, c.Flip()} {
-				byShard[half.Local.Shard] = append(byShard[half.Local.Shard], half)
-			}
+				FirstMS: 300_000*int64(s) + rng.Int64N(300_000), Out: flow.Counters{Flows: 1, Bytes: 100}})
 		}
-		commit := wire.Commit{Collector: "a", Ended: s}
-		for shard, cs := range byShard {
-			if len(cs) > 0 {
-				add(wire.Message{Key: wire.BatchKey(flow.Shard(shard)), Payload: wire.AppendBatch(nil, flow.Shard(shard), cs)})
-				commit.Batches++
-			}
+		flush := flushOf(contacts, wire.Commit{Collector: "a", Ended: s})
+		if i < former {
+			flush = wire.ForFormerRing(flush)
 		}
-		add(commit.Message())
+		add(flush...)
+		if i == 30 {
+			add(wire.League{AtMS: 1}.Message())
+		}
 		add(wire.Close{Slice: s}.Message())
 	}
 	return log
 }
 
 // describe prints the links that a graph has of the hosts in some shards.
-func describe(g *graph.Graph, shards []flow.Shard) string {
+func describe(g *graph.Graph, shards flow.ShardSet) string {
 	var b strings.Builder
 	v := g.Freeze()
-	for _, s := range shards {
+	for s := range shards.All() {
 		for x, end := v.Shard(s); x < end; x++ {
 			fmt.Fprintln(&b, v.Host(x), v.Generation(x))
 			for _, p := range v.Of(x) {
@@ -72,11 +75,11 @@ type follower struct {
 	said strings.Builder
 }
 
-// newFollower returns a state that begins with some shards, nil for all.
-func newFollower(t *testing.T, store Store, owned []flow.Shard) *follower {
+// newFollower returns a state that begins with some shards.
+func newFollower(t *testing.T, store Store, owned flow.ShardSet) *follower {
 	t.Helper()
 	f := &follower{t: t}
-	cfg := Config{Dir: t.TempDir(), Store: store, Slice: time.Second, Window: 8, Every: 5, Graph: graph.DefaultConfig(), Log: ingest.Config{Ahead: 8, Slack: 60}}
+	cfg := Config{Dir: t.TempDir(), Store: store, Share: store != nil, Slice: time.Second, Window: 8, Every: 5, Graph: graph.DefaultConfig(), Log: ingest.Config{Ahead: 8, Slack: 60}}
 	f.State = New(cfg, slog.New(slog.NewTextHandler(&f.said, nil)), func(wire.Close) {})
 	if err := f.Recover(0, owned); err != nil {
 		t.Fatal(err)
@@ -120,7 +123,7 @@ func (c counted) Save(ctx context.Context, name string, last uint64, data []byte
 // Each shard has one checkpoint in Config.Every slices, and each slice has its share of
 // them.
 func TestCheckpointsInTurn(t *testing.T) {
-	log := randomLog(rand.New(rand.NewPCG(7, 8)), 10)
+	log := randomLog(rand.New(rand.NewPCG(7, 8)), 10, 0)
 	store := counted{memlog.New(), map[string]int{}}
 	s, before := newFollower(t, store, every(3, 1)), 0
 	for _, e := range log {
@@ -137,7 +140,7 @@ func TestCheckpointsInTurn(t *testing.T) {
 		}
 		before = all
 	}
-	for _, shard := range every(3, 1) {
+	for shard := range every(3, 1).All() {
 		if n := store.saved[checkpoint(shard)]; n != 2 {
 			t.Errorf("shard %d: %d checkpoints after 10 slices, want 2", shard, n)
 		}
@@ -145,9 +148,9 @@ func TestCheckpointsInTurn(t *testing.T) {
 }
 
 // every returns each n-th shard from one on.
-func every(n, from int) (shards []flow.Shard) {
+func every(n, from int) (shards flow.ShardSet) {
 	for s := from; s < flow.Shards; s += n {
-		shards = append(shards, flow.Shard(s))
+		shards[s] = true
 	}
 	return shards
 }
@@ -156,8 +159,21 @@ func every(n, from int) (shards []flow.Shard) {
 // has no link of two others: one that had them from the start, and one that gave the
 // others away.
 func TestSomeShards(t *testing.T) {
-	log := randomLog(rand.New(rand.NewPCG(3, 4)), 20)
-	all, fresh, some := newFollower(t, memlog.New(), nil), newFollower(t, memlog.New(), every(3, 0)), every(3, 0)
+	const slices = 20
+	first := ""
+	for _, former := range []int{0, slices / 2, slices} {
+		log := randomLog(rand.New(rand.NewPCG(3, 4)), slices, former)
+		got := someShards(t, log)
+		if first = cmp.Or(first, got); got != first {
+			t.Errorf("%d slices of a former log: got\n%.500s\nwant\n%.500s", former, got, first)
+		}
+	}
+}
+
+// someShards returns what a state of all shards knows of some of them.
+func someShards(t *testing.T, log []wire.Entry) string {
+	t.Helper()
+	all, fresh, some := newFollower(t, memlog.New(), flow.AllShards()), newFollower(t, memlog.New(), every(3, 0)), every(3, 0)
 	all.follow(log)
 	fresh.follow(log)
 	want, n := describe(all.Graph, some), fresh.Graph.Stats()
@@ -170,37 +186,44 @@ func TestSomeShards(t *testing.T) {
 	if n.Pairs > all.Graph.Stats().Pairs*6/10 || n.Drops[graph.NotOwned] > 0 {
 		t.Errorf("%d of %d pairs, %d contacts for nothing", n.Pairs, all.Graph.Stats().Pairs, n.Drops[graph.NotOwned])
 	}
-	less := newFollower(t, memlog.New(), nil)
+	less := newFollower(t, memlog.New(), flow.AllShards())
 	less.follow(log[:len(log)/2])
-	if !less.Narrow(some) || less.Narrow(nil) || less.Narrow([]flow.Shard{1}) {
+	if !less.Narrow(some) || less.Narrow(flow.AllShards()) || less.Narrow(flow.SomeShards(1)) {
 		t.Error("a state has shards that it gave away")
 	}
 	less.follow(log)
 	if got, narrow := describe(less.Graph, some), less.Graph.Stats(); got != want || narrow.Pairs != n.Pairs || narrow.Hosts != n.Hosts || narrow.Links != n.Links {
 		t.Errorf("narrowed: %+v, want %+v; got\n%.500s\nwant\n%.500s", narrow, n, got, want)
 	}
+	return want
 }
 
 // Whoever takes shards over knows of their hosts what a state of all shards knows, with
 // all evidence: although the log has dropped the beginning of the window, and although
 // one owner died long before the other, so that its checkpoints are older.
 func TestTakeOver(t *testing.T) {
-	log := randomLog(rand.New(rand.NewPCG(5, 6)), 40)
+	for _, former := range []int{0, 33} {
+		takeOver(t, randomLog(rand.New(rand.NewPCG(5, 6)), 40, former))
+	}
+}
+
+func takeOver(t *testing.T, log []wire.Entry) {
+	t.Helper()
 	store := memlog.New()
-	all, even, odd := newFollower(t, nil, nil), newFollower(t, store, every(2, 0)), newFollower(t, store, every(2, 1))
+	all, even, odd := newFollower(t, nil, flow.AllShards()), newFollower(t, store, every(2, 0)), newFollower(t, store, every(2, 1))
 	all.follow(log)
 	even.follow(log)
 	odd.follow(log[:len(log)*8/10])
-	take := func(store Store, owned []flow.Shard, log []wire.Entry) *follower {
+	take := func(store Store, owned flow.ShardSet, log []wire.Entry) *follower {
 		t.Helper()
-		f := newFollower(t, unchanged{store}, []flow.Shard{})
+		f := newFollower(t, unchanged{store}, flow.ShardSet{})
 		if err := f.TakeOver(t.Context(), owned); err != nil {
 			t.Fatal(err)
 		}
 		f.follow(log)
 		return f
 	}
-	check := func(what string, f *follower, owned []flow.Shard) {
+	check := func(what string, f *follower, owned flow.ShardSet) {
 		t.Helper()
 		if got, want := describe(f.Graph, owned), describe(all.Graph, owned); got != want || want == "" {
 			t.Errorf("%s: got\n%.500s\nwant\n%.500s", what, got, want)
@@ -212,7 +235,7 @@ func TestTakeOver(t *testing.T) {
 	dropped := log[len(log)*6/10:]
 	third := take(store, every(3, 0), dropped)
 	check("a third", third, every(3, 0))
-	check("all", take(store, nil, dropped), every(1, 0))
+	check("all", take(store, flow.AllShards(), dropped), flow.AllShards())
 	if err := third.TakeOver(t.Context(), every(2, 0)); err != nil {
 		t.Fatal(err)
 	}
@@ -220,6 +243,9 @@ func TestTakeOver(t *testing.T) {
 		t.Errorf("%d of %d messages read", read, len(log))
 	}
 	check("other shards", third, every(2, 0))
+	if third.Log.League.AtMS != 1 {
+		t.Error("what operators found together is forgotten")
+	}
 
 	// What has no checkpoint that can be used is read from the log, if that reaches back.
 	damage := func(shard flow.Shard, data []byte) {
@@ -247,7 +273,7 @@ func TestTakeOver(t *testing.T) {
 		t.Errorf("no checkpoints: said %s", said)
 	}
 	f = take(store, every(2, 1), log[len(log)*9/10:])
-	if said := f.said.String(); !f.Incomplete() || strings.Count(said, "the log does not reach back") != 1 || len(f.Owned()) != 128 {
+	if said := f.said.String(); !f.Incomplete() || strings.Count(said, "the log does not reach back") != 1 || f.Owned().Len() != 128 {
 		t.Errorf("checkpoints older than the log: said %s", said)
 	}
 }

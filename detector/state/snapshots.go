@@ -32,15 +32,14 @@ type header struct {
 }
 
 // Recover loads the newest snapshot. If there is none, the state begins with nothing
-// of the owned shards, nil for all. The log ends at message last.
+// of the owned shards. The log ends at message last.
 //
-// A snapshot has the shards that the state had then. Without Config.Store it has to
-// have all of them.
+// A snapshot has the shards that the state had then.
 //
 // A snapshot that cannot be used is an error that names it and the remedy. It is
 // set aside if Config.Rebuild says so, or if there is no longer the memory for it:
 // then more of the log is read again.
-func (s *State) Recover(last uint64, owned []flow.Shard) error {
+func (s *State) Recover(last uint64, owned flow.ShardSet) error {
 	if err := os.MkdirAll(s.snapshotDir(), 0o700); err != nil {
 		return err
 	}
@@ -58,9 +57,6 @@ func (s *State) Recover(last uint64, owned []flow.Shard) error {
 			s.logger.Info("snapshot loaded", "file", path, "slice", s.Log.Closed, "took", time.Since(begin))
 			return nil
 		}
-		if errors.Is(err, errSomeShards) {
-			continue
-		}
 		if !s.cfg.Rebuild && !errors.Is(err, graph.ErrTooLarge) {
 			return fmt.Errorf("snapshot %s: %w; start with --rebuild to set it aside and replay the log", path, err)
 		}
@@ -73,17 +69,6 @@ func (s *State) Recover(last uint64, owned []flow.Shard) error {
 	return nil
 }
 
-// errSomeShards occurs when a detector that is alone finds its snapshot from a ring.
-var errSomeShards = errors.New("it holds some of the shards only")
-
-// begin sets the state to nothing of some shards, nil for all.
-func (s *State) begin(owned []flow.Shard) {
-	log, of := s.cfg.Log, s.cfg.Graph
-	log.Owned, of.Owned = owned, owned
-	s.Log, s.Graph = ingest.New(log, s), graph.New(of)
-	s.saved, s.missing, s.whole = 0, 0, 0
-}
-
 // load sets the state to a snapshot.
 func (s *State) load(path string, last uint64) error {
 	f, err := os.Open(path)
@@ -91,43 +76,30 @@ func (s *State) load(path string, last uint64) error {
 		return err
 	}
 	defer f.Close()
-	m, g, whole, err := s.read(f)
+	p, err := s.read(f)
 	if err != nil {
 		return err
 	}
-	if m.At > last {
-		return fmt.Errorf("its position %d is after the end of the log, %d", m.At, last)
+	if p.Log.At > last {
+		return fmt.Errorf("its position %d is after the end of the log, %d", p.Log.At, last)
 	}
-	g.Expire(s.oldest(m.Closed)) // it may have been written with more memory
-	s.Log, s.Graph, s.whole, s.saved = m, g, whole, m.Closed
-	owned := s.Owned()
-	if s.Log.Narrow(owned); owned != nil && s.cfg.Store == nil {
-		return errSomeShards
-	}
+	p.Graph.Expire(s.oldest(p.Log.Closed)) // it may have been written with more memory
+	s.Part, s.saved = p, p.Log.Closed
 	return nil
 }
 
 // read reads what write wrote.
-func (s *State) read(r io.Reader) (m *ingest.Machine, g *graph.Graph, whole flow.Slice, err error) {
+func (s *State) read(r io.Reader) (p Part, err error) {
 	b, g, err := snapshot.Read(r, s.cfg.Graph)
 	if err != nil {
-		return nil, nil, 0, err
+		return p, err
 	}
 	var h header
 	if err := json.Unmarshal(b, &h); err != nil {
-		return nil, nil, 0, fmt.Errorf("header: %w", err)
+		return p, fmt.Errorf("header: %w", err)
 	}
-	m = ingest.New(s.cfg.Log, s)
-	return m, g, h.Whole, m.Restore(h.Log)
-}
-
-// write writes a graph with what belongs to it of the machine that reads the log.
-func (s *State) write(w io.Writer, log []byte, g *graph.Saver) error {
-	h, err := json.Marshal(header{s.whole, log})
-	if err != nil {
-		panic("BUG: header of a snapshot does not encode: " + err.Error())
-	}
-	return snapshot.Write(w, h, g)
+	p = Part{ingest.New(g.Owned(), s.cfg.Log, s), g, h.Whole}
+	return p, p.Log.Restore(h.Log)
 }
 
 // save writes a snapshot at the end of a slice and removes old ones.
@@ -145,12 +117,13 @@ func (s *State) save(closed flow.Slice) error {
 	return nil
 }
 
-// noteFailure logs and counts what could not be saved: the log still holds everything.
-func (s *State) noteFailure(what string, closed flow.Slice, err error) {
+// write writes a graph with what belongs to it of the machine that reads the log.
+func (s *State) write(w io.Writer, log []byte, g *graph.Saver) error {
+	h, err := json.Marshal(header{s.whole, log})
 	if err != nil {
-		s.Failures.Add(1)
-		s.logger.Error(what, "err", err, "slice", closed)
+		panic("BUG: header of a snapshot does not encode: " + err.Error())
 	}
+	return snapshot.Write(w, h, g)
 }
 
 func (s *State) snapshotDir() string { return filepath.Join(s.cfg.Dir, "snapshots") }

@@ -7,9 +7,12 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -26,6 +29,17 @@ func (e *Exchange) Ask(ctx context.Context, member wire.Member, request []byte) 
 		return nil, err
 	}
 	return &reader{stream: s}, s.CloseSend()
+}
+
+// Asker returns who asks, from the context that Config.Answer gets: by its certificate, nobody
+// where connections are not encrypted.
+func Asker(ctx context.Context) identity.ID {
+	if p, ok := peer.FromContext(ctx); ok {
+		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
+			return identity.Of(info.State)
+		}
+	}
+	return identity.ID{}
 }
 
 // answer handles another member's request.

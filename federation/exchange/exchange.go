@@ -32,6 +32,8 @@ type Config struct {
 	// Identity is what this member shows the others, all connections with which
 	// are then encrypted. Default none, for tests on one machine.
 	Identity *identity.Identity
+	// Admits says who may come, and be asked. Default the detectors of a ring.
+	Admits func(identity.ID) bool
 	// Answer writes the answer to another member's request. An error after the
 	// first bytes tells that member that the answer is not whole.
 	Answer func(ctx context.Context, request []byte, answer io.Writer) error
@@ -60,9 +62,12 @@ type Exchange struct {
 
 // New returns an exchange that listens to nobody yet.
 func New(cfg Config) *Exchange {
+	if cfg.Admits == nil {
+		cfg.Admits = func(id identity.ID) bool { return id.Role == identity.Detector }
+	}
 	e := &Exchange{cfg: cfg, waiting: make(chan struct{}, maxWaiting), next: make(chan struct{})}
 	e.server = grpc.NewServer(
-		grpc.Creds(cfg.credentials(func(id identity.ID) bool { return id.Role == identity.Detector })),
+		grpc.Creds(cfg.credentials(cfg.Admits)),
 		grpc.ForceServerCodecV2(codec{}),
 		grpc.MaxRecvMsgSize(maxFrame),
 		grpc.StaticStreamWindowSize(window),
@@ -132,7 +137,7 @@ func (e *Exchange) Refused() (counts [Refusals]uint64) {
 // could lead to a process that has died since.
 func (e *Exchange) open(ctx context.Context, to wire.Member, stream int, opts ...grpc.CallOption) (grpc.ClientStream, error) {
 	conn, err := grpc.NewClient("passthrough:///"+to.Address,
-		grpc.WithTransportCredentials(e.cfg.credentials(func(id identity.ID) bool { return id == identity.ID{Role: identity.Detector, Name: to.Name} })),
+		grpc.WithTransportCredentials(e.cfg.credentials(func(id identity.ID) bool { return id.Name == to.Name && e.cfg.Admits(id) })),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxFrame)),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},

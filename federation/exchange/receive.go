@@ -8,11 +8,8 @@ import (
 	"strings"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 
-	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -25,8 +22,8 @@ func (e *Exchange) receive(s grpc.ServerStream) error {
 		return err
 	}
 	name := said(memberKey)
-	if p, _ := peer.FromContext(s.Context()); e.cfg.Identity != nil {
-		name = identity.Of(p.AuthInfo.(credentials.TLSInfo).State).Name
+	if e.cfg.Identity != nil {
+		name = Asker(s.Context()).Name
 	}
 	from, err := m.admit(name)
 	if err != nil {

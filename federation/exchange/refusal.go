@@ -37,6 +37,9 @@ var (
 	errBroken = errors.New("its stream broke off")
 )
 
+// Reason returns what went wrong with another member, without gRPC's own words.
+func Reason(err error) string { return status.Convert(err).Message() }
+
 // refuse counts a refusal and returns the error that its sender sees.
 func (e *Exchange) refuse(r Refusal, format string, args ...any) error {
 	e.refused[r].Add(1)

@@ -4,6 +4,9 @@
 // A machine has one file for that in its state directory: its private key, its
 // certificate, and the authorities from which it accepts others. The certificate's
 // only URI is its owner's SPIFFE id, such as spiffe://flowhound/detector/box2.
+//
+// The members of a league have no authority in common: each makes its own key, and knows
+// the others by their cards.
 package identity
 
 import (
@@ -13,6 +16,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,13 +24,15 @@ import (
 	"github.com/flowhound/flowhound/internal/certificate"
 )
 
-// Role is what a machine does for a ring.
+// Role is what a machine does for a ring, or for a league of operators.
 type Role string
 
 // The roles.
 const (
 	Detector  Role = "detector"
 	Collector Role = "collector"
+	Operator  Role = "operator" // of a league: it has customers
+	Searcher  Role = "searcher" // of a league: it has none, and looks for groups
 )
 
 // ID names a machine among all of a ring.
@@ -40,8 +46,8 @@ func (id ID) String() string { return string(id.Role) + "/" + id.Name }
 
 // Validate returns an error unless the id can be somebody's.
 func (id ID) Validate() error {
-	if id.Role != Detector && id.Role != Collector {
-		return fmt.Errorf("role %.40q: want detector or collector", id.Role)
+	if !slices.Contains([]Role{Detector, Collector, Operator, Searcher}, id.Role) {
+		return fmt.Errorf("role %.40q: want detector or collector, or operator or searcher in a league", id.Role)
 	}
 	return wire.CheckName(id.Name)
 }
@@ -58,13 +64,19 @@ type Identity struct {
 	Log string
 
 	path    string
+	known   string // the file with the authorities from which others are accepted
 	refused refusals
 }
 
 // Open reads the identity in a state directory. The error is fs.ErrNotExist where
 // there is none.
 func Open(dir string, logger *slog.Logger) (*Identity, error) {
-	i := &Identity{path: filepath.Join(dir, fileName), refused: refusals{logger: logger}}
+	path := filepath.Join(dir, fileName)
+	return openFiles(path, path, logger)
+}
+
+func openFiles(path, known string, logger *slog.Logger) (*Identity, error) {
+	i := &Identity{path: path, known: known, refused: refusals{logger: logger}}
 	info, err := os.Stat(i.path)
 	if err != nil {
 		return nil, fmt.Errorf("identity: %w", err)
@@ -106,7 +118,7 @@ type credentials struct {
 
 // read reads the file. Every handshake does, so that a new one counts at once.
 func (i *Identity) read() (credentials, error) {
-	c, err := certificate.Files{Certificate: i.path, Key: i.path, ClientCA: i.path}.Load()
+	c, err := certificate.Files{Certificate: i.path, Key: i.path, ClientCA: i.known}.Load()
 	if err != nil {
 		return credentials{}, fmt.Errorf("identity: %w", err)
 	}

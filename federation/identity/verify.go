@@ -56,6 +56,8 @@ func (c credentials) verify(chain []*x509.Certificate, admits func(ID) bool) err
 		return &refusal{RefusedStranger, idErr.Error()}
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return &refusal{RefusedExpired, fmt.Sprintf("the certificate of %s is good from %s to %s only", id, leaf.NotBefore.Format(time.DateOnly), leaf.NotAfter.Format(time.DateOnly))}
+	case err != nil && c.domain == leagueDomain:
+		return &refusal{RefusedStranger, fmt.Sprintf("%s comes with a key that no card here has", id)}
 	case err != nil || domain != c.domain:
 		return &refusal{RefusedStranger, fmt.Sprintf("the certificate of %s is of another ring", id)}
 	case !admits(id):

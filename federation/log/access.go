@@ -31,6 +31,7 @@ func collectorAccess(name string) *server.Permissions {
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.AnyCommitKey,
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.SeedsKey("*"),
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.RulesKey("*"),
+			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.CloseKey,
 			"$JS.API.CONSUMER.MSG.NEXT." + streamName + ".*",
 		}},
 		Subscribe: &server.SubjectPermission{Allow: []string{inbox(identity.ID{Role: identity.Collector, Name: name}) + ".>"}},

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // ager drops messages from the embedded log that were there a time ago, by the
@@ -26,19 +28,13 @@ const ageMarks = 60
 
 // age drops messages that are older than Config.MaxAge, until the log closes.
 func (l *Log) age() {
-	a := ager{log: l}
-	tick := time.NewTicker(l.cfg.MaxAge / ageMarks)
-	defer tick.Stop()
-	for {
+	a, pause := ager{log: l}, l.cfg.MaxAge/ageMarks
+	_ = again.Until(l.life, pause, pause, func() bool {
 		if err := a.look(l.life, time.Now()); err != nil {
 			l.logger.Debug("old messages stay in the log for now", "err", scrub(err.Error()))
 		}
-		select {
-		case <-l.done:
-			return
-		case <-tick.C:
-		}
-	}
+		return false
+	})
 }
 
 // look remembers how far the log is now, and drops what it had come to long ago.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -101,14 +100,6 @@ func (l *Log) request(ctx context.Context, msg *nats.Msg) (seq uint64, err error
 	return answer.Seq, nil
 }
 
-// isConflict reports whether another process was first. Servers that keep a stream
-// together have a code of their own for it.
-func isConflict(err error) bool {
-	var api *jetstream.APIError
-	return errors.As(err, &api) &&
-		(api.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence || api.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequenceConstant)
-}
-
 // ownAppend tells the caller's own message, stored by a call whose answer was
 // lost, from another process's.
 func (l *Log) ownAppend(ctx context.Context, last uint64, m wire.Message) (uint64, error) {
@@ -127,7 +118,11 @@ func (l *Log) ownAppend(ctx context.Context, last uint64, m wire.Message) (uint6
 func (l *Log) Last(ctx context.Context, key string) (wire.Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
-	return ask(ctx, func(ctx context.Context) (wire.Entry, error) { return l.last(ctx, key) })
+	e, err := ask(ctx, func(ctx context.Context) (wire.Entry, error) { return l.last(ctx, key) })
+	if err != nil {
+		return wire.Entry{}, fmt.Errorf("log: newest message of %s: %w", key, err)
+	}
+	return e, nil
 }
 
 func (l *Log) last(ctx context.Context, key string) (e wire.Entry, err error) {
@@ -135,22 +130,22 @@ func (l *Log) last(ctx context.Context, key string) (e wire.Entry, err error) {
 	config.DeliverPolicy = jetstream.DeliverLastPolicy
 	consumer, err := l.leadersConsumer(ctx, config)
 	if err != nil || consumer.CachedInfo().NumPending == 0 {
-		return e, wrap(err, key)
+		return e, err
 	}
 	batch, err := consumer.Fetch(1, jetstream.FetchContext(ctx))
 	if err != nil {
-		return e, wrap(err, key)
+		return e, err
 	}
 	for m := range batch.Messages() {
 		meta, err := m.Metadata()
 		if err != nil {
-			return e, wrap(err, key)
+			return e, err
 		}
 		if e, err = l.join(ctx, meta.Sequence.Stream, m); err != nil {
-			return e, wrap(err, key)
+			return e, err
 		}
 	}
-	return e, wrap(batch.Error(), key)
+	return e, batch.Error()
 }
 
 // leadersConsumer creates a consumer on the server that leads the stream. A
@@ -169,11 +164,4 @@ func (l *Log) leadersConsumer(ctx context.Context, config jetstream.ConsumerConf
 			return consumer, nil
 		}
 	}
-}
-
-func wrap(err error, key string) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("log: newest message of %s: %w", key, err)
 }

@@ -105,17 +105,11 @@ func load(ctx context.Context, stream jetstream.Stream, subject string) (data []
 	if err != nil || parts >= end.Sequence {
 		return nil, end.Sequence, fmt.Errorf("its end says %q", end.Data)
 	}
-	for seq := end.Sequence - parts; seq < end.Sequence; seq++ {
-		part, err := ask(ctx, func(ctx context.Context) (*jetstream.RawStreamMsg, error) { return stream.GetMsg(ctx, seq) })
-		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			return nil, end.Sequence, err
-		}
-		if err != nil { // it may be whole
-			return nil, 0, err
-		}
-		data = append(data, part.Data...)
+	data, err = partsBefore(ctx, stream, end.Sequence, parts)
+	if err != nil && !errors.Is(err, jetstream.ErrMsgNotFound) { // it may be whole
+		return nil, 0, err
 	}
-	return data, end.Sequence, nil
+	return data, end.Sequence, err
 }
 
 // checkpoints returns the stream of the checkpoints. Whoever needs it first makes

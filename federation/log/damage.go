@@ -84,7 +84,7 @@ func (l *Log) watchDamage() {
 			}
 		}
 		select {
-		case <-l.done:
+		case <-l.life.Done():
 			return
 		case <-l.gaps.fresh:
 		case <-tick.C:
@@ -141,14 +141,20 @@ func lostOf(s server.StreamState) (n uint64) {
 
 // lostHere returns how many messages this box's copy of the log lacks.
 func (l *Log) lostHere() (uint64, error) {
+	s, err := l.here()
+	return lostOf(s), err
+}
+
+// here returns what this box's copy of the log has.
+func (l *Log) here() (server.StreamState, error) {
 	account, err := l.server.current().JszAccount(&server.JSzOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Streams: true})
 	if err != nil {
-		return 0, err
+		return server.StreamState{}, err
 	}
 	for _, s := range account.Streams {
 		if s.Name == streamName {
-			return lostOf(s.State), nil
+			return s.State, nil
 		}
 	}
-	return 0, errNotYet
+	return server.StreamState{}, errNotYet
 }

@@ -107,7 +107,7 @@ func TestClusterMendsDamage(t *testing.T) {
 	cfg := testConfig(b.dirs[1])
 	cfg.Listen, cfg.Cluster, cfg.Identity = b.listen[1], b.cluster, identityIn(t, b.dirs[1])
 	l := open(t, cfg)
-	fill(t, l)
+	written := uint64(fill(t, l))
 	b.writes(0, 10)
 	b.complete(l)
 	l.Close()
@@ -131,7 +131,10 @@ func TestClusterMendsDamage(t *testing.T) {
 		}
 	}
 	eventually("a loss", func() bool { return l.Lost() > 0 })
-	eventually("none any more", func() bool { return l.Lost() == 0 })
+	eventually("a whole copy again", func() bool { // which the server takes for current while it still fills
+		here, err := l.here()
+		return err == nil && here.Msgs > written && here.Msgs == here.LastSeq && l.Lost() == 0
+	})
 	b.kill(0) // of the others one is left: whichever leads, this copy counts
 	eventually("this box leads", func() bool {
 		info, err := l.info(limit(t))

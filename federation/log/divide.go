@@ -55,17 +55,25 @@ func (l *Log) join(ctx context.Context, seq uint64, m jetstream.Msg) (wire.Entry
 	if n == 0 || n >= seq {
 		return e, nil
 	}
-	var payload []byte
+	parts, err := partsBefore(ctx, l.stream, seq, n)
+	if errors.Is(err, jetstream.ErrMsgNotFound) {
+		return e, nil
+	}
+	if err != nil {
+		return wire.Entry{}, err
+	}
+	e.Payload = append(parts, e.Payload...)
+	return e, nil
+}
+
+// partsBefore returns what the n messages before one have, together.
+func partsBefore(ctx context.Context, stream jetstream.Stream, seq, n uint64) (payload []byte, err error) {
 	for at := seq - n; at < seq; at++ {
-		part, err := ask(ctx, func(ctx context.Context) (*jetstream.RawStreamMsg, error) { return l.stream.GetMsg(ctx, at) })
-		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			return e, nil
-		}
+		part, err := ask(ctx, func(ctx context.Context) (*jetstream.RawStreamMsg, error) { return stream.GetMsg(ctx, at) })
 		if err != nil {
-			return wire.Entry{}, err
+			return nil, err
 		}
 		payload = append(payload, part.Data...)
 	}
-	e.Payload = append(payload, e.Payload...)
-	return e, nil
+	return payload, nil
 }

@@ -2,6 +2,7 @@ package log
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // ErrReplaced occurs when another collector of the same name writes into the
@@ -18,11 +20,13 @@ var ErrReplaced = errors.New("another collector runs under this name")
 
 // Bounds of the forwarder's waiting.
 const (
-	connectTime = 5 * time.Second // one attempt to reach the remote log
-	firstPause  = 50 * time.Millisecond
-	lastPause   = 2 * time.Second
-	complainMin = time.Minute // between two warnings
-	drainTime   = 5 * time.Second
+	connectTime   = 5 * time.Second // one attempt to reach the remote log
+	firstPause    = 50 * time.Millisecond
+	lastPause     = 2 * time.Second
+	complainEvery = time.Minute // between two warnings
+	drainTime     = 5 * time.Second
+	askReaders    = time.Minute     // between two looks at who reads the remote log
+	answerReaders = 3 * time.Second // for the answer
 )
 
 // Forwarder moves what a collector writes from a log of its own, its spool, into
@@ -39,7 +43,9 @@ type Forwarder struct {
 	unhook    func()
 	failed    chan error
 
-	wrote    bool            // something into the remote log; the task's
+	wrote    bool            // something into the remote log; this and the next two are the task's
+	former   bool            // the remote log's detectors are a ring of release ec259b1
+	ask      *again.Seldom   // whether they are
 	life     context.Context // ends with Stop
 	end      context.CancelFunc
 	task     sync.WaitGroup
@@ -62,7 +68,7 @@ func NewForwarder(local *Log, collector string, remote Config, deps Deps) (*Forw
 		deps.Logger = slog.Default()
 	}
 	f := &Forwarder{collector: collector, local: local, remote: remote, logger: deps.Logger, deps: deps,
-		unhook: func() {}, failed: make(chan error, 1), trouble: errors.New("remote log: not connected yet")}
+		unhook: func() {}, failed: make(chan error, 1), trouble: errors.New("remote log: not connected yet"), ask: again.Every(askReaders)}
 	f.life, f.end = context.WithCancel(context.Background())
 	if deps.Registerer != nil {
 		if err := deps.Registerer.Register(spoolCollector{f}); err != nil {
@@ -97,7 +103,7 @@ func (f *Forwarder) Stop(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, drainTime)
 		defer cancel()
 		for {
-			if s := f.Status(ctx); !s.RemoteUp || s.WaitingMessages == 0 || sleep(ctx, 5*time.Millisecond) != nil {
+			if s := f.Status(ctx); !s.RemoteUp || s.WaitingMessages == 0 || again.Sleep(ctx, 5*time.Millisecond) != nil {
 				break
 			}
 		}
@@ -272,7 +278,7 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 			lost = p.flush.missing(idOf(c))
 			if c.Batches != len(flush)-1 {
 				lost++
-			} else if p.last, err = f.append(ctx, remote, p.last, flush); err != nil {
+			} else if p.last, err = f.append(ctx, remote, p.last, f.forReaders(ctx, remote, flush)); err != nil {
 				return err
 			}
 			p.flush = idOf(c)
@@ -288,6 +294,22 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 		f.settle(e.Seq, lost)
 	}
 	return nil
+}
+
+// forReaders returns a flush in the form that the remote log's detectors read. If that
+// cannot be found out, as release ec259b1 lets no collector do, it is the former one,
+// which all of them read.
+func (f *Forwarder) forReaders(ctx context.Context, remote *Log, flush []wire.Message) []wire.Message {
+	if f.ask.Due() {
+		ctx, cancel := context.WithTimeout(ctx, answerReaders)
+		defer cancel()
+		newest, err := remote.Last(ctx, wire.CloseKey)
+		f.former = err != nil || wire.FormerRing(newest)
+	}
+	if f.former {
+		return wire.ForFormerRing(flush)
+	}
+	return flush
 }
 
 func (f *Forwarder) append(ctx context.Context, remote *Log, last uint64, flush []wire.Message) (seq uint64, err error) {
@@ -318,22 +340,21 @@ func (f *Forwarder) tell(ctx context.Context, remote *Log, m wire.Message) error
 // persist calls op until it succeeds or fails for good: with ctx, or because
 // somebody else wrote under the key.
 func (f *Forwarder) persist(ctx context.Context, op func() error) error {
-	var complained time.Time
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
-		err := op()
+	warning := again.Every(complainEvery)
+	var err error
+	stopped := again.Until(ctx, firstPause, lastPause, func() bool {
+		err = op()
 		if err == nil || ctx.Err() != nil || errors.Is(err, wire.ErrConflict) || errors.Is(err, ErrClosed) {
 			f.note(nil)
-			return err
+			return true
 		}
 		f.note(err)
-		if time.Since(complained) >= complainMin {
-			complained = time.Now()
+		if warning.Due() {
 			f.logger.Warn("remote log does not take the spool", "err", scrub(err.Error()))
 		}
-		if err := sleep(ctx, pause); err != nil {
-			return err
-		}
-	}
+		return false
+	})
+	return cmp.Or(stopped, err)
 }
 
 func (f *Forwarder) note(err error) {
@@ -346,13 +367,4 @@ func (f *Forwarder) settle(seq, lost uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.done, f.lost = seq, f.lost+lost
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }

@@ -8,7 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // forwarder is a Forwarder under test.
@@ -227,4 +231,56 @@ func TestForwardOverflow(t *testing.T) {
 	if s, lost := f.Status(limit(t)), len(all)-len(before)-len(kept); s.LostFlushes != uint64(lost) || lost == 0 {
 		t.Errorf("status: %+v, want %d lost flushes", s, lost)
 	}
+}
+
+// Detectors of release ec259b1 that share the graph get each contact for both its ends:
+// where a Close shows them, and where their log lets no collector read it.
+func TestForwardFormerRing(t *testing.T) {
+	f := func(what string, newest wire.Close, allowed bool, batches int) {
+		t.Helper()
+		ring, local := startRing(t), open(t, testConfig(t.TempDir()))
+		if _, err := ring.l.Append(limit(t), 0, newest.Message()); err != nil {
+			t.Fatal(err)
+		}
+		now := access[identity.Collector]
+		defer func() { access[identity.Collector] = now }()
+		access[identity.Collector] = func(name string) *server.Permissions {
+			rights := now(name)
+			if !allowed {
+				rights.Publish.Deny = []string{"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.CloseKey}
+			}
+			return rights
+		}
+		forwarder, p := startForwarder(t, local, ring.pop()), startPop(t, local)
+		p.next(1)
+		contact := flow.Contact{Local: flow.Host{Shard: 3}, Remote: flow.Host{Shard: 7}, Bits: flow.BitOut}
+		_, err := local.Append(limit(t), p.last, wire.Message{Key: wire.BatchKey(3), Payload: wire.AppendBatch(nil, 3, []flow.Contact{contact})}, p.commit.Message())
+		if err != nil {
+			t.Fatal(err)
+		}
+		forwarder.caughtUp()
+		e, err := ring.l.Last(limit(t), wire.CommitKey(collectorName))
+		if c, ok := control(e).(wire.Commit); !ok || c.Batches != batches || c.Flush != p.commit.Flush {
+			t.Errorf("%s: the newest commit is %+v, %v, want flush %d with %d batches", what, c, err, p.commit.Flush, batches)
+		}
+		for _, m := range all(t, ring.l, 1) {
+			shard, ok := m.Shard()
+			if !ok {
+				continue
+			}
+			want := contact
+			if shard == 7 {
+				want = contact.Flip()
+			}
+			if got, err := wire.ReadBatch(m.Payload, shard, nil); err != nil || len(got) != 1 || got[0] != want {
+				t.Errorf("%s: shard %d has %+v, %v, want %+v", what, shard, got, err, want)
+			}
+		}
+	}
+	members := wire.Close{Members: []wire.Member{{Name: "a"}}, Owners: make([]byte, flow.Shards)}
+	f("a ring of ec259b1", members, true, 2)
+	f("not allowed to ask", wire.Close{Slice: 1}, false, 2)
+	f("a detector alone", wire.Close{Slice: 1}, true, 1)
+	members.Once = true
+	f("a ring of today", members, true, 1)
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // minFree is the disk space below which the log counts as full. JetStream
@@ -32,15 +34,8 @@ func (l *Log) wrote(err error) {
 // heal restarts the embedded server when writes keep failing although there is
 // room: after a full disk it would refuse them until the process ends.
 func (l *Log) heal() {
-	tick := time.NewTicker(l.times.heal / 4)
-	defer tick.Stop()
 	var last time.Time
-	for {
-		select {
-		case <-l.done:
-			return
-		case <-tick.C:
-		}
+	for again.Sleep(l.life, l.times.heal/4) == nil {
 		if len(l.cfg.Cluster) > 0 && l.Lost() > 0 && time.Since(last) >= l.times.again {
 			last = time.Now()
 			if err := l.mend(l.life); err != nil {
@@ -84,10 +79,8 @@ func (l *Log) ill() error {
 // connection, JetStream stopped, no answer, the last write not acknowledged, or
 // less than 64 MiB of disk left.
 func (l *Log) Health(ctx context.Context) error {
-	select {
-	case <-l.done:
+	if l.life.Err() != nil {
 		return ErrClosed
-	default:
 	}
 	if !l.conn.IsConnected() {
 		return errors.New("log: not connected")

@@ -23,6 +23,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 const (
@@ -61,8 +63,7 @@ type Log struct {
 
 	life    context.Context // ends with Close
 	end     context.CancelFunc
-	done    <-chan struct{} // of life
-	tasks   sync.WaitGroup  // what runs until life ends
+	tasks   sync.WaitGroup // what runs until life ends
 	closing sync.Once
 }
 
@@ -83,7 +84,6 @@ func openWith(ctx context.Context, cfg Config, deps Deps, times patience) (*Log,
 	l := &Log{cfg: cfg, logger: deps.Logger, unhook: func() {}, times: times,
 		gaps: gaps{behind: map[uint64]uint64{}, fresh: make(chan struct{}, 1)}}
 	l.life, l.end = context.WithCancel(context.Background())
-	l.done = l.life.Done()
 	if err := l.open(ctx); err != nil {
 		l.release()
 		return nil, err
@@ -142,8 +142,7 @@ func (l *Log) connect(ctx context.Context) (*nats.Conn, error) {
 		}
 		return conn, nil
 	}
-	warn := time.Now().Add(2 * time.Second)
-	for {
+	for warning := again.After(2*time.Second, 30*time.Second); ; {
 		conn, err := l.dial(l.cfg.identify()...)
 		if err == nil {
 			return conn, nil
@@ -151,14 +150,11 @@ func (l *Log) connect(ctx context.Context) (*nats.Conn, error) {
 		if errors.Is(err, nats.ErrTLS) {
 			err = fmt.Errorf("%w; the log's machine can make this one a new certificate: flowhound invite", err)
 		}
-		if now := time.Now(); now.After(warn) {
+		if warning.Due() {
 			l.logger.Warn("the log does not answer, still trying", "url", redact(l.cfg.URL), "err", scrub(err.Error()))
-			warn = now.Add(30 * time.Second)
 		}
-		select {
-		case <-ctx.Done():
+		if again.Sleep(ctx, 200*time.Millisecond) != nil {
 			return nil, fmt.Errorf("log %s: %s", redact(l.cfg.URL), scrub(err.Error()))
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }

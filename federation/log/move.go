@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
@@ -60,12 +61,11 @@ func (e *embedded) retireFormer(dir string) error {
 // log is there and nowhere else.
 func (l *Log) move() {
 	l.logger.Info("the log moves to the other boxes, and stays in use")
-	for l.tryMove(l.life) != nil {
-		if sleep(l.life, lastPause) != nil {
-			return
-		}
+	err := again.Until(l.life, lastPause, lastPause, func() bool { return l.tryMove(l.life) == nil })
+	if err == nil {
+		_, err = l.awaitStream(l.life)
 	}
-	if _, err := l.awaitStream(l.life); err == nil {
+	if err == nil {
 		l.logger.Info("all boxes have the log now", "rest", movedStore(l.cfg.Dir))
 	}
 }
@@ -106,16 +106,15 @@ func (l *Log) changeOver(ctx context.Context, cluster jetstream.JetStream) error
 
 // awaitMirrors waits until the cluster lacks at most some of the messages.
 func (l *Log) awaitMirrors(ctx context.Context, cluster jetstream.JetStream, most uint64) error {
-	for complain := time.Now().Add(10 * time.Second); ; {
+	for warning := again.After(10*time.Second, complainEvery); ; {
 		missing, err := l.mirror(ctx, cluster)
 		if err == nil && missing <= most {
 			return nil
 		}
-		if now := time.Now(); now.After(complain) {
-			complain = now.Add(complainMin)
+		if warning.Due() {
 			l.logger.Warn("this box still has the log alone", "missing", missing, "err", err)
 		}
-		if err := sleep(ctx, 20*time.Millisecond); err != nil {
+		if err := again.Sleep(ctx, 20*time.Millisecond); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // One fetch's bounds. All readers of a process share a connection, which the
@@ -36,6 +37,9 @@ var ErrEnd = errors.New("the log ends before this place")
 // it tries again.
 func (l *Log) Read(ctx context.Context, from uint64, keys ...string) iter.Seq2[wire.Entry, error] {
 	return func(yield func(wire.Entry, error) bool) {
+		ctx, end := context.WithCancelCause(ctx)
+		defer end(nil)
+		defer context.AfterFunc(l.life, func() { end(ErrClosed) })()
 		r := &reader{log: l, next: max(from, 1), keys: keys}
 		defer r.endFetch()
 		for {
@@ -55,7 +59,7 @@ func (l *Log) Read(ctx context.Context, from uint64, keys ...string) iter.Seq2[w
 //	     └──── error, loss ─────┴──── used up ─────┘  └───────────────┘
 type reader struct {
 	log  *Log
-	keys []string // patterns, nil for all
+	keys []string // patterns; without any, all
 	next uint64   // the least sequence that comes next
 
 	consumer  jetstream.Consumer
@@ -74,9 +78,7 @@ func (r *reader) read(ctx context.Context) (wire.Entry, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return wire.Entry{}, ctx.Err()
-		case <-r.log.done:
-			return wire.Entry{}, ErrClosed
+			return wire.Entry{}, context.Cause(ctx)
 		case m, ok := <-r.batch.Messages():
 			if !ok {
 				r.fetched()
@@ -95,20 +97,13 @@ func (r *reader) read(ctx context.Context) (wire.Entry, error) {
 // open makes sure that a fetch is open.
 func (r *reader) open(ctx context.Context) error {
 	for r.batch == nil {
-		if r.log.life.Err() != nil {
-			return ErrClosed
-		}
 		err := r.fetch(ctx)
 		if err == nil || errors.Is(err, ErrEnd) {
 			return err
 		}
 		r.drop(err)
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-r.log.done:
-			return ErrClosed
-		case <-time.After(r.pause):
+		if again.Sleep(ctx, r.pause) != nil {
+			return context.Cause(ctx)
 		}
 	}
 	return nil
@@ -121,13 +116,13 @@ func (r *reader) fetch(ctx context.Context) error {
 			return err
 		}
 	}
-	life, cancel := context.WithTimeout(r.log.life, fetchTime)
+	ctx, cancel := context.WithTimeout(ctx, fetchTime)
 	bytes := wideFetchBytes
 	if r.fruitful {
 		bytes = fetchBytes
 	}
 	batch, err := r.consumer.Fetch(fetchMessages, jetstream.FetchMaxBytes(bytes),
-		jetstream.FetchContext(life), jetstream.FetchHeartbeat(fetchHeartbeat))
+		jetstream.FetchContext(ctx), jetstream.FetchHeartbeat(fetchHeartbeat))
 	if err != nil {
 		cancel()
 		return err

@@ -2,10 +2,8 @@ package log
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -46,25 +44,4 @@ func (l *Log) reserve(ctx context.Context, config jetstream.StreamConfig) (jetst
 	l.logger.Warn("the server has less disk than the log may take: it keeps less",
 		"max_bytes", wanted, "room", config.MaxBytes, "remedy", "raise max_file_store there and then the stream's max_bytes, or lower log.max_bytes")
 	return l.js.UpdateStream(ctx, config)
-}
-
-// isFull reports whether a server refused a stream because of its size.
-func isFull(err error) bool {
-	return isAPI(err, server.JSStorageResourcesExceededErr, server.JSAccountResourcesExceededErr, server.JSInsufficientResourcesErr)
-}
-
-// isClash reports whether a server refused a stream because another one is in the way.
-func isClash(err error) bool { return isAPI(err, server.JSStreamSubjectOverlapErr) }
-
-func isAPI(err error, codes ...server.ErrorIdentifier) bool {
-	var api *jetstream.APIError
-	if !errors.As(err, &api) {
-		return false
-	}
-	for _, code := range codes {
-		if api.ErrorCode == jetstream.ErrorCode(code) {
-			return true
-		}
-	}
-	return false
 }

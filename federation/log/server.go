@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -120,11 +121,15 @@ func lockDir(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// cause strips the path that the message already has.
+// cause returns what the system said, where the message has the path or address already.
 func cause(err error) error {
-	var p *os.PathError
-	if errors.As(err, &p) {
-		return p.Err
+	var code syscall.Errno
+	var op *net.OpError
+	switch {
+	case errors.As(err, &code):
+		return code
+	case errors.As(err, &op):
+		return op.Err
 	}
 	return err
 }
@@ -216,7 +221,7 @@ func awaitReady(ctx context.Context, ns *server.Server, clustered bool, fatal <-
 func tryPort(hostport string) (*net.TCPAddr, error) {
 	l, err := net.Listen("tcp", hostport)
 	if err != nil {
-		return nil, fmt.Errorf("log: listen on %s: %w", hostport, syscallCause(err))
+		return nil, fmt.Errorf("log: listen on %s: %w", hostport, cause(err))
 	}
 	defer l.Close()
 	return l.Addr().(*net.TCPAddr), nil
@@ -232,18 +237,6 @@ func listenOn(options *server.Options, hostport string) error {
 	options.Host, _, _ = net.SplitHostPort(hostport)
 	options.Port = addr.Port
 	return nil
-}
-
-func syscallCause(err error) error {
-	var op *net.OpError
-	if errors.As(err, &op) {
-		var call *os.SyscallError
-		if errors.As(op.Err, &call) {
-			return call.Err
-		}
-		return op.Err
-	}
-	return err
 }
 
 // stop ends the server, which writes its indexes, and gives the directory up.

@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // streamName is the one stream, whose subjects are the messages' keys behind
@@ -32,16 +31,15 @@ var errNotYet = errors.New("the log is not there yet")
 
 // awaitStream returns the stream, and waits for it where other boxes are needed.
 func (l *Log) awaitStream(ctx context.Context) (jetstream.Stream, error) {
-	for complain := time.Now().Add(10 * time.Second); ; {
+	for warning := again.After(10*time.Second, complainEvery); ; {
 		stream, err := l.makeStream(ctx)
 		if !errors.Is(err, errNotYet) {
 			return stream, err
 		}
-		if now := time.Now(); now.After(complain) {
-			complain = now.Add(complainMin)
+		if warning.Due() {
 			l.logger.Warn("waiting for the other boxes of the log", "err", scrub(err.Error()))
 		}
-		if sleep(ctx, 100*time.Millisecond) != nil {
+		if again.Sleep(ctx, 100*time.Millisecond) != nil {
 			return nil, err
 		}
 	}
@@ -166,18 +164,10 @@ func ask[T any](ctx context.Context, request func(context.Context) (T, error)) (
 		attempt, cancel := context.WithTimeout(ctx, callTimeout)
 		answer, err = request(attempt)
 		cancel()
-		if !leaderless(err) || sleep(ctx, 20*time.Millisecond) != nil {
+		if !leaderless(err) || again.Sleep(ctx, 20*time.Millisecond) != nil {
 			return answer, err
 		}
 	}
-}
-
-// leaderless reports whether a stream may have no leader: then nobody answers, or a
-// server says that it cannot know.
-func leaderless(err error) bool {
-	var api *jetstream.APIError
-	return errors.Is(err, context.DeadlineExceeded) ||
-		errors.As(err, &api) && api.ErrorCode == jetstream.ErrorCode(server.JSClusterNotAvailErr)
 }
 
 // info asks the stream's leader. A mirror counts as no answer: it ends too early.
@@ -197,17 +187,11 @@ func (l *Log) info(ctx context.Context) (*jetstream.StreamInfo, error) {
 // since returns the first message that was stored at a time or later, last + 1 if
 // there is none.
 func (l *Log) since(ctx context.Context, at time.Time) (uint64, error) {
-	first, last, err := l.Bounds(ctx)
+	config := consumerOf(nil)
+	config.DeliverPolicy, config.OptStartTime = jetstream.DeliverByStartTimePolicy, &at
+	consumer, err := ask(ctx, func(ctx context.Context) (jetstream.Consumer, error) { return l.stream.CreateConsumer(ctx, config) })
 	if err != nil {
-		return 0, err
+		return 0, fmt.Errorf("log: messages since %v: %w", at, err)
 	}
-	n := sort.Search(int(last+1-first), func(i int) bool {
-		m, getErr := l.stream.GetMsg(ctx, first+uint64(i))
-		if errors.Is(getErr, jetstream.ErrMsgNotFound) { // dropped meanwhile
-			return false
-		}
-		err = errors.Join(err, getErr)
-		return getErr == nil && !m.Time.Before(at)
-	})
-	return first + uint64(n), err
+	return consumer.CachedInfo().Delivered.Stream + 1, nil // as if those before had been
 }

@@ -128,9 +128,9 @@ func (l *Log) last(key string) wire.Entry {
 // matches reports whether a pattern is a key, or all of its words but the last,
 // which is *.
 func matches(pattern, key string) bool {
-	prefix, any := strings.CutSuffix(pattern, "*")
+	prefix, open := strings.CutSuffix(pattern, "*")
 	rest, ok := strings.CutPrefix(key, prefix)
-	return ok && (rest == "" || any && !strings.Contains(rest, "."))
+	return ok && (rest == "" || open && !strings.Contains(rest, "."))
 }
 
 // Bounds works as that of log.Log.

@@ -21,7 +21,7 @@ import (
 
 // Release counts the forms that the messages between detectors have had.
 // Neighbouring ones work together: a form that the one before cannot read takes two numbers.
-const Release = 3
+const Release = 5
 
 // Event is what happened: a greeting was heard, one's own included, or a Close
 // was read.
@@ -41,9 +41,11 @@ type Ready struct {
 	// Again asks for another Close of the newest closed slice at once, the same
 	// but for Members and Owners: an owner was lost before there was a result.
 	Again bool
-	// Greeted are the detectors that are heard, by name. Each should try to
-	// reach all of them.
-	Greeted []wire.Member
+	// Greeted are the newest greetings of those who are heard, by name, and only the
+	// Member of those whom just a Close names yet. Each should try to reach all of them.
+	Greeted []wire.Greeting
+	// Close is the newest Close that names members.
+	Close wire.Close
 }
 
 // Machine is one detector's view of the ring. It is not safe for concurrent use.
@@ -184,7 +186,10 @@ func since(fromMS, toMS int64) time.Duration { return time.Duration(toMS-fromMS)
 // Ready returns what follows from the events so far.
 func (m *Machine) Ready(now time.Time) (r Ready) {
 	peers := slices.SortedFunc(maps.Values(m.peers), func(a, b *peer) int { return cmp.Compare(a.Name, b.Name) })
-	r.Greeted = members(peers)
+	for _, p := range peers {
+		r.Greeted = append(r.Greeted, p.Greeting)
+	}
+	r.Close = m.newest
 	if m.pause(now.UnixMilli()) || slices.ContainsFunc(peers, func(p *peer) bool { return p.Weight == 0 }) {
 		return r // a member that was not heard yet greets soon, or will be silent
 	}

@@ -218,7 +218,7 @@ func (s *sim) greet(n *node) {
 	g := &wire.Greeting{Member: n.self, Weight: n.weight, Release: Release, Shards: flow.Shards, Ranked: n.ranked, AtMS: s.now.Add(n.ahead).UnixMilli()}
 	greeted := n.Ready(s.now.Add(n.ahead)).Greeted
 	for _, other := range s.nodes {
-		if other != n && s.reach(n, other) && slices.Contains(greeted, other.self) {
+		if other != n && s.reach(n, other) && slices.ContainsFunc(greeted, func(g wire.Greeting) bool { return g.Member == other.self }) {
 			g.Reaches = append(g.Reaches, other.self.Name)
 		}
 	}

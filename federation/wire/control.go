@@ -11,13 +11,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Control is a Commit, a Close, a Seeds, a Verdict, a Rules or a Names, by value.
+// Control is a Commit, a Close, a Seeds, a Verdict, a Rules, a Names or a League, by value.
 type Control interface {
 	// Message returns the encoded message.
 	Message() Message
 }
 
-var _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Rules{}, Names{}
+var _, _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Rules{}, Names{}, League{}
 
 // Commit ends a flush: it makes the batches right before it count.
 type Commit struct {
@@ -37,8 +37,8 @@ type Commit struct {
 	// back when the clock is set back.
 	Ended flow.Slice `json:"ended"`
 	// Records is the number of flow records in the flush. Contacts counts what
-	// they became, both halves. Late is how many of the records were moved to
-	// slice Ended+1 because their own was over.
+	// they became, two for each: once for either host. Late is how many of the
+	// records were moved to slice Ended+1 because their own was over.
 	Records  uint64 `json:"records"`
 	Contacts uint64 `json:"contacts"`
 	Late     uint64 `json:"late"`
@@ -84,6 +84,9 @@ type Close struct {
 	// keeps it. Both are absent where a detector is alone.
 	Members []Member `json:"members,omitempty"`
 	Owners  []byte   `json:"owners,omitempty"`
+	// Once says that the members look for contacts of their hosts in the batches
+	// of all shards. Those of release ec259b1 do not, see [FormerRing].
+	Once bool `json:"once,omitempty"`
 }
 
 // Member is a detector of the ring.
@@ -212,6 +215,10 @@ func ReadControl(m Message) (Control, error) {
 	if m.Key == namesKey {
 		n := Names{}
 		return read(m, &n, func() bool { return n.valid() })
+	}
+	if m.Key == leagueKey {
+		l := League{}
+		return read(m, &l, func() bool { return l.valid() })
 	}
 	if m.Key == closeKey {
 		c := Close{}

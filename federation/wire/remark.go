@@ -13,12 +13,9 @@ import (
 // MaxRemark is how many characters a remark has at most.
 const MaxRemark = 200
 
-// errAddress occurs where a person writes an address into a remark. It is stored where
-// only pseudonyms may be.
-var errAddress = errors.New("looks like an address: name a ticket that has it, or a pseudonym")
-
 // CheckRemark returns an error for a text that is long, has control characters, or names
-// an address.
+// an address: it is stored where only pseudonyms may be. The error tells the place of the
+// word, for it may be shown where the address may not.
 func CheckRemark(text string) error {
 	if n := utf8.RuneCountInString(text); n > MaxRemark {
 		return fmt.Errorf("%d characters: want at most %d", n, MaxRemark)
@@ -26,8 +23,13 @@ func CheckRemark(text string) error {
 	if !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
 		return errors.New("want one line of text")
 	}
-	if slices.ContainsFunc(words(text, "0123456789._-"), hasIPv4) || slices.ContainsFunc(words(text, "0123456789abcdefABCDEF:.-"), isIPv6OrMAC) {
-		return errAddress
+	for i, word := range strings.Fields(text) {
+		if slices.ContainsFunc(words(word, "0123456789._-"), hasIPv4) {
+			return fmt.Errorf("word %d looks like an address: name a ticket that has it, or a pseudonym; if it is a version, write 1.2.3 (4)", i+1)
+		}
+		if slices.ContainsFunc(words(word, "0123456789abcdefABCDEF:.-"), isIPv6OrMAC) {
+			return fmt.Errorf("word %d looks like an address: name a ticket that has it, or a pseudonym", i+1)
+		}
 	}
 	return nil
 }

@@ -24,6 +24,24 @@ func TestCheckRemark(t *testing.T) {
 	}
 }
 
+// Whose remark is refused hears which word it is, without the word, and how to write what is
+// no address.
+func TestRefusedRemark(t *testing.T) {
+	f := func(text, want string) {
+		t.Helper()
+		if err := CheckRemark(text); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "192") {
+			t.Errorf("%q: got %v, want %s…", text, err, want)
+		}
+	}
+	f("version 192.3.3.4 of the firmware", "word 2 looks like an address: ")
+	f("the  customer at [2001:db8::192]:80", "word 4 looks like an address: ")
+	for _, text := range []string{"version 1.2.3 (4) of the firmware", "version 1.2.3(4)"} {
+		if err := CheckRemark(text); err != nil {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+}
+
 // However an address stands in a text, it is found, but for the two colons of nobody's.
 func FuzzCheckRemark(f *testing.F) {
 	f.Add("ticket ", " is it", []byte{192, 0, 2, 1})

@@ -1,9 +1,10 @@
 // Package wire encodes what collectors and detectors tell each other through
 // the log: batches of contacts, and the control messages Commit, Close,
-// Seeds, Rules, Names and Verdict.
+// Seeds, Rules, Names, Verdict and League.
 //
 // A flush is one transaction of the log: the batches of all shards and behind
-// them the Commit that makes them count. Control messages are JSON, batches are
+// them the Commit that makes them count. A contact is in the batch of its lesser
+// host's shard, as that host sees it. Control messages are JSON, batches are
 // packed rows. Readers pass over what a later release adds: messages with other
 // keys, other fields in JSON, bytes behind a batch's last contact.
 package wire
@@ -29,6 +30,8 @@ const (
 	MaxNames = 1 << 15
 	// MaxPorts is the largest number of ports in a Rules message.
 	MaxPorts = 1 << 10
+	// MaxWords is the largest number of other operators in a League message.
+	MaxWords = 64
 	// MaxWithout is the largest number of collectors in Close.Without.
 	MaxWithout = 1 << 12
 	// MaxName is the longest name of a collector, a detector, a source or a feed of
@@ -64,6 +67,7 @@ const (
 	rulesKey    = "rules."    // and the collector's name
 	closeKey    = "close"
 	namesKey    = "names"
+	leagueKey   = "league"
 )
 
 // BatchKey returns the key of a shard's batches.
@@ -83,8 +87,9 @@ func RulesKey(collector string) string { return rulesKey + collector }
 
 // Keys of messages that have no source.
 const (
-	CloseKey = closeKey // of all Close messages
-	NamesKey = namesKey // of all Names messages
+	CloseKey  = closeKey  // of all Close messages
+	NamesKey  = namesKey  // of all Names messages
+	LeagueKey = leagueKey // of all League messages
 )
 
 // Shard returns the shard whose batch the message is; ok is false if it is none.

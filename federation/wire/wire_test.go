@@ -108,6 +108,11 @@ func goldens() []golden {
 		}},
 		{name: "rules-none", c: Rules{Collector: "pop-1"}},
 		{name: "names", c: Names{map[Name]Name{{host.Pseudonym, 1}: {flow.Pseudonym{1}, 2}, {flow.Pseudonym{1}, 2}: {flow.Pseudonym{2}, 3}}}},
+		{name: "league", c: League{AtMS: 1_797_994_800_000, Groups: []LeagueGroup{{
+			Hosts: []Host{{host, 1}, {flow.Host{Pseudonym: flow.Pseudonym{1}, Shard: 2}, 1}}, Customers: 1, Operators: 3, All: 412, Links: 2904, Expected: 61, Gain: 900,
+			Words: []Word{{Operator: "isp-b", There: true}, {Operator: "isp-c", Alone: 1}},
+		}}}},
+		{name: "league-none", c: League{AtMS: 1_797_994_800_000}},
 		{name: "verdict", c: Verdict{Case: 17, Is: "harmless", Reason: "file-sharing"}},
 		{name: "verdict-family", c: Verdict{Case: 7, Is: "botnet", Reason: "honeypot", Family: "pushdo"}},
 		{name: "verdict-note", c: Verdict{Case: 7, Is: "botnet", By: "anna", Note: "ticket 2026-117"}},

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -34,5 +35,38 @@ func TestWrite(t *testing.T) {
 	}
 	if info, err := entries[0].Info(); err != nil || info.Mode() != 0o600 {
 		t.Errorf("mode %v, %v, want 0600", info.Mode(), err)
+	}
+}
+
+// What root writes belongs to the owner of the file that it replaces, or of its folder.
+func TestOwner(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("only root can give files away")
+	}
+	folder := t.TempDir()
+	if err := os.Chown(folder, 1234, 1235); err != nil {
+		t.Fatal(err)
+	}
+	link := filepath.Join(t.TempDir(), "flowhound") // as systemd makes it for a DynamicUser
+	if err := os.Symlink(folder, link); err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(link, "league")
+	if err := errors.Join(MakeDir(dir), MakeDir(dir)); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{dir, filepath.Join(dir, "cards"), filepath.Join(dir, "cards")} {
+		if path != dir {
+			if err := Write(path, func(io.Writer) error { return nil }); err != nil {
+				t.Fatal(err)
+			}
+		}
+		info, err := os.Stat(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if owner := info.Sys().(*syscall.Stat_t); owner.Uid != 1234 || owner.Gid != 1235 || info.Mode().Perm()&0o077 != 0 {
+			t.Errorf("%s: got owner %d:%d and mode %v", path, owner.Uid, owner.Gid, info.Mode())
+		}
 	}
 }

@@ -26,8 +26,9 @@ func AddrFrom(a netip.Addr) Addr { return a.As16() }
 // and the reveal tool.
 func (a Addr) NetIP() netip.Addr { return netip.AddrFrom16(a).Unmap() }
 
-// Is4 reports whether a is an IPv4 address in its mapped form.
-func (a Addr) Is4() bool {
+// Is4 reports whether a is an IPv4 address in its mapped form. Behind a pointer a is not
+// copied, which every record of a collector would pay for.
+func (a *Addr) Is4() bool {
 	return binary.LittleEndian.Uint64(a[:8]) == 0 && binary.BigEndian.Uint32(a[8:12]) == 0xffff
 }
 

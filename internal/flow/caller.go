@@ -24,7 +24,7 @@ func RolesOf(r *Record, from uint8) Roles {
 }
 
 func told(r *Record, from uint8) Roles {
-	if r.Direction&(unknown|3) == ToCaller {
+	if r.Direction == ToCaller {
 		return Roles{r.SrcPort, from, true}
 	}
 	return Roles{r.DstPort, from ^ 1, true}
@@ -61,7 +61,7 @@ func lower(r *Record, from uint8) Roles {
 // Tells reports whether the record says by itself who called: its exporter does, or it is
 // a SYN without an ACK.
 func (r *Record) Tells() bool {
-	return r.Direction&(unknown|FromCaller) == FromCaller || (r.TCPFlags&(TCPSyn|TCPAck)^TCPSyn)|(r.Proto^protoTCP) == 0
+	return r.Direction == FromCaller || r.Direction == ToCaller || (r.TCPFlags&(TCPSyn|TCPAck)^TCPSyn)|(r.Proto^protoTCP) == 0
 }
 
 // Service returns the port that was called, and whether it is the source's, as one record

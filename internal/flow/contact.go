@@ -1,13 +1,9 @@
 package flow
 
-import "encoding/base32"
-
-// Shards is the number of shards of the host graph. It is fixed when a ring
-// is created: a contact's two halves carry the shard of each end.
-const Shards = 256
-
-// Shard names one of the [Shards] parts of the host graph.
-type Shard uint8
+import (
+	"encoding/base32"
+	"encoding/binary"
+)
 
 // Pseudonym is the keyed reversible permutation of one [Addr]: pseudonymised,
 // not anonymous. Detectors know hosts by nothing else.
@@ -36,6 +32,18 @@ func (h Host) Compare(o Host) int {
 		}
 	}
 	return 0
+}
+
+// Less reports whether h comes before o in the order of Compare.
+func (h *Host) Less(o *Host) bool {
+	if h.Shard != o.Shard {
+		return h.Shard < o.Shard
+	}
+	x, y := binary.BigEndian.Uint64(h.Pseudonym[:8]), binary.BigEndian.Uint64(o.Pseudonym[:8])
+	if x != y {
+		return x < y
+	}
+	return binary.BigEndian.Uint64(h.Pseudonym[8:]) < binary.BigEndian.Uint64(o.Pseudonym[8:])
 }
 
 // Slice numbers a span of time: Unix milliseconds divided by the slice length.
@@ -68,8 +76,8 @@ type Counters struct {
 	Bytes   uint64
 }
 
-// Contact is what two hosts did in one flush window and one slice. It is told
-// to the shards of both ends, each time with that shard's host as Local.
+// Contact is what two hosts did in one flush window and one slice. In the log the
+// lesser one is Local.
 type Contact struct {
 	Local, Remote   Host
 	Slice           Slice

@@ -3,8 +3,11 @@ package flow
 import "net/netip"
 
 // Span is a stretch of records that one exporter sent: those from the end of the
-// span before it to End. Exporter is the zero address if nobody told it.
+// span before it to End.
 type Span struct {
 	Exporter netip.Addr
 	End      int
+	// Trusted says that they came on a way that strangers cannot write into, as Kafka is.
+	// Exporter does not matter then.
+	Trusted bool
 }

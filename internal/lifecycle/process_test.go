@@ -53,7 +53,7 @@ func run(t *testing.T, r *recorder, p *Process, script func(chan<- os.Signal), w
 	t.Helper()
 	var err error
 	var log bytes.Buffer
-	synctest.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(*testing.T) {
 		signals := make(chan os.Signal)
 		p.Signals, p.Notifier, p.Logger = signals, r, slog.New(slog.NewTextHandler(&log, nil))
 		done := make(chan error)
@@ -217,7 +217,7 @@ func TestStopTimeout(t *testing.T) {
 func TestSecondSignalCutsStopShort(t *testing.T) {
 	r := &recorder{}
 	slow := r.part("a")
-	slow.Stop = func(ctx context.Context) error { time.Sleep(50 * time.Second); return nil }
+	slow.Stop = func(context.Context) error { time.Sleep(50 * time.Second); return nil }
 	p := &Process{Parts: []Part{slow}}
 	err := run(t, r, p, func(c chan<- os.Signal) {
 		c <- syscall.SIGINT
@@ -233,7 +233,7 @@ func TestSecondSignalCutsStopShort(t *testing.T) {
 func TestDoubledSignalIsOne(t *testing.T) {
 	r := &recorder{}
 	slow := r.part("a")
-	slow.Stop = func(ctx context.Context) error { time.Sleep(10 * time.Second); r.note("stop a"); return nil }
+	slow.Stop = func(context.Context) error { time.Sleep(10 * time.Second); r.note("stop a"); return nil }
 	p := &Process{Parts: []Part{slow}}
 	err := run(t, r, p, func(c chan<- os.Signal) {
 		c <- syscall.SIGTERM

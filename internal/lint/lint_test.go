@@ -8,8 +8,8 @@ import (
 )
 
 var checks = map[string]func(*Tree) []string{
-	"floors": Floors, "pure": Pure, "format": Format, "package comments": PackageComments,
-	"comments": Comments, "metric names": MetricNames, "metric use": MetricUse, "files": Files, "links": Links,
+	"floors": Floors, "pure": Pure, "format": Format,
+	"metric use": MetricUse, "files": Files, "links": Links,
 }
 
 func TestTree(t *testing.T) {
@@ -67,8 +67,6 @@ func TestChecksBite(t *testing.T) {
 	f("floors", "collector/template/t.go", "// Package template is.\npackage template\n\nimport _ \""+Module+"/internal/flow\"\n", "collector/template (floor 0) imports internal/flow (floor 0)")
 	f("floors", "internal/flow/up.go", own("flow", Module+"/detector/rank"), "internal/flow (floor 0) imports detector/rank (floor 2)")
 	f("floors", "detector/novelty/x.go", "// Package novelty is.\npackage novelty\n", "detector/novelty has no floor")
-	f("floors", "collector/extra.go", own("collector", "github.com/nats-io/nats.go"), "belongs to federation/log")
-	f("floors", "collector/extra_test.go", own("collector", "github.com/nats-io/nats.go"), "")
 
 	f("pure", "detector/rank/extra.go", own("rank", "net"), "detector/rank is pure but imports net")
 	f("pure", "detector/rank/extra.go", own("rank", "os"), "detector/rank is pure but imports os")
@@ -81,27 +79,6 @@ func TestChecksBite(t *testing.T) {
 	f("pure", "collector/extra.go", "package collector\n\nimport \"time\"\n\nvar _ = time.Now\n", "")
 
 	f("format", "collector/extra.go", "package collector\n\nvar  x int\n", "collector/extra.go: not gofmt-ed")
-	f("package comments", "detector/graph/g.go", "package graph\n", "detector/graph: no package comment")
-	f("package comments", "detector/graph/g.go", "// Graph is.\npackage graph\n", `does not begin with "Package graph "`)
-	f("package comments", "detector/rank/two.go", "// Package rank is too.\npackage rank\n", "2 package comments")
-	f("package comments", "cmd/flowhound/main.go", "// Command flowhound is.\npackage main\n", "")
-	f("package comments", "cmd/flowhound/main.go", "// Package main is.\npackage main\n", `"Command flowhound "`)
-
-	f("comments", "collector/extra.go", "package collector\n\nfunc Open() {}\n", "collector/extra.go:3: Open has no comment")
-	f("comments", "collector/extra.go", "package collector\n\n// Open opens\nfunc Open() {}\n", "without a period")
-	f("comments", "collector/extra.go", "package collector\n\n// T is.\ntype T[K any] struct{}\n\nfunc (t *T[K]) M() {}\n", "M has no comment")
-	f("comments", "collector/extra.go", "package collector\n\ntype t struct{}\n\nfunc (t) M() {}\n", "")
-	f("comments", "collector/extra.go", "package collector\n\n// Kinds.\nconst (\n\tA = iota\n\tB\n)\n", "")
-	f("comments", "collector/extra.go", "package collector\n\nvar X int // a trailing comment\n", "")
-
-	opts := func(kind, fields string) string {
-		return "package collector\n\nimport \"github.com/prometheus/client_golang/prometheus\"\n\nvar _ = prometheus." + kind + "{" + fields + "}\n"
-	}
-	f("metric names", "collector/m.go", opts("CounterOpts", `Name: "flowhound_collector_drops"`), "counter flowhound_collector_drops does not end in _total")
-	f("metric names", "collector/m.go", opts("CounterOpts", `Namespace: "flowhound", Subsystem: "collector", Name: "drops_total"`), "")
-	f("metric names", "collector/m.go", opts("GaugeOpts", `Name: "flowhound_collector_drops_total"`), "gauge flowhound_collector_drops_total ends in _total")
-	f("metric names", "collector/m.go", opts("HistogramOpts", `Name: "flowhound_collector_flush_duration"`), "does not end in its unit")
-	f("metric names", "collector/m.go", opts("GaugeOpts", `Name: "collector_queue"`), "want flowhound_")
 
 	f("metric use", "docs/metrics.md", "| `flowhound_log_copies` | gauge |\n", "")
 	f("metric use", "docs/metrics.md", "| `flowhound_log_copy` | gauge |\n", "uses flowhound_log_copy")

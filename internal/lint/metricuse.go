@@ -20,7 +20,7 @@ func MetricUse(t *Tree) []string {
 	}
 	var users strings.Builder
 	for _, p := range t.Files {
-		if p != "grafana/alerts.yml" && p != "docs/operating.md" && p != "docs/compatibility.md" && path.Dir(p) != "grafana/dashboards" {
+		if p != "grafana/alerts.yml" && path.Dir(p) != "docs/manual" && p != "docs/compatibility.md" && path.Dir(p) != "grafana/dashboards" {
 			continue
 		}
 		text, err := fs.ReadFile(t.FS, p)

@@ -33,16 +33,17 @@ var pure = map[string][]string{
 	"detector/rank":             nil,
 	"detector/group":            nil,
 	"detector/family":           nil,
+	"detector/league":           nil,
 	"detector/roc":              nil,
 	"detector/snapshot":         nil,
-	// Gives memory back between two stages, and says what one member tells another.
-	"detector/epoch":    {"runtime/debug", "encoding/gob"},
-	"detector/signs":    {"golang.org/x/text/language", "golang.org/x/text/message"}, // write numbers
-	"detector/cases":    {"encoding/json"},
-	"detector/ingest":   {"encoding/json"},
-	"federation/wire":   {"encoding/json"},
-	"testbench/botnet":  nil,
-	"testbench/traffic": nil,
+	"detector/round":            {"encoding/gob"},                                            // has what members tell each other, but does not send it
+	"detector/epoch":            {"runtime/debug"},                                           // gives memory back between two stages
+	"detector/signs":            {"golang.org/x/text/language", "golang.org/x/text/message"}, // write numbers
+	"detector/cases":            {"encoding/json"},
+	"detector/ingest":           {"encoding/json"},
+	"federation/wire":           {"encoding/json"},
+	"testbench/botnet":          nil,
+	"testbench/traffic":         nil,
 }
 
 // pureImports is what a pure package may import of the standard library:

@@ -1,8 +1,8 @@
 // Package lint checks the tree of the repository: who imports whom, which
-// packages are pure, comments, metric names, formatting, file sizes and links.
+// packages are pure, which metrics are used, formatting, file sizes and links.
 // Its checks are functions of a file system, so that the tests can show each
 // of them a tree that breaks it; the test of the real tree is part of
-// `make test`. Other habits are left to go vet and staticcheck.
+// `make test`. Other habits are left to go vet, staticcheck and revive.
 package lint
 
 import (

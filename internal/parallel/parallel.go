@@ -8,17 +8,20 @@ import (
 
 // For calls f(worker, 0) … f(worker, n-1) from as many goroutines as there are
 // workers, 0 ≤ worker < workers, and returns when all are done. Each takes the
-// next number when it is free, so that uneven work is shared too.
+// next number when it is free, so that uneven work is shared too. The caller's is
+// one of them: for little work it costs more to wake another processor.
 func For(n, workers int, f func(worker, i int)) {
 	var next atomic.Int64
 	var wait sync.WaitGroup
-	for worker := range min(n, workers) {
-		wait.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-				f(worker, i)
-			}
-		})
+	work := func(worker int) {
+		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+			f(worker, i)
+		}
 	}
+	for worker := 1; worker < min(n, workers); worker++ {
+		wait.Go(func() { work(worker) })
+	}
+	work(0)
 	wait.Wait()
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
 	"time"
 )
@@ -24,6 +25,7 @@ type Browser struct {
 	answers *bufio.Reader
 	session string
 	calls   int
+	axe     *string // source of axe-core, "" if there is none; nil before anybody asked
 }
 
 // patience bounds every wait: the machine may be busy.
@@ -76,6 +78,9 @@ type message struct {
 	Error  *struct{ Message string }
 }
 
+// pageLeft is what Chromium answers for a page that another one has just replaced.
+var pageLeft = []string{"Inspected target navigated or closed", "Execution context was destroyed."}
+
 // Call calls a method of the DevTools protocol, and decodes its result unless it is nil.
 func (b *Browser) Call(method string, params, result any) {
 	b.t.Helper()
@@ -99,6 +104,9 @@ func (b *Browser) Call(method string, params, result any) {
 		if m.ID != b.calls {
 			b.note(m)
 			continue
+		}
+		if m.Error != nil && method == "Runtime.evaluate" && slices.Contains(pageLeft, m.Error.Message) {
+			return
 		}
 		if m.Error != nil {
 			b.t.Fatalf("%s: %s", method, m.Error.Message)
@@ -142,7 +150,8 @@ func (b *Browser) note(m message) {
 	}
 }
 
-// Eval returns the value of an expression, which is awaited if it is a promise.
+// Eval returns the value of an expression, which is awaited if it is a promise; nil if the
+// page was left meanwhile.
 func (b *Browser) Eval(expression string) any {
 	b.t.Helper()
 	var answer struct {

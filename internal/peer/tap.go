@@ -1,18 +1,18 @@
 package peer
 
 import (
-	"bytes"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"testing"
 )
 
-// Wire is what went over some connections.
-type Wire struct {
-	mu    sync.Mutex // guards bytes
-	bytes bytes.Buffer
-}
+// Wire is what went over some connections, both ways.
+type Wire struct{ Said }
+
+// Has reports whether text went over the wire as it is.
+func (w *Wire) Has(text string) bool { return strings.Contains(w.String(), text) }
 
 // Tap listens on loopback and passes every connection on to target. The wire keeps
 // what is said on them, both ways.
@@ -49,25 +49,4 @@ func (w *Wire) pass(to, from net.Conn) {
 	_, _ = io.Copy(io.MultiWriter(w, to), from)
 	_ = to.Close()
 	_ = from.Close()
-}
-
-// Write implements [io.Writer].
-func (w *Wire) Write(b []byte) (int, error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.bytes.Write(b)
-}
-
-// Bytes returns all that went over the wire, both ways.
-func (w *Wire) Bytes() []byte {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return bytes.Clone(w.bytes.Bytes())
-}
-
-// Has reports whether text went over the wire as it is.
-func (w *Wire) Has(text string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return bytes.Contains(w.bytes.Bytes(), []byte(text))
 }

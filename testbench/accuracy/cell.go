@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/detector/league"
 	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -29,10 +30,13 @@ type Cell struct {
 
 	// POPs is 0 if every link is seen. Otherwise the links of subscribers are, of
 	// those at one of so many POPs; 1 stands for all POPs merged.
-	POPs     int    `json:"pops,omitempty"`
-	Sampling int    `json:"sampling"`        // one link of so many is seen
-	Seeds    int    `json:"seeds,omitempty"` // bots that are known
-	Draw     uint64 `json:"draw"`            // the number that everything is drawn from
+	POPs     int `json:"pops,omitempty"`
+	Sampling int `json:"sampling"`        // one link of so many is seen
+	Seeds    int `json:"seeds,omitempty"` // bots that are known
+	// Operators is 0 if one detector sees all that is seen. Otherwise the subscribers are those
+	// of so many operators, who look for groups together.
+	Operators int    `json:"operators,omitempty"`
+	Draw      uint64 `json:"draw"` // the number that everything is drawn from
 
 	Ranks bool `json:"ranks,omitempty"` // also judge hosts by BotCloud's ranks
 }
@@ -58,6 +62,9 @@ func (c Cell) Validate() error {
 	if c.Bots < 0 || c.Swarm < 0 || min(c.Calls, c.Victims, c.POPs, c.Sampling, c.Seeds) < 0 {
 		return fmt.Errorf("%v: a number is negative", c)
 	}
+	if c.Operators > 0 && (c.Operators == 1 || c.Operators > league.MostOperators || c.Edges != "" || c.POPs != 1 || c.Seeds > 0) {
+		return fmt.Errorf("%v: want 2 to %d operators, a background, and no seeds", c, league.MostOperators)
+	}
 	return nil
 }
 
@@ -79,9 +86,10 @@ func (c Cell) String() string {
 	add(c.Swarm > 0, ", beside a DHT")
 	add(c.Calls > 0, ", each bot calls %d others", c.Calls)
 	add(c.Victims > 0, ", %d victims", c.Victims)
-	add(c.POPs == 1, ", subscribers' links")
+	add(c.POPs == 1 && c.Operators == 0, ", subscribers' links")
 	add(c.POPs > 1, ", subscribers' links at 1 of %d POPs", c.POPs)
 	add(c.Sampling > 1, ", sampled 1:%d", c.Sampling)
 	add(c.Seeds > 0, ", %d seeds", c.Seeds)
+	add(c.Operators > 0, ", %d operators", c.Operators)
 	return b.String()
 }

@@ -51,8 +51,8 @@ func MeasureChains(ctx context.Context, c ChainConfig, done func(int)) (chains C
 	return chains, err
 }
 
-// WriteTables writes a table of each in Markdown.
-func (c Chains) WriteTables(w io.Writer) error {
+// WriteTable writes a table of each.
+func (c Chains) WriteTable(w io.Writer) error {
 	beats := [][]string{{"one host that calls", "after a day", "after a week", "RITA's formula, a day", "target", "met"}}
 	for _, row := range c.Beats {
 		line := []string{row.What, percent(row.Day), percent(row.Week), percent(row.RITA), "", ""}
@@ -88,17 +88,7 @@ func (c Chains) WriteTables(w io.Writer) error {
 		}
 		company = append(company, line)
 	}
-	for i, table := range [][][]string{beats, stars, clean, company} {
-		if i > 0 {
-			if _, err := io.WriteString(w, "\n"); err != nil {
-				return fmt.Errorf("write table: %w", err)
-			}
-		}
-		if err := report.Markdown(w, table); err != nil {
-			return err
-		}
-	}
-	return nil
+	return report.Markdown(w, beats, stars, clean, company)
 }
 
 // WritePlot draws the ROC curves of the first beats as SVG.

@@ -36,7 +36,7 @@ func TestChains(t *testing.T) {
 		}
 	}
 	var tables, plot strings.Builder
-	if err := c.WriteTables(&tables); err != nil || strings.Count(tables.String(), "\n") != rows+13 {
+	if err := c.WriteTable(&tables); err != nil || strings.Count(tables.String(), "\n") != rows+13 {
 		t.Errorf("%v, got the tables\n%s", err, tables.String())
 	}
 	if err := c.WritePlot(&plot); err != nil || strings.Count(plot.String(), "<polyline") != 9 {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"runtime"
 
-	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/parallel"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -36,7 +36,7 @@ func MeasureClean(ctx context.Context, subscribers int) ([]DayRow, error) {
 			stars[day] = append(stars[day], m.Host)
 		}
 		for _, g := range e.Groups {
-			if g.Kind == epoch.Fan {
+			if g.Kind == signs.Fan {
 				rows[day].Fans++
 			}
 		}

@@ -61,7 +61,7 @@ func (n *network) curves(in group.Input, bots roc.Hosts) (*Curves, error) {
 	}
 	ranks := e.Ranks
 	if len(e.Seeds) > 0 {
-		ranks = e.Seeded
+		ranks = e.Seeded()
 	}
 	return &Curves{Client: of(ranks.Client), Server: of(ranks.Server), Detector: curve(place)}, nil
 }

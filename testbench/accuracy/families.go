@@ -37,10 +37,10 @@ type FamilyRow struct {
 	Accused []float64 `json:"accused"` // share of the harmless hosts that have the name
 }
 
-// MeasureFamilies returns a row for all features, and one without each. It calls done
-// with the number of networks that are judged.
-func MeasureFamilies(ctx context.Context, c FamilyConfig, done func(int)) ([]FamilyRow, error) {
-	rows := make([]FamilyRow, 1+len(family.Features))
+// MeasureFamilies draws networks, and names their bots. It calls done with the number of
+// networks that are judged.
+func MeasureFamilies(ctx context.Context, c FamilyConfig, done func(int)) (Families, error) {
+	rows := make(Families, 1+len(family.Features))
 	for i := range rows {
 		rows[i].Found, rows[i].Accused = make([]float64, len(traffic.Families)), make([]float64, len(traffic.Families))
 		if i > 0 {
@@ -100,8 +100,11 @@ func drawDay(c FamilyConfig, seed uint64) (points []family.Point, truth []string
 	return points, truth
 }
 
-// WriteFamilies writes a table of the rows in Markdown.
-func WriteFamilies(w io.Writer, rows []FamilyRow) error {
+// Families has a row for all features, and one without each.
+type Families []FamilyRow
+
+// WriteTable writes a table of the rows.
+func (rows Families) WriteTable(w io.Writer) error {
 	head, accused := []string{"found"}, []string{"harmless hosts taken for one"}
 	for i, f := range traffic.Families {
 		head, accused = append(head, f.Name), append(accused, percent(rows[0].Accused[i]))

@@ -20,7 +20,7 @@ func TestFamilies(t *testing.T) {
 		}
 	}
 	var text strings.Builder
-	if err := WriteFamilies(&text, rows); err != nil || strings.Count(text.String(), "\n") != len(rows)+3 {
+	if err := rows.WriteTable(&text); err != nil || strings.Count(text.String(), "\n") != len(rows)+3 {
 		t.Errorf("%v, got the table\n%s", err, text.String())
 	}
 	if (FamilyConfig{Hosts: 10, Bots: 5, Known: 5, Draws: 1}).Validate() == nil {

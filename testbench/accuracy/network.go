@@ -26,6 +26,7 @@ type network struct {
 	subscriber func(host uint32) bool
 
 	bots, swarm, victims []uint32
+	sharers              []uint32 // hosts that share files in the background
 }
 
 // draw draws a cell's network. It is a function of the cell, and of its edge list.
@@ -80,6 +81,11 @@ func (n *network) background() error {
 	}
 	n.hosts, n.subscriber = n.Hosts, t.Subscriber
 	n.src, n.dst = t.Links()
+	for _, c := range t.Calls {
+		if c.Kind == traffic.Share {
+			n.sharers = append(n.sharers, c.Client, c.Server)
+		}
+	}
 	return nil
 }
 

@@ -33,11 +33,11 @@ type plotPanel struct {
 }
 
 // WritePlot draws the ROC curves of the rows that ask for it as SVG.
-func WritePlot(w io.Writer, rows []Row, results Results) error {
+func (t Table) WritePlot(w io.Writer) error {
 	p := plot{curves: [...]string{"groups (the detector's order)", "client rank", "server rank"}, taken: "harmless hosts taken for bots"}
-	for _, row := range rows {
+	for _, row := range t.Rows {
 		first := row.Cells()[0]
-		if c := results[first].Curves; c != nil {
+		if c := t.Results[first].Curves; c != nil {
 			p.panels = append(p.panels, plotPanel{first.String(), [...][]float64{c.Detector, c.Client, c.Server}})
 		}
 	}

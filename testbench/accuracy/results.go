@@ -54,16 +54,6 @@ func (r Results) Measure(ctx context.Context, rows []Row, w io.Writer, progress 
 	return nil
 }
 
-// Of returns the results of some rows, in their order.
-func (r Results) Of(rows []Row) (list []Result) {
-	for _, row := range rows {
-		for _, c := range row.Cells() {
-			list = append(list, r[c])
-		}
-	}
-	return list
-}
-
 // Summary is the worst of some results, each figure on its own.
 type Summary struct {
 	Result

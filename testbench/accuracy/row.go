@@ -14,6 +14,7 @@ type Row struct {
 	Overlays    []botnet.Family // none for a clean network
 	Backgrounds []string        // none for an edge list
 	Draws       uint            // 0 means 3
+	Seen        uint64          // the first draws, by which rules were chosen: others are measured
 	Plot        bool            // draw ROC curves of the first cell
 	Target
 }
@@ -29,6 +30,9 @@ type Target struct {
 func (r Row) Cells() (cells []Cell) {
 	c := r.Cell
 	c.Sampling = max(c.Sampling, 1)
+	if c.Operators > 0 {
+		c.POPs = 1
+	}
 	if c.Edges == "" {
 		c.Hosts = cmp.Or(c.Hosts, usualHosts)
 	}
@@ -37,7 +41,7 @@ func (r Row) Cells() (cells []Cell) {
 			if c.Overlay != "" {
 				c.Bots = cmp.Or(r.Bots, usualBots)
 			}
-			for c.Draw = 1; c.Draw <= uint64(cmp.Or(r.Draws, 3)); c.Draw++ {
+			for c.Draw = r.Seen + 1; c.Draw <= r.Seen+uint64(cmp.Or(r.Draws, 3)); c.Draw++ {
 				c.Ranks = r.Plot && len(cells) == 0
 				cells = append(cells, c)
 			}

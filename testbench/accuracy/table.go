@@ -1,17 +1,38 @@
 package accuracy
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 
 	"github.com/flowhound/flowhound/testbench/report"
 )
 
-// WriteTable writes a table of the rows in Markdown, which people read as well.
-func WriteTable(w io.Writer, rows []Row, results Results) error {
+// Table has rows and the results of their cells.
+type Table struct {
+	Rows    []Row
+	Results Results
+}
+
+// MarshalJSON returns the results in the order of the rows.
+func (t Table) MarshalJSON() ([]byte, error) {
+	var list []Result
+	for _, row := range t.Rows {
+		for _, c := range row.Cells() {
+			list = append(list, t.Results[c])
+		}
+	}
+	return json.Marshal(list)
+}
+
+// WriteTable writes a line for each row. Rows with operators have columns of their own.
+func (t Table) WriteTable(w io.Writer) error {
+	if t.Rows[0].Operators > 0 {
+		return t.writeTogether(w)
+	}
 	table := [][]string{{"botnet", "found", "median", "in any group", "pure", "place", "other groups", "target", "met"}}
-	for _, row := range rows {
-		table = append(table, line(row, results.Summary(row)))
+	for _, row := range t.Rows {
+		table = append(table, line(row, t.Results.Summary(row)))
 	}
 	return report.Markdown(w, table)
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -72,12 +71,8 @@ func TestSoftflowdFindsTheFlows(t *testing.T) {
 	rs := sessions(2000, from)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "traffic.pcap")
-	f, err := os.Create(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	written, err := WriteTraffic(f, slices.Values(rs), 3)
-	if err != nil || f.Close() != nil || written.Records != uint64(len(rs)) {
+	written, err := WriteTraffic(file, rs, 3)
+	if err != nil || written.Records != uint64(len(rs)) {
 		t.Fatalf("wrote %+v, %v; want %d records", written, err, len(rs))
 	}
 	for version, p := range map[string]Protocol{"9": NetFlow9, "10": IPFIX} {
@@ -185,11 +180,7 @@ func tshark(t *testing.T, path, file string, fields []string) []uint64 {
 // writeDatagrams writes export packets as UDP to port 2055, sFlow to 6343.
 func writeDatagrams(t *testing.T, file string, packets [][]byte) {
 	t.Helper()
-	f, err := os.Create(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := NewPcap(f)
+	p, err := createPcap(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,14 +190,9 @@ func writeDatagrams(t *testing.T, file string, packets [][]byte) {
 			r.DstPort = 6343
 		}
 		frame := append(appendFrame(nil, &r, 28+len(b)), b...)
-		if err := p.Frame(nowMS*1000+int64(i), frame, len(frame)); err != nil {
-			t.Fatal(err)
-		}
+		p.frame(nowMS*1000+int64(i), frame, len(frame))
 	}
-	if err := p.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := f.Close(); err != nil {
+	if err := p.close(); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -3,55 +3,42 @@ package exporter
 import (
 	"bufio"
 	"encoding/binary"
-	"fmt"
-	"io"
-	"iter"
+	"errors"
+	"os"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Pcap writes a capture file of Ethernet frames with times in microseconds
-// (libpcap's classic format, version 2.4).
-type Pcap struct{ w *bufio.Writer }
+// pcap is a capture file of Ethernet frames with times in microseconds (libpcap's classic
+// format, version 2.4). Whoever closes it hears of the first error.
+type pcap struct {
+	file *os.File
+	w    *bufio.Writer
+}
 
-// NewPcap writes the file's header to w.
-func NewPcap(w io.Writer) (*Pcap, error) {
-	p := &Pcap{bufio.NewWriterSize(w, 1<<16)}
-	b := binary.LittleEndian.AppendUint32(nil, 0xa1b2c3d4)
-	b = binary.LittleEndian.AppendUint16(b, 2)
-	b = binary.LittleEndian.AppendUint16(b, 4)
-	b = append(b, make([]byte, 8)...) // time zone and accuracy
-	b = binary.LittleEndian.AppendUint32(b, 65_535)
-	b = binary.LittleEndian.AppendUint32(b, 1) // Ethernet
-	if _, err := p.w.Write(b); err != nil {
-		return nil, fmt.Errorf("pcap: header: %w", err)
+func createPcap(path string) (*pcap, error) {
+	file, err := os.Create(path)
+	if err != nil {
+		return nil, err
 	}
+	p := &pcap{file, bufio.NewWriterSize(file, 1<<16)}
+	p.numbers(0xa1b2c3d4, 4<<16|2, 0, 0, 65_535, 1) // UTC, and Ethernet
 	return p, nil
 }
 
-// Frame writes one frame, of which original bytes were on the wire.
-func (p *Pcap) Frame(unixUS int64, frame []byte, original int) error {
-	var head [16]byte
-	binary.LittleEndian.PutUint32(head[0:], uint32(unixUS/1_000_000))
-	binary.LittleEndian.PutUint32(head[4:], uint32(unixUS%1_000_000))
-	binary.LittleEndian.PutUint32(head[8:], uint32(len(frame)))
-	binary.LittleEndian.PutUint32(head[12:], uint32(original))
-	if _, err := p.w.Write(head[:]); err != nil {
-		return fmt.Errorf("pcap: frame: %w", err)
+func (p *pcap) numbers(all ...uint32) {
+	for _, n := range all {
+		_, _ = p.w.Write(binary.LittleEndian.AppendUint32(nil, n))
 	}
-	if _, err := p.w.Write(frame); err != nil {
-		return fmt.Errorf("pcap: frame: %w", err)
-	}
-	return nil
 }
 
-// Close writes what is buffered; the underlying writer stays open.
-func (p *Pcap) Close() error {
-	if err := p.w.Flush(); err != nil {
-		return fmt.Errorf("pcap: flush: %w", err)
-	}
-	return nil
+// frame writes one frame, of which original bytes were on the wire.
+func (p *pcap) frame(unixUS int64, frame []byte, original int) {
+	p.numbers(uint32(unixUS/1_000_000), uint32(unixUS%1_000_000), uint32(len(frame)), uint32(original))
+	_, _ = p.w.Write(frame)
 }
+
+func (p *pcap) close() error { return errors.Join(p.w.Flush(), p.file.Close()) }
 
 // Traffic counts the frames of [WriteTraffic].
 type Traffic struct{ Records, Packets, Bytes uint64 } // bytes of IP packets
@@ -62,15 +49,14 @@ type Traffic struct{ Records, Packets, Bytes uint64 } // bytes of IP packets
 // them, at the record's end: in the order of the records, and far within any
 // active timeout. A meter that knows flows in one direction finds one flow a
 // record if all five-tuples differ.
-func WriteTraffic(w io.Writer, records iter.Seq[flow.Record], most int) (Traffic, error) {
-	p, err := NewPcap(w)
+func WriteTraffic(path string, records []flow.Record, most int) (t Traffic, err error) {
+	p, err := createPcap(path)
 	if err != nil {
-		return Traffic{}, err
+		return t, err
 	}
-	var t Traffic
 	var frame []byte
 	clock := int64(0)
-	for r := range records {
+	for _, r := range records {
 		t.Records++
 		length := int(min(r.Bytes/max(r.Packets, 1), 1500))
 		clock = max(clock, r.EndMS*1000)
@@ -79,15 +65,13 @@ func WriteTraffic(w io.Writer, records iter.Seq[flow.Record], most int) (Traffic
 			r.TCPFlags = flagsOf(flags, i, packets)
 			frame = appendFrame(frame[:0], &r, length)
 			length = max(length, len(frame)-ethernetLength)
-			if err := p.Frame(clock, frame, ethernetLength+length); err != nil {
-				return t, err
-			}
+			p.frame(clock, frame, ethernetLength+length)
 			clock++
 			t.Packets++
 			t.Bytes += uint64(length)
 		}
 	}
-	return t, p.Close()
+	return t, p.close()
 }
 
 // flagsOf returns the TCP flags of the i-th of n packets, which all together

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/netip"
-	"os"
+	"fmt"
+	"io"
 	"slices"
 	"time"
 
-	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
@@ -22,6 +22,12 @@ const (
 	flushed = 10_000 // ms
 	// mostFlushes bounds how many there are for long captures.
 	mostFlushes = 300
+
+	// The appliance has shorter slices and flushes than usual, as the traffic is sent faster
+	// than it was.
+	slice    = 10 * time.Second
+	flush    = 200 * time.Millisecond
+	patience = 10 * time.Second // that no flow arrives
 )
 
 // export returns the traffic as a router tells of it that does not know IPv6: cut by the
@@ -61,38 +67,37 @@ func (n *network) export() (records []flow.Record, err error) {
 
 const protoTCP = 6
 
-// watchLive sends the traffic as NetFlow v5 to a flowhound that runs, and returns the
-// cases that it shows then.
-func (n *network) watchLive(ctx context.Context, c Config) (cases []found, err error) {
-	dir, err := os.MkdirTemp(c.Temp, "appliance-")
-	if err != nil {
-		return nil, err
-	}
+// watchLive sends the traffic as NetFlow v5 to an appliance, and returns the cases that it
+// shows then.
+func (n *network) watchLive(ctx context.Context) (cases []found, err error) {
 	records, err := n.export()
 	if err != nil {
 		return nil, err
 	}
-	a, err := startAppliance(ctx, c.Program, dir)
+	a, err := testbench.StartAppliance(ctx, io.Discard, slice, flush)
 	if err != nil {
 		return nil, err
 	}
-	defer a.stop()
-	if err := a.send(ctx, records); err != nil {
+	defer func() { err = errors.Join(err, a.Stop()) }()
+	if err := send(ctx, a, records); err != nil {
 		return nil, err
 	}
-	now := int64(flow.SliceOf(time.Now().UnixMilli(), slice.Milliseconds()))
-	err = a.await(ctx, "to judge the traffic", func(s *status) bool {
-		return s.Roles.Detector.Lag == 0 && s.Roles.Detector.Epoch.Slice >= now
-	})
-	if err != nil {
+	if err := a.AwaitEpoch(ctx); err != nil {
 		return nil, err
 	}
-	return a.cases(ctx)
+	for _, x := range a.Found() {
+		hosts, err := a.Members(x.Case)
+		if err != nil {
+			return nil, err
+		}
+		cases = append(cases, found{hosts: hosts, level: string(x.Level)})
+	}
+	return cases, nil
 }
 
 // send sends records one flush after the other, with the times that they would have if the
 // last one ended now.
-func (a *appliance) send(ctx context.Context, records []flow.Record) (err error) {
+func send(ctx context.Context, a *testbench.Appliance, records []flow.Record) (err error) {
 	if len(records) == 0 {
 		return errors.New("nothing to send")
 	}
@@ -102,7 +107,7 @@ func (a *appliance) send(ctx context.Context, records []flow.Record) (err error)
 	if err != nil {
 		return err
 	}
-	socket, err := exporter.OpenSender(exporter.SenderConfig{Target: a.netflow, Pace: exporter.NewPace(5000)})
+	socket, err := exporter.OpenSender(exporter.SenderConfig{Target: a.NetFlow, Pace: exporter.NewPace(5000)})
 	if err != nil {
 		return err
 	}
@@ -123,29 +128,16 @@ func (a *appliance) send(ctx context.Context, records []flow.Record) (err error)
 		if err := router.Flush(now, emit); err != nil {
 			return err
 		}
-		if err := a.flush(ctx, sent); err != nil {
+		if err := testbench.AwaitProgress(ctx, a.Received, sent, patience); err != nil {
 			return err
 		}
+		if lost := sent - min(sent, a.Received()); lost > 0 {
+			return fmt.Errorf("%d of %d flow records were lost", lost, sent)
+		}
+		time.Sleep(2 * flush)
 		if i+1 < len(records) {
 			until = records[i+1].EndMS + step
 		}
 	}
 	return nil
-}
-
-// flush waits until all records that were sent are received, and the collector has written
-// what they tell.
-func (a *appliance) flush(ctx context.Context, sent uint64) error {
-	err := a.await(ctx, "to take all flows", func(s *status) bool { return s.Roles.Collector.Records >= sent })
-	time.Sleep(2 * flush)
-	return err
-}
-
-// reveal returns the host that has a pseudonym.
-func reveal(keys *pseudonym.Keys, text string) (netip.Addr, error) {
-	p, generation, err := flow.ParsePseudonym(text)
-	if err != nil {
-		return netip.Addr{}, err
-	}
-	return keys.Reveal(p, generation)
 }

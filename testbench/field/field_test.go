@@ -97,7 +97,7 @@ func TestMeasure(t *testing.T) {
 	}
 	all = append(all, plantOne(t, c))
 	var text strings.Builder
-	if err := WriteTables(&text, all); err != nil || strings.Count(text.String(), "\n") != 30 {
+	if err := Results(all).WriteTable(&text); err != nil || strings.Count(text.String(), "\n") != 29 {
 		t.Errorf("%v, got the tables\n%s", err, text.String())
 	}
 }

@@ -15,6 +15,9 @@ type Config struct {
 
 	Overlays []botnet.Family // of botnets that are planted in large captures
 	Draws    uint            // of each
+	// Operators is 0 if one detector sees all. Otherwise so many operators share the watched hosts of
+	// large captures, and look for planted botnets together.
+	Operators int
 }
 
 // Measure judges each capture with and without its bots, small captures also inside the
@@ -28,6 +31,9 @@ func Measure(ctx context.Context, c Config, done func(Result)) error {
 	if err != nil {
 		return err
 	}
+	if c.Operators > 0 {
+		networks = nil
+	}
 	for _, n := range networks {
 		r, err := n.measure(ctx, c)
 		if err != nil {
@@ -37,6 +43,9 @@ func Measure(ctx context.Context, c Config, done func(Result)) error {
 	}
 	for _, n := range large {
 		for _, p := range n.plantings(c.Overlays, c.Draws) {
+			if p.Operators = c.Operators; p.Operators > 0 && !p.Edge {
+				continue
+			}
 			infected, err := n.plant(p, c.Temp)
 			if err != nil {
 				return err
@@ -93,8 +102,12 @@ func (c Config) networks(captures []capture) (all, large []network, err error) {
 }
 
 func (n *network) measure(ctx context.Context, c Config) (r Result, err error) {
+	if c.Operators > 0 {
+		groups, err := n.together(c.Operators)
+		return n.judge(groups, n.watched()), err
+	}
 	if n.live {
-		cases, err := n.watchLive(ctx, c)
+		cases, err := n.watchLive(ctx)
 		return n.judge(cases, n.watched()), err
 	}
 	d, err := n.detect(ctx, c.Program)

@@ -17,12 +17,17 @@ type Planting struct {
 	Bots    int           `json:"bots"` // inside the network
 	// Edge means that the botnet has 2,000 more bots outside, and that only links with a
 	// bot inside are seen, as at a network's edge. Else all of it is inside.
-	Edge bool   `json:"edge"`
-	Draw uint64 `json:"draw"`
+	Edge bool `json:"edge"`
+	// Operators is the number of those who see it together, each the links of its own hosts.
+	Operators int    `json:"operators,omitempty"`
+	Draw      uint64 `json:"draw"`
 }
 
 // String names the botnet and where it is.
 func (p Planting) String() string {
+	if p.Operators > 0 {
+		return fmt.Sprintf("%d %s bots seen by %d operators of", p.Bots, p.Overlay, p.Operators)
+	}
 	if p.Edge {
 		return fmt.Sprintf("%d %s bots at the edge of", p.Bots, p.Overlay)
 	}
@@ -111,7 +116,7 @@ func (n *network) plantings(overlays []botnet.Family, draws uint) (all []Plantin
 			for _, bots := range plantedBots {
 				for draw := range uint64(draws) {
 					if 2*bots < len(n.seen.sent) && (!edge || bots < 1000) {
-						all = append(all, Planting{overlay, bots, edge, draw + 1})
+						all = append(all, Planting{Overlay: overlay, Bots: bots, Edge: edge, Draw: draw + 1})
 					}
 				}
 			}

@@ -3,6 +3,7 @@ package field
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -10,9 +11,12 @@ import (
 	"github.com/flowhound/flowhound/testbench/report"
 )
 
-// WriteTables writes what was found in each network, how far a person looks in other orders
-// of the hosts, and what was found of planted botnets, as tables in Markdown.
-func WriteTables(w io.Writer, results []Result) error {
+// Results are those of the networks that were judged.
+type Results []Result
+
+// WriteTable writes what was found in each network, how far a person looks in other orders
+// of the hosts, and what was found of planted botnets.
+func (results Results) WriteTable(w io.Writer) error {
 	cases := [][]string{{"real network", "hosts watched", "bots found", "false cases", "per 1,000 hosts", "called probably harmless", "first true case", "harmless hosts in cases ahead of it", "on a clock alone"}}
 	var orders [][]string
 	for _, r := range results {
@@ -48,18 +52,8 @@ func WriteTables(w io.Writer, results []Result) error {
 		}
 		orders = append(orders, line)
 	}
-	for _, table := range [][][]string{cases, orders, named(results), planted(results)} {
-		if len(table) < 2 {
-			continue
-		}
-		if err := report.Markdown(w, table); err != nil {
-			return err
-		}
-		if _, err := fmt.Fprintln(w); err != nil {
-			return err
-		}
-	}
-	return nil
+	tables := [][][]string{cases, orders, named(results), planted(results)}
+	return report.Markdown(w, slices.DeleteFunc(tables, func(t [][]string) bool { return len(t) < 2 })...)
 }
 
 // named returns a line for each network in which a bot can have a family's name.
@@ -84,9 +78,10 @@ func looked(hosts int) string {
 // worst of all draws, each figure on its own.
 func planted(results []Result) [][]string {
 	type row struct {
-		network string
-		overlay botnet.Family
-		edge    bool
+		network   string
+		overlay   botnet.Family
+		edge      bool
+		operators int
 	}
 	type worst struct{ found, others, cases map[int]int }
 	var order []row
@@ -95,7 +90,7 @@ func planted(results []Result) [][]string {
 		if r.Planted == nil {
 			continue
 		}
-		at := row{r.Network, r.Planted.Overlay, r.Planted.Edge}
+		at := row{r.Network, r.Planted.Overlay, r.Planted.Edge, r.Planted.Operators}
 		if _, known := of[at]; !known {
 			order = append(order, at)
 			of[at] = worst{map[int]int{}, map[int]int{}, map[int]int{}}
@@ -114,6 +109,9 @@ func planted(results []Result) [][]string {
 		line := []string{fmt.Sprintf("%s in %s", at.overlay, strings.TrimSuffix(at.network, cleaned))}
 		if at.edge {
 			line[0] = fmt.Sprintf("%s at the edge of %s", at.overlay, strings.TrimSuffix(at.network, cleaned))
+		}
+		if at.operators > 0 {
+			line[0] = fmt.Sprintf("%s, %d operators of %s", at.overlay, at.operators, strings.TrimSuffix(at.network, cleaned))
 		}
 		for _, bots := range plantedBots {
 			cell := ""

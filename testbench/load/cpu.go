@@ -1,14 +1,16 @@
 package load
 
 import (
+	"context"
 	"fmt"
-	"os"
-	"path/filepath"
+	"os/exec"
 	"runtime"
-	"runtime/pprof"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/flowhound/flowhound/internal/again"
+	"github.com/flowhound/flowhound/testbench/process"
 )
 
 // threadCPU returns the CPU time of the calling thread, to which the caller is
@@ -19,16 +21,6 @@ func threadCPU() time.Duration {
 		panic("BUG: CLOCK_THREAD_CPUTIME_ID: " + err.Error())
 	}
 	return time.Duration(t.Nano())
-}
-
-// processCPU returns the CPU time of this process, the kernel's share
-// included.
-func processCPU() time.Duration {
-	var u unix.Rusage
-	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
-		panic("BUG: getrusage: " + err.Error())
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // cores returns the CPUs that receiver and sender shall run on: the last and
@@ -68,25 +60,30 @@ func pinned(core int, f func() error) error {
 	return <-done
 }
 
-// profile runs f under the CPU profiler if profiles are wanted.
-func (r *run) profile(name string, f func() error) (err error) {
-	if r.cfg.Profiles == "" {
-		return f()
+// startProcess starts a command on one core, if there is one to spare.
+func startProcess(cmd *exec.Cmd) (p *process.Process, err error) {
+	start := func() (err error) { p, err = process.Start(cmd); return err }
+	if core, _, ok := cores(); ok {
+		err = pinned(core, start)
+	} else {
+		err = start()
 	}
-	if err := os.MkdirAll(r.cfg.Profiles, 0o755); err != nil {
-		return fmt.Errorf("profile: %w", err)
+	return p, err
+}
+
+// quiet waits until the process has done what it had to do: until its CPU time
+// stands still for a while.
+func quiet(ctx context.Context, p *process.Process) (time.Duration, error) {
+	const still = 300 * time.Millisecond
+	last, since := p.CPU(), time.Now()
+	for time.Since(since) < still {
+		if err := again.Sleep(ctx, 20*time.Millisecond); err != nil {
+			return 0, err
+		}
+		// One tick is housekeeping.
+		if now := p.CPU(); now > last+10*time.Millisecond {
+			last, since = now, time.Now()
+		}
 	}
-	file, err := os.Create(filepath.Join(r.cfg.Profiles, name+".pprof"))
-	if err != nil {
-		return fmt.Errorf("profile: %w", err)
-	}
-	if err := pprof.StartCPUProfile(file); err != nil {
-		return fmt.Errorf("profile: %w", err)
-	}
-	err = f()
-	pprof.StopCPUProfile()
-	if closeErr := file.Close(); err == nil && closeErr != nil {
-		err = fmt.Errorf("profile: %w", closeErr)
-	}
-	return err
+	return p.CPU(), nil
 }

@@ -25,24 +25,21 @@ const decodeTime = 40 * time.Millisecond
 // a busy neighbour disturbs all of them.
 func (r *run) measureDecode() error {
 	protocols := []exporter.Protocol{exporter.NetFlow9, exporter.IPFIX, exporter.NetFlow5}
-	return r.profile("decode", func() error {
-		ns, allocs := medians{}, medians{}
-		for range r.cfg.Repetitions {
-			for _, p := range protocols {
-				n, a, err := decodeOnce(r.decode[p], r.nowMS)
-				if err != nil {
-					return err
-				}
-				ns.add(string(p), n)
-				allocs.add("all", a)
+	ns, allocs := map[exporter.Protocol][]float64{}, []float64(nil)
+	for range r.cfg.Repetitions {
+		for _, p := range protocols {
+			n, a, err := decodeOnce(r.decode[p], r.nowMS)
+			if err != nil {
+				return err
 			}
+			ns[p], allocs = append(ns[p], n), append(allocs, a)
 		}
-		r.result.DecodeV9 = ns.of(string(exporter.NetFlow9))
-		r.result.DecodeIPFIX = ns.of(string(exporter.IPFIX))
-		r.result.DecodeV5 = ns.of(string(exporter.NetFlow5))
-		r.result.DecodeAllocs = allocs.of("all")
-		return nil
-	})
+	}
+	r.result.DecodeV9 = middle(ns[exporter.NetFlow9])
+	r.result.DecodeIPFIX = middle(ns[exporter.IPFIX])
+	r.result.DecodeV5 = middle(ns[exporter.NetFlow5])
+	r.result.DecodeAllocs = middle(allocs)
+	return nil
 }
 
 // decodeOnce returns the nanoseconds per flow record and the allocations per

@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"syscall"
-
-	"golang.org/x/time/rate"
 
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -28,8 +25,6 @@ type filler struct {
 	turn     int // router
 	// renews gives the packets new hosts whenever all were sent.
 	renews bool
-	// tolerant goes on when nobody listens: what is sent then counts as sent.
-	tolerant bool
 
 	sent          uint64 // packets of all kinds
 	flows, counts uint64 // flow records in them, and the packets these count
@@ -38,10 +33,10 @@ type filler struct {
 // newFiller opens the routers' sockets. Packets that are sent joined go through
 // the kernel as one until somebody wants them apart, as those do that a network
 // card's driver joins at high rates.
-func newFiller(target netip.AddrPort, p *packets, pace *rate.Limiter, joined bool) (*filler, error) {
+func newFiller(target netip.AddrPort, p *packets, joined bool) (*filler, error) {
 	f := &filler{packets: p}
 	for i := range exporters {
-		s, err := exporter.OpenSender(exporter.SenderConfig{Target: target, Segment: joined, Pace: pace,
+		s, err := exporter.OpenSender(exporter.SenderConfig{Target: target, Segment: joined,
 			Source: netip.AddrFrom4([4]byte{127, 0, 0, byte(2 + i)})})
 		if err != nil {
 			return nil, errors.Join(err, f.close())
@@ -65,7 +60,7 @@ func (f *filler) templates(ctx context.Context) error {
 	}
 	for i, s := range f.senders {
 		f.sequence[i] += f.setSequence(f.template, f.sequence[i], false)
-		if err := f.excuse(errors.Join(s.Send(ctx, f.template), s.Flush(ctx))); err != nil {
+		if err := errors.Join(s.Send(ctx, f.template), s.Flush(ctx)); err != nil {
 			return err
 		}
 		f.sent++
@@ -80,7 +75,7 @@ func (f *filler) fill(ctx context.Context, n int) error {
 		for range k {
 			b := f.data[f.next]
 			f.sequence[f.turn] += f.setSequence(b, f.sequence[f.turn], true)
-			if err := f.excuse(s.Send(ctx, b)); err != nil {
+			if err := s.Send(ctx, b); err != nil {
 				return err
 			}
 			f.flows += uint64(f.perPacket)
@@ -92,7 +87,7 @@ func (f *filler) fill(ctx context.Context, n int) error {
 				}
 			}
 		}
-		if err := f.excuse(s.Flush(ctx)); err != nil {
+		if err := s.Flush(ctx); err != nil {
 			return err
 		}
 		f.sent += uint64(k)
@@ -100,11 +95,4 @@ func (f *filler) fill(ctx context.Context, n int) error {
 		n -= k
 	}
 	return nil
-}
-
-func (f *filler) excuse(err error) error {
-	if f.tolerant && errors.Is(err, syscall.ECONNREFUSED) {
-		return nil
-	}
-	return err
 }

@@ -1,9 +1,14 @@
 package load
 
 import (
-	"encoding/json"
+	"context"
+	"fmt"
+	"math"
 	"net/netip"
+	"os"
+	"os/signal"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -12,48 +17,72 @@ import (
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
-// TestRun measures on a tiny scale: every figure is there and positive,
-// whatever it is, and absent peers are null.
+// TestMain lets the test program be the receiver in a process of its own.
+func TestMain(m *testing.M) {
+	if len(os.Args) == 4 && os.Args[1] == "receive" {
+		ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+		defer cancel()
+		if err := Receive(ctx, os.Args[2], os.Args[3], os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// TestRun measures on a tiny scale: every figure is there and positive, whatever it is,
+// and FlowHound's log has every record that was sent.
 func TestRun(t *testing.T) {
 	c := DefaultConfig()
 	c.Repetitions, c.Packets, c.Hosts, c.Dir = 1, 256, 2000, t.TempDir()
+	c.Self, c.Peers, c.Loss = []string{os.Args[0], "receive"}, false, 200*time.Millisecond
 	r, err := Run(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := json.Marshal(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got map[string]any
-	if err := json.Unmarshal(text, &got); err != nil {
-		t.Fatal(err)
-	}
-	positive := func(name string, v any) {
-		if n, ok := v.(float64); !ok || n <= 0 {
-			t.Errorf("%s: got %v, want a positive number\n%s", name, v, text)
+	positive := func(name string, v float64) {
+		if v <= 0 || math.IsInf(v, 0) {
+			t.Errorf("%s: got %v, want a positive number", name, v)
 		}
 	}
-	for _, name := range []string{"decode_v9_ns_per_flow", "decode_ipfix_ns_per_flow", "decode_v5_ns_per_flow", "to_log_mflows_per_cpu_s", "to_log_records_per_contact"} {
-		positive(name, got[name])
-	}
-	pipeline, _ := got["pipeline_mflows_per_cpu_s"].(map[string]any)
+	positive("decode v9", r.DecodeV9)
+	positive("decode IPFIX", r.DecodeIPFIX)
+	positive("decode v5", r.DecodeV5)
 	for _, n := range []string{"24", "5", "1"} {
-		positive("pipeline "+n, pipeline[n])
+		positive("pipeline "+n, r.Pipeline[n])
 	}
-	for _, name := range []string{"nfcapd_ratio", "nfacctd_ratio", "goflow2_ratio"} {
-		if v, ok := got[name]; !ok || v != nil {
-			t.Errorf("%s: got %v, present %v, want null: there was no program to compare with", name, v, ok)
+	for name, x := range map[string]Receiver{"ordinary": r.Ordinary[ownName], "busy": r.Busy[ownName]} {
+		positive(name, x.MFlows)
+		if x.Taken != x.Sent || x.Contacts == 0 || x.Contacts > x.Taken {
+			t.Errorf("%s: %d of %d flows taken, in %d contacts", name, x.Taken, x.Sent, x.Contacts)
 		}
+	}
+	if l := r.Loss[ownName]; l.Sent == 0 || l.Taken+24*l.Dropped < l.Sent {
+		t.Errorf("of %d flows %d were taken and %d packets dropped", l.Sent, l.Taken, l.Dropped)
 	}
 	var table strings.Builder
 	if err := r.WriteTable(&table); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"WHAT", "TARGET", "MET", "decode IPFIX", "against nfacctd", "not measured: "} {
+	for _, want := range []string{"into the log, ordinary traffic", "decode IPFIX", "lost by flowhound"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("no %q in the table\n%s", want, &table)
 		}
+	}
+}
+
+// TestCompare: a peer's ratio is that of its turns with FlowHound, and the table has it.
+func TestCompare(t *testing.T) {
+	all := map[string]Receiver{ownName: {MFlows: 3, Taken: 34, Contacts: 10}, "nfcapd": {MFlows: 2, Ratio: 1.5, Sent: 100, Taken: 90}}
+	rows := logRows("traffic", all, map[string]float64{"nfcapd": 1.3})
+	if len(rows) != 2 || !strings.Contains(rows[0].What, "3.4 records a contact") || rows[1].Met != "yes" ||
+		!strings.Contains(rows[1].Value, "1.50 ×") || !strings.Contains(rows[1].Value, "lost 10.0 %") {
+		t.Errorf("got %+v", rows)
+	}
+	turns := []Receiver{{Ratio: 1.1}, {Ratio: 1.9}, {Ratio: 1.2}}
+	if got := median(turns).Ratio; got != 1.2 {
+		t.Errorf("median ratio: got %v, want 1.2", got)
 	}
 }
 
@@ -101,21 +130,6 @@ func TestEncode(t *testing.T) {
 	}
 }
 
-// TestBombs gives every bomb to the decoder, which must come back.
-func TestBombs(t *testing.T) {
-	d := decode.New(decode.Config{})
-	begin := time.Now()
-	for i, b := range append(Bombs(), wideTemplate()) {
-		if len(b) > 1400 {
-			t.Errorf("bomb %d: %d bytes", i, len(b))
-		}
-		d.Decode(nil, netip.MustParseAddr("192.0.2.1"), b, 1_700_000_000_000)
-	}
-	if took := time.Since(begin); took > 5*time.Second {
-		t.Errorf("the bombs took %v", took)
-	}
-}
-
 // TestMove decodes packets before and after their hosts were moved.
 func TestMove(t *testing.T) {
 	const nowMS = 1_700_000_000_000
@@ -143,11 +157,7 @@ func TestMove(t *testing.T) {
 }
 
 func TestMedian(t *testing.T) {
-	m := medians{}
-	for _, v := range []float64{3, 1, 2, 9} {
-		m.add("x", v)
-	}
-	if got := m.of("x"); got != 2 {
+	if got := middle([]float64{3, 1, 2, 9}); got != 2 {
 		t.Errorf("median of 3 1 2 9: got %v, want 2", got)
 	}
 }

@@ -24,35 +24,28 @@ type Result struct {
 	// The same of packets that the kernel joined before it handed them over.
 	Joined map[string]float64 `json:"pipeline_joined_mflows_per_cpu_s"`
 
-	// The same through to the log: the whole process's CPU time.
-	ToLog        float64 `json:"to_log_mflows_per_cpu_s"`
-	ToLogRecords float64 `json:"to_log_records_per_contact"`
+	// Ordinary and Busy are what each collector that is there took of an ISP's
+	// traffic, 24 v9 records a packet, by its name. Busy pairs of hosts have many
+	// records a contact; ordinary ones have few.
+	Ordinary map[string]Receiver `json:"ordinary"`
+	Busy     map[string]Receiver `json:"busy"`
 
-	// How many times more v9 records, 24 a packet, FlowHound takes into its
-	// log per CPU-second than a peer; nil where the peer is not there.
-	Nfcapd  *float64 `json:"nfcapd_ratio"`
-	Nfacctd *float64 `json:"nfacctd_ratio"`
-	Goflow2 *float64 `json:"goflow2_ratio"`
-	// Receivers are the figures that the ratios are made of, by name.
-	Receivers map[string]*Receiver `json:"receivers"`
-
-	Loss    *Loss    `json:"loss,omitempty"`
-	Restart *Restart `json:"restart,omitempty"`
-	Sources *Sources `json:"sources,omitempty"`
+	Loss map[string]Loss `json:"loss,omitempty"` // by name
 }
 
 // Receiver is what one collector did with the traffic.
 type Receiver struct {
-	MFlows float64 `json:"mflows_per_cpu_s"` // records taken per CPU-second of its processes
-	Sent   uint64  `json:"flows_sent"`       // in the median repetition
-	Taken  uint64  `json:"flows_taken"`      // of those, by its own account
-	Reason string  `json:"absent,omitempty"` // why it was not measured
+	MFlows   float64 `json:"mflows_per_cpu_s"` // records taken per CPU-second of its processes
+	Ratio    float64 `json:"ratio"`            // how many times more FlowHound took in the same turn
+	Sent     uint64  `json:"flows_sent"`
+	Taken    uint64  `json:"flows_taken"`        // of those, by its own account
+	Contacts uint64  `json:"contacts,omitempty"` // that FlowHound made of them
 }
 
 func newResult() *Result {
 	return &Result{
 		Machine:  report.ThisMachine(),
-		Pipeline: map[string]float64{}, Joined: map[string]float64{}, Receivers: map[string]*Receiver{},
+		Pipeline: map[string]float64{}, Joined: map[string]float64{},
 	}
 }
 
@@ -64,47 +57,43 @@ func (r Result) rows() []report.Row {
 		x.Value += fmt.Sprintf(", %.1f ns/flow", ns)
 		return x
 	}
-	rows := []report.Row{
+	rows := logRows("ordinary traffic", r.Ordinary, map[string]float64{"nfcapd": 1.3, "nfacctd": 10, "goflow2": 30})
+	rows = append(rows, logRows("busy pairs of hosts", r.Busy, map[string]float64{"nfcapd": 1.8})...)
+	rows = append(rows,
 		decode("decode v9, 24 records a packet", r.DecodeV9, 40),
 		decode("decode IPFIX, 24 records a packet", r.DecodeIPFIX, 40),
 		decode("decode v5, 30 records a packet", r.DecodeV5, 200),
-		report.AtMost("allocations of the decoder", r.DecodeAllocs, 0, "%.0f", " per packet"),
-	}
+		report.AtMost("allocations of the decoder", r.DecodeAllocs, 0, "%.0f", " per packet"))
 	for i, want := range []float64{8, 3.5, .85} {
 		n := key(perPackets[i])
 		x := report.AtLeast("receive + decode + contacts, "+n+" records a packet", r.Pipeline[n], want, rates, mflows)
 		x.Value += fmt.Sprintf(", %.2f of joined packets", r.Joined[n])
 		rows = append(rows, x)
 	}
-	rows = append(rows, report.AtLeast(fmt.Sprintf("to the log, 24 records a packet, %.1f a contact", r.ToLogRecords), r.ToLog, 5, rates, mflows))
-	for _, p := range []struct {
-		name  string
-		ratio *float64
-		want  float64
-	}{{"nfcapd", r.Nfcapd, 1.5}, {"nfacctd", r.Nfacctd, 10}, {"goflow2", r.Goflow2, 30}} {
-		rows = append(rows, r.peerRow(p.name, p.ratio, p.want))
-	}
-	rows = append(rows, r.Loss.rows()...)
-	rows = append(rows, r.Restart.rows()...)
-	return append(rows, r.Sources.rows()...)
+	return append(rows, lossRows(r.Loss)...)
 }
 
-func (r Result) peerRow(name string, ratio *float64, want float64) report.Row {
-	what := "to the log against " + name
-	if ratio == nil {
-		reason := ""
-		if x := r.Receivers[name]; x != nil {
-			reason = ": " + x.Reason
+// logRows compares what FlowHound took into its log with what its peers took.
+func logRows(traffic string, all map[string]Receiver, targets map[string]float64) (rows []report.Row) {
+	own, ok := all[ownName]
+	if !ok {
+		return nil
+	}
+	rows = append(rows, report.Row{What: fmt.Sprintf("into the log, %s, %.1f records a contact", traffic, float64(own.Taken)/float64(own.Contacts)),
+		Value: fmt.Sprintf("%.2f Mflows/CPU-s", own.MFlows)})
+	for _, p := range peers {
+		peer, ok := all[p.name]
+		if !ok {
+			continue
 		}
-		return report.Row{What: what, Value: "not measured" + reason, Target: fmt.Sprintf("≥ %g×", want), Met: "-"}
+		x := report.AtLeast("… against "+p.name, peer.Ratio, targets[p.name], "%.2f", " ×")
+		x.Value += fmt.Sprintf(", which took %.2f Mflows/CPU-s", peer.MFlows)
+		if peer.Taken < peer.Sent {
+			x.Value += fmt.Sprintf(" and lost %.1f %%", 100*float64(peer.Sent-peer.Taken)/float64(peer.Sent))
+		}
+		rows = append(rows, x)
 	}
-	x := report.AtLeast(what, *ratio, want, "%.1f", "×")
-	own, peer := r.Receivers[ownName], r.Receivers[name]
-	x.Value += fmt.Sprintf(": %.2f to %.2f%s", own.MFlows, peer.MFlows, " Mflows/CPU-s")
-	if peer.Taken < peer.Sent {
-		x.Value += fmt.Sprintf(", it lost %.1f %%", 100*float64(peer.Sent-peer.Taken)/float64(peer.Sent))
-	}
-	return x
+	return rows
 }
 
 // WriteTable writes the figures beside their targets, for a person.

@@ -7,8 +7,22 @@ import (
 	"unicode/utf8"
 )
 
-// Markdown writes a table in Markdown, whose first line has the names of its columns.
-func Markdown(w io.Writer, table [][]string) error {
+// Markdown writes tables in Markdown, which people read as well, with an empty line between
+// two. The first line of a table has the names of its columns.
+func Markdown(w io.Writer, tables ...[][]string) error {
+	for i, table := range tables {
+		text := markdown(table)
+		if i > 0 {
+			text = "\n" + text
+		}
+		if _, err := io.WriteString(w, text); err != nil {
+			return fmt.Errorf("write table: %w", err)
+		}
+	}
+	return nil
+}
+
+func markdown(table [][]string) string {
 	widths := make([]int, len(table[0]))
 	for _, cells := range table {
 		for i, text := range cells {
@@ -27,8 +41,5 @@ func Markdown(w io.Writer, table [][]string) error {
 	for _, cells := range table[1:] {
 		write(cells, " ")
 	}
-	if _, err := io.WriteString(w, b.String()); err != nil {
-		return fmt.Errorf("write table: %w", err)
-	}
-	return nil
+	return b.String()
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"text/tabwriter"
 )
 
 // Row is a figure: what was measured, how much, how much is wanted, and whether
@@ -33,21 +32,17 @@ func Met(is bool) string {
 	return "no"
 }
 
-// Write writes a table of rows for a person, and a last line.
+// Write writes a table of rows, and below it what else there is to say.
 func Write(w io.Writer, rows []Row, last string) error {
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(t, "WHAT\tVALUE\tTARGET\tMET") // an error comes again at the flush
+	table := [][]string{{"what", "value", "target", "met"}}
 	for _, r := range rows {
-		_, _ = fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", r.What, r.Value, r.Target, r.Met)
+		table = append(table, []string{r.What, r.Value, r.Target, r.Met})
 	}
-	err := t.Flush()
-	if err == nil {
-		_, err = fmt.Fprintf(w, "\n%s\n", last)
+	if err := Markdown(w, table); err != nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("write result: %w", err)
-	}
-	return nil
+	_, err := fmt.Fprintf(w, "\n%s\n", last)
+	return err
 }
 
 // Machine is where figures were measured.

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -86,17 +85,10 @@ func (r *ring) compare(ctx context.Context, n *traffic.Network, line *Line) erro
 	return nil
 }
 
-// cpu returns the CPU time of all processes in seconds, as their metrics tell it.
-func (r *ring) cpu(ctx context.Context) (total float64) {
+// cpu returns the CPU time of all processes in seconds.
+func (r *ring) cpu() (total float64) {
 	for _, m := range r.members {
-		b, err := m.read(ctx, "/metrics")
-		if err != nil {
-			continue
-		}
-		_, text, _ := strings.Cut(string(b), "\nprocess_cpu_seconds_total ")
-		text, _, _ = strings.Cut(text, "\n")
-		seconds, _ := strconv.ParseFloat(text, 64)
-		total += seconds
+		total += m.CPU().Seconds()
 	}
 	return total
 }

@@ -33,7 +33,7 @@ func TestBoxes(t *testing.T) {
 	both := trial{Config: c, traffic: n, ring: boxes, alone: alone, slice: fedSlice}
 	for _, m := range boxes.members {
 		begun := time.Now()
-		m.kill()
+		m.Kill()
 		if err := boxes.rank(t.Context(), n, both.slice); err != nil {
 			t.Fatalf("%s killed: %v", m.name, err)
 		}

@@ -42,7 +42,7 @@ func (m *member) fillDisk() (mend func() error, err error) {
 func (m *member) failSync() (mend func() error, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cmd := exec.CommandContext(ctx, "strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fsync,fdatasync",
-		"-e", "inject=fsync,fdatasync:error=EIO", "-p", strconv.Itoa(m.cmd.Process.Pid))
+		"-e", "inject=fsync,fdatasync:error=EIO", "-p", strconv.Itoa(m.PID()))
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it leaves the member as it was
 	cmd.WaitDelay = 5 * time.Second
 	return func() error {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 // fault is something that goes wrong with a member, and is mended later.
@@ -25,18 +27,18 @@ var kinds = []struct {
 	begin func(r *ring, f fault) (mend func() error, err error)
 }{
 	{"%[1]s is killed", func(r *ring, f fault) (func() error, error) {
-		r.members[f.on].kill()
+		r.members[f.on].Kill()
 		return r.members[f.on].restart, nil
 	}},
 	{"%[1]s ends and is started anew", func(r *ring, f fault) (func() error, error) {
-		return r.members[f.on].restart, r.members[f.on].signal(syscall.SIGTERM)
+		return r.members[f.on].restart, r.members[f.on].Signal(syscall.SIGTERM)
 	}},
 	{"%[1]s is stopped", func(r *ring, f fault) (func() error, error) {
-		return func() error { return r.members[f.on].signal(syscall.SIGCONT) }, r.members[f.on].signal(syscall.SIGSTOP)
+		return func() error { return r.members[f.on].Signal(syscall.SIGCONT) }, r.members[f.on].Signal(syscall.SIGSTOP)
 	}},
 	{"%[1]s and the others are started anew, one after the other", func(r *ring, f fault) (func() error, error) {
 		for _, m := range r.members {
-			if err := m.signal(syscall.SIGTERM); err != nil {
+			if err := m.Signal(syscall.SIGTERM); err != nil {
 				return nil, err
 			}
 			time.Sleep(f.lasts / time.Duration(len(r.members)))
@@ -54,22 +56,22 @@ var kinds = []struct {
 	}},
 	{"%[1]s is killed and its newest snapshot damaged", func(r *ring, f fault) (func() error, error) {
 		m := r.members[f.on]
-		m.kill()
-		return func() error { m.kill(); return m.start("--rebuild") }, m.damageSnapshot()
+		m.Kill()
+		return func() error { m.Kill(); return m.start("--rebuild") }, m.damageSnapshot()
 	}},
 	{"%[1]s has a clock that says 1970", func(r *ring, f fault) (func() error, error) {
 		stopped := r.members[f.on].state + clockStopped
 		return func() error { return os.RemoveAll(stopped) }, os.WriteFile(stopped, nil, 0o600)
 	}},
 	{"%s does not reach %s", func(r *ring, f fault) (func() error, error) {
-		return r.network.lose(f.on, f.other)
+		return r.network.Lose(f.on, f.other)
 	}},
 	{"%s and %s do not reach each other", func(r *ring, f fault) (func() error, error) {
-		there, err := r.network.lose(f.on, f.other)
+		there, err := r.network.Lose(f.on, f.other)
 		if err != nil {
 			return nil, err
 		}
-		back, err := r.network.lose(f.other, f.on)
+		back, err := r.network.Lose(f.other, f.on)
 		return func() error { return errors.Join(there(), back()) }, err
 	}},
 }
@@ -104,10 +106,8 @@ func (r *ring) suffer(ctx context.Context, faults []fault, ranked <-chan struct{
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	begun := time.Now()
 	for _, s := range steps {
-		select {
-		case <-time.After(time.Until(begun.Add(s.at))):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := again.Sleep(ctx, time.Until(begun.Add(s.at))); err != nil {
+			return err
 		}
 		if err := s.do(); err != nil {
 			return err

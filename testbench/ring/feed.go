@@ -106,7 +106,7 @@ func (r *ring) feed(ctx context.Context, n *traffic.Network, slice flow.Slice) e
 // write returns when the log has a flush.
 func (c *collector) write(ctx context.Context, f *publish.Flush) error {
 	written := make(chan bool, 1)
-	f.Done = func(ok bool) { written <- ok }
+	f.Waiting = append(f.Waiting, func(ok bool) { written <- ok })
 	c.publisher.Push(f)
 	select {
 	case <-written:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"maps"
@@ -18,6 +19,7 @@ import (
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench"
+	"github.com/flowhound/flowhound/testbench/report"
 )
 
 // Outage is what became of the contacts that a POP's collector wrote while the log of
@@ -28,6 +30,14 @@ type Outage struct {
 	Lost      uint64  `json:"lost"`    // contacts that did not arrive as they were sent
 	Doubled   uint64  `json:"doubled"` // contacts that arrived though none was missing
 	Seconds   float64 `json:"seconds"` // from the log's return until all was there
+}
+
+// WriteTable writes the outage as a line.
+func (o Outage) WriteTable(w io.Writer) error {
+	return report.Markdown(w, [][]string{
+		{"megabytes", "contacts", "lost", "doubled", "seconds", "MB/s"},
+		{fmt.Sprintf("%.0f", o.Megabytes), fmt.Sprint(o.Contacts), fmt.Sprint(o.Lost), fmt.Sprint(o.Doubled), fmt.Sprintf("%.1f", o.Seconds), fmt.Sprintf("%.0f", o.Megabytes/o.Seconds)},
+	})
 }
 
 // flushContacts fill some 10 MB: what a large POP writes in a second.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/flowhound/flowhound/internal/app"
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 )
 
 // clockStopped is the end of the name of a file beside a member's state directory. While

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -47,6 +48,18 @@ type Line struct {
 	Seconds        float64 `json:"seconds"`
 }
 
+// Lines are those of rings of several sizes.
+type Lines []Line
+
+// WriteTable writes the lines, of each hash the beginning.
+func (lines Lines) WriteTable(w io.Writer) error {
+	table := [][]string{{"nodes", "scores", "cases", "found", "accused", "superstep bytes", "cpu seconds"}}
+	for _, l := range lines {
+		table = append(table, []string{fmt.Sprint(l.Nodes), l.Scores[:16], l.Cases[:16], fmt.Sprint(l.Found), fmt.Sprint(l.Accused), fmt.Sprint(l.SuperstepBytes), fmt.Sprintf("%.1f", l.CPUSeconds)})
+	}
+	return report.Markdown(w, table)
+}
+
 // Validate reports what no ring can be measured with.
 func (c Config) Validate() error {
 	for _, n := range c.Nodes {
@@ -54,27 +67,16 @@ func (c Config) Validate() error {
 			return fmt.Errorf("%d nodes: want 1 to 64", n)
 		}
 	}
-	_, err := c.background()
-	return err
-}
-
-// background returns what the network is drawn from.
-func (c Config) background() (traffic.Config, error) {
-	cfg, err := traffic.Background("isp", c.Hosts)
-	if err != nil {
-		return cfg, err
-	}
-	cfg = cfg.Infect(c.Botnet, 0.01)
-	return cfg, cfg.Validate()
+	return nil
 }
 
 // draw returns the network whose contacts are ranked.
 func (c Config) draw() (*traffic.Network, error) {
-	cfg, err := c.background()
+	cfg, err := traffic.Background("isp", c.Hosts)
 	if err != nil {
 		return nil, err
 	}
-	return traffic.Generate(cfg, c.Seed)
+	return traffic.Generate(cfg.Infect(c.Botnet, 0.01), c.Seed)
 }
 
 // Run measures a ring of each size and calls each with its line.
@@ -107,13 +109,13 @@ func (c Config) measure(ctx context.Context, n *traffic.Network, nodes int) (lin
 		return line, err
 	}
 	defer r.stop()
-	begun, before := time.Now(), r.cpu(ctx)
+	begun, before := time.Now(), r.cpu()
 	if err := r.feed(ctx, n, fedSlice); err != nil {
 		return line, err
 	}
 	if err := r.await(ctx, fedSlice); err != nil {
 		return line, err
 	}
-	line = Line{Nodes: nodes, Seconds: time.Since(begun).Seconds(), CPUSeconds: r.cpu(ctx) - before}
+	line = Line{Nodes: nodes, Seconds: time.Since(begun).Seconds(), CPUSeconds: r.cpu() - before}
 	return line, r.answers(ctx, n, &line)
 }

@@ -82,7 +82,7 @@ func TestThreeProcesses(t *testing.T) {
 		"three": {nothing, nothing},
 		"one started anew": {
 			func(r *ring) {
-				r.members[2].kill()
+				r.members[2].Kill()
 				if err := r.members[2].start(); err != nil {
 					t.Fatal(err)
 				}
@@ -93,12 +93,12 @@ func TestThreeProcesses(t *testing.T) {
 		"one stopped": {
 			func(r *ring) {
 				stopped = r.members[2]
-				t.Cleanup(stopped.kill)
-				_ = stopped.cmd.Process.Signal(syscall.SIGSTOP)
+				t.Cleanup(stopped.Kill)
+				_ = stopped.Signal(syscall.SIGSTOP)
 				r.members = r.members[:2]
 			},
 			func(r *ring) {
-				_ = stopped.cmd.Process.Signal(syscall.SIGCONT)
+				_ = stopped.Signal(syscall.SIGCONT)
 				r.members = append(r.members, stopped)
 				if err := r.meet(t.Context()); err != nil {
 					t.Fatal(err)

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/namespace"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -24,24 +26,24 @@ type Round struct {
 
 // Faults disturbs a ring of three, with as many faults as it is told, which follow from
 // the seed. After each round of them the members must have the answers of a detector
-// that is alone and had no fault. It must run as [Isolated] does it.
+// that is alone and had no fault. It must run as [namespace.Isolated] does it.
 func Faults(ctx context.Context, c Config, faults int, each func(Round) error) (err error) {
 	t := trial{Config: c, slice: fedSlice}
+	if t.traffic, err = c.draw(); err != nil {
+		return err
+	}
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%w\nthe same faults again: testbench ring --faults %d --hosts %d --botnet %s --longest %v --seed %d --boxes=%t", err, faults, t.Hosts, t.Botnet, t.Longest, t.Seed, t.Boxes)
 		}
 	}()
-	if t.traffic, err = c.draw(); err != nil {
-		return err
-	}
 	dir, err := os.MkdirTemp("", "flowhound-ring-")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	var wires network
-	defer wires.stop()
+	var wires namespace.Network
+	defer wires.Stop()
 	if t.ring, err = start(ctx, c, dir+"/ring", 3, &wires); err != nil {
 		return err
 	}
@@ -148,10 +150,8 @@ func (r *ring) awaitSome(ctx context.Context, s flow.Slice, some int) error {
 		if have >= some {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%d members have ranked slice %d, want %d: %w", have, s, some, ctx.Err())
-		case <-time.After(20 * time.Millisecond):
+		if err := again.Sleep(ctx, 20*time.Millisecond); err != nil {
+			return fmt.Errorf("%d members have ranked slice %d, want %d: %w", have, s, some, err)
 		}
 	}
 }

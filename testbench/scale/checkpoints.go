@@ -13,6 +13,7 @@ import (
 	"github.com/flowhound/flowhound/detector/state"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // checkpoints measures for how long a detector that has all shards does not read the log
@@ -31,10 +32,10 @@ func (m *rankRun) checkpoints(ctx context.Context) (err error) {
 	}
 	defer l.Close()
 	s := state.New(state.Config{
-		Dir: dir, Store: l, Slice: genSliceMS * time.Millisecond, Window: genWindow, Every: 6,
+		Dir: dir, Store: l, Share: true, Slice: genSliceMS * time.Millisecond, Window: genWindow, Every: 6,
 		Graph: graph.DefaultConfig(), Log: ingest.Config{Ahead: genWindow},
 	}, quiet, func(wire.Close) {})
-	if err := s.Recover(0, nil); err != nil {
+	if err := s.Recover(0, flow.AllShards()); err != nil {
 		return err
 	}
 	s.Graph = m.graph

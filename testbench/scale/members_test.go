@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Members do each superstep together, and tell each other little but the values that
-// they mirror.
+// Members do each superstep together, and tell each other less than half of the ranks that
+// they need of each other's hosts.
 func TestMembers(t *testing.T) {
 	c := MembersConfig{Links: []int{200_000}, Members: []int{1, 3}, Seed: 1, Repetitions: 3, Progress: io.Discard}
 	results, err := Members(t.Context(), c)
@@ -15,10 +15,10 @@ func TestMembers(t *testing.T) {
 		t.Fatal(err)
 	}
 	one, three := results[0], results[1]
-	if one.Bytes != 0 || one.CPUSeconds == 0 || one.ModelledSeconds != one.SlowestSeconds {
+	if one.Bytes != 0 || one.CPUSeconds == 0 || one.modelled(gigabit) != one.SlowestSeconds || one.ModelledSeconds != one.SlowestSeconds {
 		t.Errorf("one member: got %+v", one)
 	}
-	if three.Values < 20_000 || float64(three.Bytes) > 1.05*8*float64(three.Values) || three.SlowestSeconds > three.CPUSeconds {
+	if three.Values < 20_000 || float64(three.Bytes) > .5*8*float64(three.Values) || three.SlowestSeconds > three.CPUSeconds {
 		t.Errorf("three members: got %+v", three)
 	}
 	var plot strings.Builder

@@ -25,9 +25,9 @@ type RankResult struct {
 	BaselineSeconds        float64 `json:"baseline_superstep_seconds"`
 
 	// The most that the process ever held, per directed link and per host: graph,
-	// a view and an epoch for readers, the next ones and their scratch, and the
-	// generator. RankedBytes is without seeds, groups and what readers
-	// have of them; and the store alone.
+	// a view and an epoch for readers, the next ones and their scratch.
+	// RankedBytes is without groups and what readers have of them; and the store
+	// alone.
 	ResidentBytes     uint64  `json:"resident_bytes"`
 	BytesPerLink      float64 `json:"bytes_per_link"`
 	BytesPerHost      float64 `json:"bytes_per_host"`

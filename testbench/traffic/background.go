@@ -16,20 +16,20 @@ type drawing struct {
 }
 
 func newDrawing(c Config, first uint32, rng *rand.Rand, calls []Call) *drawing {
-	d := &drawing{c: c, rng: rng, calls: slices.Grow(calls, c.Links)}
-	d.hostRange = hostRange{first, uint32(c.Internal * float64(c.Hosts)), uint32(c.Hosts)}
-	servers := max(1, int(c.Servers*float64(d.hosts-d.subscribers)))
-	d.popular = newZipf(servers, c.ServerZipf)
+	d := &drawing{c: c, rng: rng, calls: slices.Grow(calls, c.links)}
+	d.hostRange = hostRange{first, uint32(c.internal * float64(c.Hosts)), uint32(c.Hosts)}
+	servers := max(1, int(c.servers*float64(d.hosts-d.subscribers)))
+	d.popular = newZipf(servers, c.serverZipf)
 	return d
 }
 
 // background draws everything but the botnet.
 func (d *drawing) background() {
-	forward := float64(d.c.Links) / (1 + d.c.Reply)
+	forward := float64(d.c.links) / (1 + d.c.reply)
 	d.clients()
-	d.inbound(int(d.c.Inbound * forward))
-	for range int(d.c.Transit * forward) {
-		d.call(d.external(), d.server(), Transit, d.c.Reply)
+	d.inbound(int(d.c.inbound * forward))
+	for range int(d.c.transit * forward) {
+		d.call(d.external(), d.server(), Transit, d.c.reply)
 	}
 	d.scans()
 	d.swarms()
@@ -54,12 +54,12 @@ func (d *drawing) server() uint32 {
 // clients lets every subscriber call servers by popularity, and others.
 func (d *drawing) clients() {
 	for s := d.first; s < d.first+d.subscribers; s++ {
-		for range d.c.Activity.draw(d.rng, d.c.Hosts) {
+		for range d.c.activity.draw(d.rng, d.c.Hosts) {
 			d.busy = append(d.busy, s)
-			if d.rng.Float64() < d.c.LongTail {
-				d.call(s, d.external(), Tail, d.c.Reply)
+			if d.rng.Float64() < d.c.longTail {
+				d.call(s, d.external(), Tail, d.c.reply)
 			} else {
-				d.call(s, d.server(), Web, d.c.Reply)
+				d.call(s, d.server(), Web, d.c.reply)
 			}
 		}
 	}
@@ -67,34 +67,34 @@ func (d *drawing) clients() {
 
 // inbound lets externals call the subscribers that run servers.
 func (d *drawing) inbound(n int) {
-	servers := sample(max(1, int(d.c.InternalServers*float64(d.subscribers))), d.subscriber)
-	popular := newZipf(len(servers), d.c.InternalZipf)
+	servers := sample(max(1, int(d.c.internalServers*float64(d.subscribers))), d.subscriber)
+	popular := newZipf(len(servers), d.c.internalZipf)
 	for range n {
-		d.call(d.external(), servers[popular.draw(d.rng)], Inbound, d.c.Reply)
+		d.call(d.external(), servers[popular.draw(d.rng)], Inbound, d.c.reply)
 	}
 }
 
 // scans lets a few externals probe subscribers one after the other.
 func (d *drawing) scans() {
-	for _, s := range sample(d.c.Scanners, d.external) {
-		for range d.c.Scan.draw(d.rng, d.c.Hosts) {
-			d.call(s, d.subscriber(), Scan, d.c.ScanReply)
+	for _, s := range sample(d.c.scanners, d.external) {
+		for range d.c.scan.draw(d.rng, d.c.Hosts) {
+			d.call(s, d.subscriber(), Scan, d.c.scanReply)
 		}
 	}
 }
 
 // swarms lets the subscribers that share files meet other members.
 func (d *drawing) swarms() {
-	if d.c.P2P == 0 || d.c.Swarms == 0 || d.c.MaxSwarms == 0 {
+	if d.c.p2p == 0 || d.c.swarms == 0 || d.c.maxSwarms == 0 {
 		return
 	}
-	pools := make([][]uint32, d.c.Swarms)
+	pools := make([][]uint32, d.c.swarms)
 	for i := range pools {
-		pools[i] = sample(d.c.Swarm.draw(d.rng, d.c.Hosts/4), d.member)
+		pools[i] = sample(d.c.swarm.draw(d.rng, d.c.Hosts/4), d.member)
 	}
-	for _, s := range sample(int(d.c.P2P*float64(d.subscribers)), d.subscriber) {
-		joined := 1 + d.rng.IntN(d.c.MaxSwarms)
-		contacts := d.c.SwarmContacts.draw(d.rng, d.c.Hosts)
+	for _, s := range sample(int(d.c.p2p*float64(d.subscribers)), d.subscriber) {
+		joined := 1 + d.rng.IntN(d.c.maxSwarms)
+		contacts := d.c.swarmContacts.draw(d.rng, d.c.Hosts)
 		for range joined {
 			d.join(s, pools[d.rng.IntN(len(pools))], (contacts+joined-1)/joined)
 		}
@@ -102,7 +102,7 @@ func (d *drawing) swarms() {
 }
 
 func (d *drawing) member() uint32 {
-	if d.rng.Float64() < d.c.SwarmInternal {
+	if d.rng.Float64() < d.c.swarmInternal {
 		return d.subscriber()
 	}
 	return d.external()
@@ -113,10 +113,10 @@ func (d *drawing) join(s uint32, pool []uint32, n int) {
 	for i := range min(n, len(pool)) { // a shuffle's first n steps choose n members
 		j := i + d.rng.IntN(len(pool)-i)
 		pool[i], pool[j] = pool[j], pool[i]
-		if d.rng.Float64() < d.c.SwarmIncoming {
-			d.call(pool[i], s, Share, d.c.Reply)
+		if d.rng.Float64() < d.c.swarmIncoming {
+			d.call(pool[i], s, Share, d.c.reply)
 		} else {
-			d.call(s, pool[i], Share, d.c.Reply)
+			d.call(s, pool[i], Share, d.c.reply)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func (d *drawing) reachAll() {
 	}
 	for v := d.subscribers; v < d.hosts; v++ {
 		if !seen[v] {
-			d.call(d.busy[d.rng.IntN(len(d.busy))], d.first+v, Tail, d.c.Reply)
+			d.call(d.busy[d.rng.IntN(len(d.busy))], d.first+v, Tail, d.c.reply)
 		}
 	}
 }

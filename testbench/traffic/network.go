@@ -122,15 +122,6 @@ func (n *Network) Links() (src, dst []uint32) {
 	return src, dst
 }
 
-// Truth returns for each host whether it is a bot.
-func (n *Network) Truth() []bool {
-	t := make([]bool, n.Config.Hosts)
-	for _, b := range n.Bots {
-		t[b] = true
-	}
-	return t
-}
-
 // Subscriber reports whether a host is the ISP's.
 func (n *Network) Subscriber(host uint32) bool {
 	r := n.family(host)
@@ -154,7 +145,7 @@ func (d *drawing) infect(bots []uint32) error {
 		return fmt.Errorf("traffic: %w", err)
 	}
 	for _, l := range o.Links {
-		d.call(bots[l.From], bots[l.To], Overlay, d.c.BotnetReply)
+		d.call(bots[l.From], bots[l.To], Overlay, d.c.botnetReply)
 	}
 	return nil
 }

@@ -116,14 +116,14 @@ func TestBotnetIsInside(t *testing.T) {
 	if len(n.Bots) != 200 || !slices.IsSorted(n.Bots) || len(slices.Compact(slices.Clone(n.Bots))) != 200 {
 		t.Fatalf("bots: got %d, want 200 different ones in order", len(n.Bots))
 	}
-	bot, overlay, answered := n.Truth(), 0, 0
+	overlay, answered := 0, 0
 	for _, call := range n.Calls {
 		if call.Kind == Overlay {
 			overlay++
 			if call.Answered {
 				answered++
 			}
-			if !bot[call.Client] || !bot[call.Server] {
+			if !slices.Contains(n.Bots, call.Client) || !slices.Contains(n.Bots, call.Server) {
 				t.Fatalf("overlay call %v has an end that is no bot", call)
 			}
 		}
@@ -230,12 +230,10 @@ func TestValidateRefuses(t *testing.T) {
 		}
 	}
 	f(func(c *Config) { c.Hosts = 10 })
-	f(func(c *Config) { c.Reply = 1.5 })
-	f(func(c *Config) { c.Internal = 0 })
-	f(func(c *Config) { c.Activity.Min = 0 })
 	f(func(c *Config) { c.IPv6 = .01 })
-	f(func(c *Config) { c.Flows = 0 })
+	f(func(c *Config) { c.IPv6 = 1.5 })
 	f(func(c *Config) { c.Bots = -1 })
+	f(func(c *Config) { c.Bots = 20_001 })
 	f(func(c *Config) { c.Botnet, c.Bots = "ring", 50 })
 	if _, err := Background("lan", 20_000); err == nil {
 		t.Error("unknown background: no error")
@@ -244,7 +242,7 @@ func TestValidateRefuses(t *testing.T) {
 
 // The mean of a Pareto draw capped at m is min·(α − (min/m)^(α−1))/(α−1).
 func TestParetoMean(t *testing.T) {
-	p, rng := Pareto{1000, 1.5, 50_000}, rand.New(rand.NewPCG(1, 2))
+	p, rng := pareto{1000, 1.5, 50_000}, rand.New(rand.NewPCG(1, 2))
 	sum := 0.0
 	const draws = 200_000
 	for range draws {

@@ -20,6 +20,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/flowhound/flowhound/internal/again"
 )
 
 const (
@@ -78,8 +80,8 @@ type Consumer struct {
 	round    uint64 // of rewinds
 	stats    Stats
 
-	logging sync.Mutex // guards logged; the client logs with locks of its own held
-	logged  time.Time
+	logging sync.Mutex // guards warning; the client logs with locks of its own held
+	warning *again.Seldom
 }
 
 // Open checks the settings and files of a consumer. Brokers are looked for when it
@@ -88,7 +90,7 @@ func Open(cfg Config, log *slog.Logger) (*Consumer, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	c := &Consumer{cfg: cfg, logger: log}
+	c := &Consumer{cfg: cfg, logger: log, warning: again.Every(logEvery)}
 	way, err := cfg.way()
 	if err != nil {
 		return nil, err
@@ -277,8 +279,7 @@ func (c *Consumer) count(f func(*Stats)) {
 func (c *Consumer) log(message string, err error) {
 	c.logging.Lock()
 	defer c.logging.Unlock()
-	if time.Since(c.logged) >= logEvery {
-		c.logged = time.Now()
+	if c.warning.Due() {
 		c.logger.Warn(message, "topic", c.cfg.Topic, "group", c.cfg.Group, "err", err)
 	}
 }

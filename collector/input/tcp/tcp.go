@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/certificate"
 )
 
@@ -227,7 +228,7 @@ func (s *Server) Forgotten(id uint64) {
 
 // accept takes connections until the listener is closed.
 func (s *Server) accept(ctx context.Context, l net.Listener) {
-	var logged time.Time
+	warning := again.Every(time.Minute)
 	for {
 		conn, err := l.Accept()
 		if err == nil {
@@ -237,14 +238,10 @@ func (s *Server) accept(ctx context.Context, l net.Listener) {
 		if ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if time.Since(logged) > time.Minute {
-			logged = time.Now()
+		if warning.Due() {
 			s.logger.Warn("session not accepted, trying again", "err", err)
 		}
-		select {
-		case <-time.After(acceptPause):
-		case <-ctx.Done():
-		}
+		_ = again.Sleep(ctx, acceptPause)
 	}
 }
 

@@ -1,0 +1,174 @@
+// Package app joins the roles of a configuration into one process: collector,
+// detector, the log between them, and the HTTP port. It is embeddable: several
+// appliances may run in one process, as the demonstration and the tests do.
+package app
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/grafana/pyroscope-go"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/flowhound/flowhound/collector"
+	"github.com/flowhound/flowhound/detector"
+	"github.com/flowhound/flowhound/federation/identity"
+	"github.com/flowhound/flowhound/federation/log"
+	"github.com/flowhound/flowhound/internal/config"
+	"github.com/flowhound/flowhound/internal/lifecycle"
+	"github.com/flowhound/flowhound/internal/metric"
+)
+
+// Role says which parts of the appliance a process runs.
+type Role uint8
+
+// The roles.
+const (
+	All           Role = iota // collector and detector with the log between them
+	CollectorOnly             // writes into its own log, which is forwarded to the one at log.url
+	DetectorOnly              // reads the log, which is its own unless log.url is set
+)
+
+// Deps are what an appliance takes from its surroundings.
+type Deps struct {
+	Logger *slog.Logger
+	// Sockets are UDP sockets that the service manager opened.
+	Sockets []*os.File
+	// Now is the clock; nil means time.Now.
+	Now func() time.Time
+	// Load reads the configuration again for a reload; nil: there is nothing to
+	// read again.
+	Load func() (Config, error)
+}
+
+// App is one appliance: inert until its parts are started, in order.
+type App struct {
+	cfg      Config
+	role     Role
+	deps     Deps
+	registry *prometheus.Registry
+
+	http      *httpServer
+	profiler  *pyroscope.Profiler               // nil without profiling.server
+	identity  atomic.Pointer[identity.Identity] // nil where no other machine is known
+	log       atomic.Pointer[log.Log]
+	forwarder atomic.Pointer[log.Forwarder] // of CollectorOnly
+	input     collector.Input               // from the start of the sockets on, to the collector's
+	collector atomic.Pointer[collector.Collector]
+	detector  atomic.Pointer[detector.Detector]
+}
+
+// New returns an appliance of a valid configuration.
+func New(cfg Config, role Role, deps Deps) (*App, error) {
+	cfg.settle()
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	if deps.Now == nil {
+		deps.Now = time.Now
+	}
+	for _, w := range cfg.Warnings {
+		deps.Logger.Warn("the configuration needs a change", "what", w)
+	}
+	a := &App{cfg: cfg, role: role, deps: deps, registry: metric.NewRegistry()}
+	a.registry.MustRegister(a.identityMetrics()...)
+	a.http = newHTTPServer(cfg.HTTP, routes(a.registry, a.Ready, a.notices, a.status, map[string]http.Handler{
+		"/api/v1/exporters":         a.component(a.collectorHandler, "collector"),
+		"/api/v1/exporters/refused": a.component(a.collectorHandler, "collector"),
+		"/api/v1/":                  a.component(a.detectorHandler, "detector"),
+	}), deps.Logger)
+	return a, nil
+}
+
+// Process returns the appliance as a process that runs until a signal.
+func (a *App) Process() *lifecycle.Process {
+	p := &lifecycle.Process{Parts: a.parts(), Logger: a.deps.Logger, Alive: a.alive}
+	if a.deps.Load != nil {
+		p.Reload = a.reload
+	}
+	return p
+}
+
+// parts returns the parts in the order of their start; they stop in the reverse
+// order. HTTP comes first: it finds a second appliance on the box before
+// anything is touched, and tells what is still starting. Then packets begin to
+// wait in the sockets, and the collector starts before the detector, which may
+// take long to load its snapshot: over a restart few packets find nobody who listens.
+// At the end the collector comes first, too: a ranking under way may last longer than
+// the process has, and what was received must be in the log by then.
+func (a *App) parts() []lifecycle.Part {
+	parts := []lifecycle.Part{
+		{Name: "state", Start: a.prepare},
+		{Name: "http", Start: a.http.start, Stop: a.http.stop, Failed: a.http.group.Failed},
+	}
+	add := func(wanted bool, p lifecycle.Part) {
+		if wanted {
+			parts = append(parts, p)
+		}
+	}
+	add(a.cfg.Profiling.Server != "", lifecycle.Part{Name: "profiling", Start: a.startProfiles, Stop: a.stopProfiles})
+	add(a.role != DetectorOnly, lifecycle.Part{Name: "sockets", Start: a.listen, Stop: a.closeSockets})
+	add(true, lifecycle.Part{Name: "log", Start: a.startLog, Stop: a.stopLog})
+	add(a.role == CollectorOnly, lifecycle.Part{Name: "forwarder", Start: a.startForwarder, Stop: a.stopForwarder,
+		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
+	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,
+		Failed: func() <-chan error { return a.collector.Load().Failed() }})
+	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
+	return labelled(parts)
+}
+
+// reload takes over what can change while running, exporters, seeds and what is
+// harmless, and says what else was changed and needs a restart.
+func (a *App) reload(ctx context.Context) error {
+	cfg, err := a.deps.Load()
+	if err != nil {
+		return err
+	}
+	cfg.settle()
+	if err := cfg.follow(a.identity.Load()); err != nil {
+		return err
+	}
+	if _, err := cfg.HTTP.readWebConfig(); err != nil {
+		return err
+	}
+	if paths := needRestart(a.cfg, cfg); len(paths) > 0 {
+		a.deps.Logger.Warn("these settings were changed too, and need a restart", "keys", paths)
+	}
+	if c := a.collector.Load(); c != nil {
+		return c.Reload(ctx, cfg.Collector)
+	}
+	return nil
+}
+
+// needRestart returns the keys in which two configurations differ and that a
+// reload does not take over.
+func needRestart(before, after Config) (paths []string) {
+	old := map[string]string{}
+	for _, f := range config.Fields(before) {
+		old[f.Path] = f.Default
+	}
+	for _, f := range config.Fields(after) {
+		if f.Path == "collector.seeds" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
+			continue
+		}
+		if old[f.Path] != f.Default {
+			paths = append(paths, f.Path)
+		}
+	}
+	return paths
+}
+
+// NewLogger returns the program's logger as the configuration wants it.
+func NewLogger(w io.Writer, c LoggingConfig) *slog.Logger {
+	options := &slog.HandlerOptions{Level: c.Level}
+	if c.Format == "json" {
+		return slog.New(slog.NewJSONHandler(w, options))
+	}
+	return slog.New(slog.NewTextHandler(w, options))
+}

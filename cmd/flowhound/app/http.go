@@ -1,0 +1,211 @@
+package app
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"mime"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"github.com/prometheus/exporter-toolkit/web"
+
+	"github.com/flowhound/flowhound/detector/console"
+	"github.com/flowhound/flowhound/internal/lifecycle"
+)
+
+// A reader may take as long as it likes for an answer, but it has to take each
+// piece of it within some time.
+const (
+	patience = 30 * time.Second
+	piece    = 64 << 10
+)
+
+// httpServer serves the console, health, metrics and the API on one port.
+// It listens before anything else starts, so that a port in use is found
+// early and /readyz can say what is still missing.
+type httpServer struct {
+	cfg      HTTPConfig
+	handler  http.Handler
+	logger   *slog.Logger
+	listener net.Listener
+	server   *http.Server
+	group    *lifecycle.Group
+}
+
+func newHTTPServer(cfg HTTPConfig, handler http.Handler, logger *slog.Logger) *httpServer {
+	return &httpServer{cfg: cfg, handler: cfg.guard(withhold(cfg.unguarded(), inPieces(handler, patience))), logger: logger, group: lifecycle.NewGroup(context.Background())}
+}
+
+func (s *httpServer) start(ctx context.Context) error {
+	login, err := s.cfg.readWebConfig()
+	if err != nil {
+		return err
+	}
+	var lc net.ListenConfig
+	listener, err := lc.Listen(ctx, "tcp", s.cfg.Listen)
+	if err != nil {
+		return fmt.Errorf("http.listen: %w", err)
+	}
+	s.listener = listener
+	s.server = &http.Server{
+		Handler:           s.handler,
+		ReadHeaderTimeout: 5 * time.Second,
+		ReadTimeout:       30 * time.Second,
+		WriteTimeout:      patience, // until the first piece
+		IdleTimeout:       2 * time.Minute,
+		MaxHeaderBytes:    1 << 14,
+		HTTP2:             &http.HTTP2Config{WriteByteTimeout: patience},
+		ErrorLog:          slog.NewLogLogger(s.logger.Handler(), slog.LevelDebug),
+	}
+	s.group.Go("http", func(context.Context) error {
+		if err := s.serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	})
+	scheme := "http"
+	if login.TLSConfig.IsEnabled() {
+		scheme = "https"
+	} else if !s.cfg.onLoopback() {
+		s.logger.Warn("http is open beyond loopback without TLS: a proxy or a tunnel has to encrypt it", "http.listen", s.cfg.Listen)
+	}
+	s.logger.Info("http listens", "address", scheme+"://"+listener.Addr().String()+"/")
+	return nil
+}
+
+func (s *httpServer) serve(listener net.Listener) error {
+	if file := s.cfg.webConfigFile(); file != "" {
+		return web.Serve(listener, s.server, &web.FlagConfig{WebConfigFile: &file}, s.logger)
+	}
+	return s.server.Serve(listener)
+}
+
+func (s *httpServer) stop(ctx context.Context) error {
+	if s.server == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if s.server.Shutdown(ctx) != nil {
+		_ = s.server.Close() // a slow reader must not hold the stop up
+	}
+	s.group.Stop()
+	return nil
+}
+
+// routes joins what the roles serve. ready returns why the appliance is not
+// ready, nil if it is, and notices what to know although it is; status returns
+// what /api/v1/status shows.
+func routes(registry *prometheus.Registry, ready func() error, notices func() []string, status func() any, components map[string]http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintln(w, "ok")
+	})
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
+		if err := ready(); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
+		fmt.Fprintln(w, "ready")
+		for _, notice := range notices() {
+			fmt.Fprintln(w, notice)
+		}
+	})
+	mux.HandleFunc("GET /debug/pprof/{name}", serveProfiles)
+	mux.HandleFunc("GET /api/v1/status", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(status())
+	})
+	mux.Handle("/", console.Handler(mux))
+	for pattern, handler := range components {
+		mux.Handle(pattern, handler)
+	}
+	return mux
+}
+
+// inPieces gives a reader time for each piece of an answer, and ends the answer
+// with an error when it takes longer.
+func inPieces(next http.Handler, patience time.Duration) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		next.ServeHTTP(pieceWriter{w, http.NewResponseController(w), patience}, r)
+	})
+}
+
+type pieceWriter struct {
+	http.ResponseWriter
+	control  *http.ResponseController
+	patience time.Duration
+}
+
+// Write implements [http.ResponseWriter].
+func (w pieceWriter) Write(b []byte) (written int, err error) {
+	for more := true; more && err == nil; more = written < len(b) {
+		n := 0
+		if err = w.control.SetWriteDeadline(time.Now().Add(w.patience)); err == nil {
+			n, err = w.ResponseWriter.Write(b[written:min(len(b), written+piece)])
+		}
+		written += n
+	}
+	return written, err
+}
+
+// Unwrap is for [http.ResponseController].
+func (w pieceWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// policy lets a page load only what this server has, and run no code that is inline
+// or made of text.
+const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+	"frame-ancestors 'none'; base-uri 'none'; form-action 'self'; require-trusted-types-for 'script'"
+
+// guard refuses names that are not this machine's, browsers' cross-origin
+// writes, and changes that are not JSON, the only kind that a form of a foreign page
+// cannot send. Its headers keep foreign pages from framing or scripting this one.
+func (c HTTPConfig) guard(next http.Handler) http.Handler {
+	return http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !c.knows(r.Host) {
+			http.Error(w, "this name is not in http.hosts", http.StatusMisdirectedRequest)
+			return
+		}
+		if !changesNothing(r.Method) && !isJSON(r) {
+			http.Error(w, "want Content-Type: application/json", http.StatusUnsupportedMediaType)
+			return
+		}
+		h := w.Header()
+		h.Set("Content-Security-Policy", policy)
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("Referrer-Policy", "no-referrer")
+		h.Set("Cache-Control", "no-store")
+		next.ServeHTTP(w, r)
+	}))
+}
+
+func changesNothing(method string) bool {
+	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
+}
+
+func isJSON(r *http.Request) bool {
+	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	return err == nil && kind == "application/json"
+}
+
+// knows reports whether a request's Host header may name this server. A web page
+// could otherwise point a name of its own here and read along (DNS rebinding), unless
+// a login beyond loopback keeps it out.
+func (c HTTPConfig) knows(host string) bool {
+	if name, _, err := net.SplitHostPort(host); err == nil {
+		host = name
+	}
+	host = strings.Trim(host, "[]")
+	_, err := netip.ParseAddr(host)
+	return err == nil || host == "localhost" || slices.Contains(c.Hosts, host) || c.webConfigFile() != "" && !c.onLoopback()
+}

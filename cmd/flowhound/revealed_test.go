@@ -1,0 +1,57 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/flowhound/flowhound/detector/api"
+)
+
+// listen stands for the appliance that commands ask unless they are told another one, and
+// returns what it hears.
+func listen(t *testing.T) (heard func() string) {
+	t.Helper()
+	bodies := make(chan string, 100)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var body map[string]any
+		_ = json.NewDecoder(r.Body).Decode(&body)
+		text, _ := json.Marshal(body)
+		bodies <- r.Method + " " + r.URL.Path + " " + string(text)
+		_, _ = w.Write([]byte("{}"))
+	}))
+	t.Cleanup(server.Close)
+	t.Setenv("FLOWHOUND_HTTP_LISTEN", server.URL)
+	return func() string {
+		select {
+		case text := <-bodies:
+			return text
+		default:
+			return ""
+		}
+	}
+}
+
+// Whoever asked for addresses learns that the holder of the key answered. The appliance
+// hears why, and no address; where it does not answer the hosts are named all the same.
+func TestRevealIsTold(t *testing.T) {
+	c := api.CaseDetails{}
+	c.Number, c.State = 7, "open"
+	reveal := revealing(t, c, func(int, *api.CaseMember) {}, 2)
+	heard := listen(t)
+	out, said := reveal("--output", "csv", "--reason", "ticket 7")
+	if got := heard(); !strings.HasPrefix(got, `POST /api/v1/cases/7/verdict {"by":`) || !strings.HasSuffix(got, `"is":"revealed","note":"ticket 7"}`) || strings.Contains(got, "192.0.2") {
+		t.Errorf("the appliance heard %q", got)
+	}
+	if !strings.Contains(out, "192.0.2.2") || said != "" {
+		t.Errorf("got %q and %q", out, said)
+	}
+	gone := httptest.NewServer(nil)
+	gone.Close()
+	out, said = reveal("--output", "csv", "--server", gone.URL)
+	if !strings.Contains(out, "192.0.2.2") || !strings.Contains(said, "the console does not show that this was answered") {
+		t.Errorf("without an appliance: got %q and %q", out, said)
+	}
+}

@@ -1,0 +1,26 @@
+package main
+
+import "github.com/spf13/cobra"
+
+// newGrowthCommand returns a command of release ec259b1 that only says what to use instead.
+func newGrowthCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:                "growth",
+		Deprecated:         "and measures nothing any more: use rank with --hosts and --links for each size",
+		DisableFlagParsing: true,
+		Run:                func(*cobra.Command, []string) {},
+	}
+}
+
+// addGoneFlags lets the collector command take what release ec259b1 took.
+func addGoneFlags(collector *cobra.Command) {
+	flags := collector.Flags()
+	flags.Float64("loss-rate", 0, "")
+	flags.Bool("restart", false, "")
+	flags.Int("sources", 0, "")
+	flags.String("profiles", "", "")
+	_ = flags.MarkDeprecated("loss-rate", "a core sends as fast as it can")
+	_ = flags.MarkDeprecated("restart", "a restart loses nothing while systemd holds the sockets, as make check-packages shows")
+	_ = flags.MarkDeprecated("sources", "make hostile sends forged packets to an appliance")
+	_ = flags.MarkDeprecated("profiles", "go tool pprof takes one from a collector that runs, at /debug/pprof/profile")
+}

@@ -1,0 +1,39 @@
+package cases
+
+import (
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Alarm says how sure it is that a case is a botnet to whoever is called to it. Signs may
+// change from one ranking to the next and back: what two rankings in a row say counts, and
+// something less sure only after a day.
+type Alarm struct {
+	Level signs.Level
+	Last  flow.Slice // when the case had that level last
+}
+
+// take takes what the newest ranking says, and the one before it.
+func (a *Alarm) take(s, day flow.Slice, now, before signs.Level) {
+	if now.Surer(before) {
+		now = before
+	}
+	if a.Level == "" || !a.Level.Surer(now) || s-a.Last >= day {
+		*a = Alarm{now, s}
+	}
+}
+
+// Calls returns the level by which a person is called to a case: harmless if there is
+// nothing to look at, or somebody did. ok is false if nothing is to be said: of a case that
+// never called anybody, that is gone for a day, or that is gone and was not judged. The last
+// one may come back, so that what was said of it holds.
+func (c *Cases) Calls(x *Case) (level signs.Level, ok bool) {
+	unjudged := x.Into == 0 && x.Verdict.Is == Open
+	switch {
+	case x.Surest == signs.Harmless || x.Alarm.Level == "" || x.Life == Gone && (unjudged || c.At-x.Seen >= c.day):
+		return signs.Harmless, false
+	case !x.Open():
+		return signs.Harmless, true
+	}
+	return x.Alarm.Level, true
+}

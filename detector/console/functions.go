@@ -1,0 +1,131 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/chart"
+	"github.com/flowhound/flowhound/detector/signs"
+)
+
+// functions are what the templates call.
+var functions = template.FuncMap{
+	"class": chart.Class, "count": func(n int) string { return signs.English.Sprint(n) }, "plural": signs.Plural,
+	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged,
+	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
+	"filters": func() []filter { return filters },
+}
+
+// column is one of a table: its title, which is a word, the class that places it on a phone,
+// and the order that its arrow gives.
+type column struct{ Title, Class, Sort, Way string }
+
+var columns = []column{
+	{"Case", "name", "case", "ascending"}, {"A botnet?", "line", "", ""}, {"What", "wide", "", ""}, {"Hosts", "n", "hosts", "descending"},
+	{"24 hours", "day", "joined", "descending"}, {"Life", "line", "", ""}, {"Known bots", "n", "bots", "descending"},
+	{"Since", "wide", "since", "descending"}, {"Verdict", "act", "", ""},
+}
+
+var confirmedColumns = []column{
+	{Title: "Case", Class: "name"}, {Title: "A botnet?", Class: "line"}, {Title: "What", Class: "wide"}, {Title: "Last active", Class: "wide"},
+	{Title: "New since yesterday", Class: "n"}, {Title: "Hosts", Class: "n"}, {Title: "24 hours", Class: "day"}, {Title: "Verdict", Class: "act"},
+}
+
+// filter is a field of the form above the list.
+type filter struct {
+	Name, Title string
+	Choices     []choice
+}
+
+type choice struct{ Value, Text string }
+
+var filters = []filter{
+	{"level", "A botnet?", among(signs.Levels...)},
+	{"kind", "Kind", among(kinds()...)},
+	{"state", "State", slices.Insert(among(cases.Open, cases.Botnet, cases.Harmless, cases.Later, string(cases.Gone)), 2, choice{closed, "judged or gone"})},
+	{"sort", "Sort", sorts()},
+}
+
+func among[T ~string](values ...T) []choice {
+	all := []choice{{"", "any"}}
+	for _, v := range values {
+		all = append(all, choice{string(v), string(v)})
+	}
+	return all
+}
+
+func kinds() (names []string) {
+	for _, k := range signs.Kinds {
+		names = append(names, k.Name)
+	}
+	return names
+}
+
+func sorts() (all []choice) {
+	for _, o := range orders {
+		all = append(all, choice{o.Key, o.Title})
+	}
+	return all
+}
+
+// help is a word that explains itself to whoever presses it, in other words if a text is
+// given.
+func help(name string, text ...string) template.HTML {
+	return button("help", "", name, append(text, name)[0])
+}
+
+// title stands beside a value on a phone, where a row is a card. By keyboard only those of
+// the first row are reached: the others say the same.
+func title(name string, row int) template.HTML {
+	return button("title-of", map[bool]string{true: ` tabindex="-1"`}[row > 0], name, name)
+}
+
+// button returns the button of one of the words. Nothing in it comes from elsewhere.
+func button(class, more, name, text string) template.HTML {
+	i := slices.IndexFunc(words, func(w word) bool { return w.Name == name })
+	if i < 0 {
+		panic("BUG: no word " + name)
+	}
+	return template.HTML(fmt.Sprintf(`<button type="button" class="%s" popovertarget="%s"%s>%s</button>`, class, words[i].ID(), more, text))
+}
+
+// minute is a time in UTC, which the browser turns into that of whoever looks.
+func minute(t time.Time) template.HTML {
+	t = t.UTC()
+	return template.HTML(`<time datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
+}
+
+func life(l cases.Life) string {
+	return map[cases.Life]string{cases.Fresh: "● ", cases.Growing: "▲ ", cases.Shrinking: "▼ "}[l] + string(l)
+}
+
+// spark draws the sizes of a case, one an hour.
+func spark(sizes []int) template.HTML {
+	most := max(1, slices.Max(append([]int{0}, sizes...)))
+	var d strings.Builder
+	for i, n := range sizes {
+		fmt.Fprintf(&d, "L%d,%d", 4*i, 19-18*n/most)
+	}
+	return template.HTML(`<svg viewBox="0 0 96 20" class="spark" aria-hidden="true"><path d="M0,20` + d.String() + `L96,20Z"/></svg>`)
+}
+
+// judged is what the verdict's dialog knows of a case.
+func judged(c api.ListedCase) any {
+	return struct {
+		Number  uint32           `json:"number"`
+		State   string           `json:"state"`
+		Family  string           `json:"family,omitempty"`
+		Verdict *api.CaseVerdict `json:"verdict,omitempty"`
+	}{c.Number, c.State, c.Family, c.Verdict}
+}
+
+func inJSON(v any) (string, error) {
+	b, err := json.Marshal(v)
+	return string(b), err
+}

@@ -1,0 +1,58 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+// Whoever asks for addresses learns that the file is saved, to whom it goes and how the
+// answer comes, and finds later that they asked.
+func TestAskingEndsWell(t *testing.T) {
+	b := peer.Browse(t)
+	c, answered := star(), star()
+	c.History = []api.CaseEvent{{What: "revealed", By: "somebody, for an earlier request"}}
+	answered.History = append(c.History, api.CaseEvent{What: "revealed", By: "ben"})
+	var revealed atomic.Bool
+	tell := func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(map[bool]any{false: c, true: answered}[revealed.Load()])
+	}
+	url := serve(t, map[string]any{"status": well, "cases/1": tell, "cases/1/links": api.CaseLinks{Hosts: []api.LinkedHost{{}}, Links: [][2]uint32{}}})
+	b.Screen(390, 844, "dark")
+	b.Open(url + "/case?number=1")
+	b.Await("document.querySelector('#ask')")
+	b.Eval("document.querySelector('#ask').click()")
+	b.Eval("document.querySelector('#request input').value = 'ticket 7'; document.querySelector('#request .main').click()")
+	b.Await("!document.querySelector('#handed').hidden")
+	shoot(b, "asked")
+	has := func(place string, want ...string) {
+		t.Helper()
+		seen := b.Eval("document.querySelector('" + place + "').innerText").(string)
+		for _, text := range want {
+			if !strings.Contains(seen, text) {
+				t.Errorf("want %q in\n%s", text, seen)
+			}
+		}
+	}
+	has("#request", "Saved as flowhound-case-1.json", "6 pseudonyms", "whoever holds the key", "flowhound reveal --request flowhound-case-1.json", "audit file")
+	b.Eval("document.querySelector('#handed button').click()")
+	b.Open(url + "/case?number=1")
+	b.Await("document.querySelector('#asked')")
+	has("#asked", "Asked 20", "(ticket 7): flowhound-case-1.json", "Not answered yet")
+	b.Eval("document.querySelector('#ask').scrollIntoView()")
+	shoot(b, "asked-before")
+	revealed.Store(true)
+	b.Await("document.querySelector('#asked').innerText.includes('✓ Answered by ben')")
+	b.Eval("document.querySelector('#ask').click()")
+	if again := b.Eval("document.querySelector('#handed').hidden && !document.querySelector('#request form').hidden"); again != true {
+		t.Error("nobody can ask again")
+	}
+	if len(b.Faults) > 0 {
+		t.Errorf("the page has faults: %q", b.Faults)
+	}
+}

@@ -1,0 +1,129 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+// star is a case of five hosts that call one server.
+func star() api.CaseDetails {
+	c := api.CaseDetails{Clears: "It clears.", Former: []api.CaseMember{}, Ports: []api.CasePort{}, Sizes: []api.CaseSize{}, History: []api.CaseEvent{}}
+	c.Summary = signs.Summary{Level: signs.Likely, Looks: signs.Botnet, Says: "5 hosts call one server on TCP 8443 every 5 minutes: this looks like a botnet",
+		Signs: []signs.Sign{{For: true, Text: "hardly anybody else calls the server"}, {Text: "something explains it"}}}
+	c.Number, c.Kind, c.State, c.Life, c.Hosts, c.Gain, c.PeriodSeconds = 1, "star", cases.Open, cases.Fresh, 6, 94432, 300
+	c.Evidence = []string{"5 hosts call one server every 5.0 min ± 2 %"}
+	for i, name := range strings.Split("sabcde", "") {
+		m := api.CaseMember{Pseudonym: "p1.1." + strings.Repeat(name, 26)}
+		if i == 0 {
+			m.Role = signs.Server
+			m.Contact = api.Contact{Partners: 5, FirstContact: time.Unix(0, 0), LastContact: time.Unix(300, 0)}
+		}
+		c.Members = append(c.Members, m)
+	}
+	return c
+}
+
+// The list says first what is likely, and folds what is probably harmless into one line,
+// which one verdict ends. The page of a star names its server, and the gain only to whoever
+// asks.
+func TestSigns(t *testing.T) {
+	b := peer.Browse(t)
+	mux := http.NewServeMux()
+	mux.Handle("/", Handler(mux))
+	answer := func(v any) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(v) }
+	}
+	list, details := someCases(4), star()
+	list.Cases[0].Case = details.Case
+	for i := range list.Cases[1:] {
+		c := &list.Cases[i+1]
+		c.Level, c.Says = signs.Harmless, "they exchange much data"
+		list.Folded.Cases, list.Folded.Hosts = append(list.Folded.Cases, c.Number), list.Folded.Hosts+c.Hosts
+	}
+	list.Folded.Looks = []signs.Looks{signs.Sharing}
+	links := api.CaseLinks{}
+	for i, m := range details.Members {
+		links.Hosts = append(links.Hosts, api.LinkedHost{CaseMember: m})
+		if i > 0 {
+			links.Links = append(links.Links, [2]uint32{0, uint32(i)})
+		}
+	}
+	var mu sync.Mutex // guards judged
+	judged := ""
+	mux.HandleFunc("/api/v1/cases", answer(list))
+	mux.HandleFunc("/api/v1/cases/1", answer(details))
+	mux.HandleFunc("/api/v1/cases/1/links", answer(links))
+	mux.HandleFunc("/api/v1/login", answer(map[string]string{"name": ""}))
+	mux.HandleFunc("/api/v1/exporters", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(`[{"name": "edge"}]`)) })
+	mux.HandleFunc("/api/v1/status", answer(map[string]any{"ready": true, "notices": []string{}}))
+	mux.HandleFunc("POST /api/v1/cases/{number}/verdict", func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		judged += r.PathValue("number")
+		answer(details)(w, r)
+	})
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	has := func(text string) {
+		t.Helper()
+		if seen := b.Eval("document.querySelector('main').innerText").(string); !strings.Contains(seen, text) {
+			t.Errorf("want %q in\n%s", text, seen)
+		}
+	}
+
+	b.Screen(1200, 800, "light")
+	b.Open(server.URL)
+	b.Await("document.querySelector('#case-1')")
+	has("1 case to look at")
+	has("5 hosts call one server on TCP 8443 every 5 minutes")
+	has("3 cases with ")
+	if b.Eval("document.querySelector('main').innerText.includes('they exchange much data')") == true {
+		t.Error("harmless cases are not folded")
+	}
+	b.Eval("document.querySelector('#calm a').click()")
+	b.Await("document.querySelector('#case-4')")
+	has("they exchange much data")
+	has("3 of 4 cases")
+	b.Eval("history.back()")
+	b.Await("document.querySelector('#judge-all') && document.querySelector('#heard').textContent")
+	b.Eval("document.querySelector('#judge-all').click()")
+	if is := b.Eval("document.querySelector('#judge select').value"); is != "" {
+		t.Errorf("the verdict is %v before anybody chose", is)
+	}
+	b.Eval("document.querySelector('#judge select').value = 'harmless file-sharing'; document.querySelector('#judge [name=by]').value = 'anna'")
+	b.Eval("document.querySelector('#judge .main').click()")
+	b.Await("!document.querySelector('#judge').open")
+	mu.Lock()
+	if judged != "234" {
+		t.Errorf("judged were %q, want 2, 3 and 4", judged)
+	}
+	mu.Unlock()
+
+	b.Open(server.URL + "/case?number=1")
+	b.Await("document.querySelector('.picture')")
+	has("likely a botnet")
+	has("This is the server that the others call: " + details.Members[0].Pseudonym)
+	has(details.Members[0].Pseudonym + " server\t5\t1970-01-01 00:00 UTC\t1970-01-01 00:05 UTC")
+	has("hardly anybody else calls the server")
+	if b.Eval("document.querySelector('main').innerText.includes('94,432')") == true {
+		t.Error("the gain is there before anybody asked")
+	}
+	b.Eval("document.querySelector('#sure summary').click()")
+	has("e^−94,432")
+	if n := b.Eval("document.querySelectorAll('.picture .centre').length"); n != 1. {
+		t.Errorf("%v servers are marked in the picture", n)
+	}
+	if len(b.Faults) > 0 {
+		t.Errorf("the pages have faults: %q", b.Faults)
+	}
+}

@@ -1,0 +1,133 @@
+package console
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"regexp"
+	"strings"
+
+	"github.com/flowhound/flowhound/detector/signs"
+)
+
+// source is the API as whoever sent a request sees it.
+type source struct {
+	api http.Handler
+	by  *http.Request
+}
+
+// answer keeps what the API answers.
+type answer struct {
+	header http.Header
+	code   int
+	bytes.Buffer
+}
+
+func (a *answer) Header() http.Header  { return a.header }
+func (a *answer) WriteHeader(code int) { a.code = code }
+
+// get decodes an answer into v. The error is what the API says instead.
+func (s source) get(path string, v any) error {
+	r, err := http.NewRequestWithContext(s.by.Context(), http.MethodGet, path, nil)
+	if err != nil {
+		return err
+	}
+	a := &answer{header: http.Header{}, code: http.StatusOK}
+	s.api.ServeHTTP(a, r)
+	if a.code == http.StatusOK {
+		return json.Unmarshal(a.Bytes(), v)
+	}
+	var no struct{ Error string }
+	if json.Unmarshal(a.Bytes(), &no) != nil || no.Error == "" {
+		no.Error = http.StatusText(a.code)
+	}
+	return errors.New(no.Error)
+}
+
+// blind says which routers are not heard, or seen badly: no case may come of them.
+type blind struct {
+	Bad   bool // something is not seen at all
+	Lines []string
+}
+
+// router is a router or a collector.
+type router struct {
+	Name, Problem, Advice string
+	LeftOut               bool `json:"left_out"`
+}
+
+// stranger reports whether a router's packets are refused: nobody named it, or it is a
+// scanner.
+func (r router) stranger() bool { return strings.HasPrefix(r.Problem, "refused packets") }
+
+// blind asks for routers and collectors. A detector without a collector has no list of
+// routers, but knows the collectors.
+func (s source) blind() (b blind) {
+	var routers []router
+	var status struct {
+		Roles struct {
+			Detector struct{ Collectors []router }
+		}
+	}
+	here := s.get("/api/v1/exporters", &routers) == nil
+	_ = s.get("/api/v1/status", &status) // which the page shows itself
+	var broken, weak, away []router
+	for _, r := range routers {
+		switch {
+		case r.stranger() || r.Problem == "" && r.Advice != "":
+			weak = append(weak, r)
+		case r.Problem != "":
+			broken = append(broken, r)
+		}
+	}
+	for _, c := range status.Roles.Detector.Collectors {
+		if c.LeftOut {
+			away = append(away, c)
+		}
+	}
+	if here && len(routers) == 0 {
+		b.Lines = append(b.Lines, "No router is heard yet: no bot can be found.")
+	}
+	if len(broken) > 0 {
+		b.Lines = append(b.Lines, signs.English.Sprintf("%s of %d not read: %s", signs.Plural(len(broken), "router"), len(routers), behind(broken)))
+	}
+	if len(away) > 0 {
+		b.Lines = append(b.Lines, signs.Plural(len(away), "collector")+" not heard: "+behind(away))
+	}
+	b.Bad = len(b.Lines) > 0
+	if len(weak) > 0 {
+		line := signs.Plural(len(weak), "router") + " to look at: " + names(weak) + "."
+		if len(weak) == 1 {
+			line += " " + weak[0].Advice
+		}
+		b.Lines = append(b.Lines, line)
+	}
+	return b
+}
+
+// behind names routers, and says what that means.
+func behind(some []router) string {
+	them := map[bool]string{true: "it", false: "them"}[len(some) == 1]
+	return names(some) + ". Bots behind " + them + " are not found."
+}
+
+// counts are numbers of packets, which change all the time.
+var counts = regexp.MustCompile(`: \d+`)
+
+// names lists the first few.
+func names(some []router) string {
+	const most = 3
+	var list []string
+	for _, r := range some[:min(most, len(some))] {
+		name := r.Name
+		if r.Problem != "" {
+			name += " (" + counts.ReplaceAllString(r.Problem, "") + ")"
+		}
+		list = append(list, name)
+	}
+	if len(some) > most {
+		list = append(list, "…")
+	}
+	return strings.Join(list, ", ")
+}

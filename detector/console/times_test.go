@@ -1,0 +1,80 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+// serve serves the console with answers of the API: values by path.
+func serve(t *testing.T, answers map[string]any) string {
+	t.Helper()
+	mux := http.NewServeMux()
+	mux.Handle("/", Handler(mux))
+	mux.HandleFunc("/api/v1/", func(w http.ResponseWriter, r *http.Request) {
+		answer, ok := answers[r.URL.Path[len("/api/v1/"):]]
+		if handler, is := answer.(func(http.ResponseWriter, *http.Request)); is {
+			handler(w, r)
+			return
+		}
+		if !ok && r.URL.Path == "/api/v1/exporters" {
+			answer, ok = []map[string]string{{"name": "edge"}}, true
+		}
+		if !ok {
+			w.WriteHeader(http.StatusNotFound)
+			answer = map[string]string{"error": "no such resource"}
+		}
+		_ = json.NewEncoder(w).Encode(answer)
+	})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store") // as the appliance says
+		mux.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// well is the status of an appliance that has nothing to say.
+var well = map[string]any{"ready": true, "notices": []string{}}
+
+// Whoever takes a time from a page into another machine's log finds its zone beside it,
+// that of summer in summer.
+func TestTimesHaveAZone(t *testing.T) {
+	b := peer.Browse(t)
+	url := serve(t, map[string]any{"status": well, "cases": someCases(3)})
+	f := func(zone, utc, want string) {
+		t.Helper()
+		b.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": zone}, nil)
+		b.Open(url)
+		b.Await("document.querySelector('#heard').textContent")
+		said := b.Eval(`import("./console/words.js").then((w) => w.minute("` + utc + `").textContent + " " + w.clock(new Date("` + utc + `")))`)
+		if said != want {
+			t.Errorf("%s in %s: got %v, want %s", utc, zone, said, want)
+		}
+		if found := b.Eval(`[...document.querySelectorAll("main time, #heard")].every((x) => / (UTC|[+-]\d\d:\d\d)$/.test(x.textContent))`); found != true {
+			t.Errorf("%s: a time has no zone: %v", zone, b.Eval("document.body.innerText"))
+		}
+	}
+	f("Europe/Berlin", "2026-12-17T23:10:00Z", "2026-12-18 00:10 +01:00 00:10:00 +01:00")
+	f("Europe/Berlin", "2026-07-01T03:10:00Z", "2026-07-01 05:10 +02:00 05:10:00 +02:00")
+	f("America/St_Johns", "2026-12-17T03:10:00Z", "2026-12-16 23:40 -03:30 23:40:00 -03:30")
+	f("UTC", "2026-12-17T03:10:00Z", "2026-12-17 03:10 UTC 03:10:00 UTC")
+}
+
+// On a phone, two times with their zones leave room for the caption of a curve.
+func TestCaptionOfACurve(t *testing.T) {
+	b, c := peer.Browse(t), star()
+	c.Seen, c.Sizes = time.Unix(600, 0), []api.CaseSize{{Time: time.Unix(0, 0), Hosts: 5}, {Time: time.Unix(300, 0), Hosts: 2888}}
+	url := serve(t, map[string]any{"status": well, "cases/1": c, "cases/1/links": api.CaseLinks{Hosts: []api.LinkedHost{{}}, Links: [][2]uint32{}}})
+	b.Screen(390, 844, "light")
+	b.Open(url + "/case?number=1")
+	b.Await("document.querySelector('.curve span')")
+	if height := b.Eval("document.querySelector('.curve span').offsetHeight").(float64); height > 30 {
+		t.Errorf("the caption is %v pixels high, want one line", height)
+	}
+}

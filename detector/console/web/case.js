@@ -1,0 +1,60 @@
+// One case: who belongs together, why, since when, and what to do.
+import { byId, el, show, table } from "./dom.js";
+import { get, watch } from "./server.js";
+import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
+import { curve } from "./curve.js";
+import { judgeButton, told } from "./judge.js";
+import { picture } from "./picture.js";
+import { requestButton } from "./request.js";
+import { level, signs, sure } from "./signs.js";
+
+const number = new URLSearchParams(location.search).get("number");
+const path = `api/v1/cases/${encodeURIComponent(number)}`;
+const newest = 100; // members that are listed
+
+const list = (items) => el("ul", {}, items.map((item) => el("li", {}, item)));
+
+const happened = (h) => el("tr", {}, el("td", {}, minute(h.time)),
+  el("td", {}, h.what, h.case ? el("a", { href: `case?number=${h.case}` }, ` case ${h.case}`) : null, h.reason ? `: ${h.reason}` : "", h.by ? `, by ${h.by}` : "", h.note ? `: ${h.note}` : ""));
+
+const known = (value, say) => value ? say(value) : "unknown";
+
+// members lists hosts with their contacts, and with the time when they joined, or left.
+const members = (hosts, title, when) => table(`Who ${title.toLowerCase()} last comes first`,
+  [["Host", "name wide"], ["Partners", "n wide"], ["First contact", "wide"], ["Last contact", "wide"], [title, "wide"]],
+  hosts.map((m) => [[host(m.pseudonym), m.role ? ` ${m.role}` : null],
+    known(m.partners, count), known(m.first_contact, minute), known(m.last_contact, minute), minute(m[when])]));
+
+// centre names the host that all others of a case are linked with, which is the first if there is one.
+const centre = (c) => c.members[0]?.role ? el("p", {}, el("strong", {}, `This is ${about(c).centre}: `), host(c.members[0].pseudonym, "centre")) : null;
+
+const facts = (c) => [help("Life", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
+  c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "known bot")), listed(c.feeds)] : ["no ", help("Known bots", "known bots")], ` · ${services(c.ports)}`];
+
+function draw([c, links]) {
+  document.title = `Case ${c.number} · FlowHound`;
+  const shown = c.members.length < c.hosts ? `the newest ${count(c.members.length)} of ${count(c.hosts)}` : count(c.hosts);
+  show(byId("main"),
+    el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, level(c)), judgeButton(c)),
+    el("p", { class: "says" }, c.says),
+    c.verdict && c.state !== "open" ? el("p", {}, "Judged: ", told(c.verdict)) : null,
+    centre(c),
+    el("p", { class: "muted" }, facts(c)),
+    el("div", { class: "beside" },
+      picture(links, c.hosts),
+      el("div", {},
+        el("h2", {}, "Why"), signs(c), c.rule ? el("p", {}, `harmless by collector.harmless: ${c.rule}`) : null,
+        sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
+        el("h2", {}, "Who are they?"),
+        el("p", {}, "This page knows ", help("Pseudonym", "pseudonyms"), " only. Whoever holds the key names the hosts, and answers a request from here."),
+        requestButton(c),
+        c.sizes.length > 1 ? [el("h2", {}, "Size"), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts")] : null,
+        el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
+    el("h2", {}, `Members (${shown})`),
+    el("p", {}, "Each with its ", help("Partners", "partners"), " in the case, and its ", help("First contact", "first"), " and ", help("Last contact", "last contact"), " with them."),
+    members(c.members, "Joined", "since"),
+    c.members.length < c.hosts ? el("p", {}, el("code", {}, `flowhound case ${c.number} --top ${c.hosts} --output csv`), " lists all.") : null,
+    c.former.length ? [el("h2", {}, `Left in the last week (${count(c.former.length)}${c.former.length < newest ? "" : " or more"})`), members(c.former, "Left", "until")] : null);
+}
+
+watch(() => Promise.all([get(`${path}?top=${newest}`), get(`${path}/links`)]), draw);

@@ -1,0 +1,126 @@
+// Takes a person's verdict on a case, or on several.
+import { byId, el, show } from "./dom.js";
+import { get, post, refresh, Refusal } from "./server.js";
+import { minute } from "./words.js";
+
+const dialog = byId("judge");
+const form = dialog.querySelector("form");
+const fault = form.querySelector("[role=alert]");
+const picked = new Set(); // numbers of cases that are to be judged together
+let judged; // of the cases that are asked about, by number, the place of the verdict that was seen
+
+const place = (c) => c.place ?? c.verdict?.place ?? 0;
+
+// judgeButton shows a case's verdict, and lets a person give another one.
+export function judgeButton(c) {
+  if (c.life === "gone") return c.state;
+  const button = el("button", { type: "button", class: "main", id: `judge-${c.number}`, "aria-label": `Judge case ${c.number}, now ${c.state}` },
+    c.state === "open" ? "Judge" : c.state, c.family ? `: ${c.family}` : null);
+  button.addEventListener("click", () => ask([c]));
+  return button;
+}
+
+const listed = (number) => byId(`judge-${number}`);
+
+// pick lets a person judge the cases of the list, one or those that are ticked. It is called
+// whenever the list was drawn anew.
+export function pick() {
+  for (const number of picked) {
+    if (listed(number)) byId(`pick-${number}`).checked = true;
+    else picked.delete(number);
+  }
+  const button = byId("judge-picked");
+  if (!button) return;
+  button.hidden = !picked.size;
+  button.textContent = picked.size === 1 ? "Judge it" : `Judge all ${picked.size} together`;
+}
+
+byId("main").addEventListener("change", ({ target }) => {
+  if (!target.id.startsWith("pick-")) return;
+  picked[target.checked ? "add" : "delete"](Number(target.id.slice("pick-".length)));
+  pick();
+});
+byId("main").addEventListener("click", ({ target }) => {
+  const { id, dataset } = target;
+  if (dataset.case) ask([JSON.parse(dataset.case)]);
+  else if (dataset.judge) ask(JSON.parse(dataset.judge).map(([number, place]) => ({ number, place, state: "open" })));
+  else if (id === "judge-picked") ask([...picked].map((number) => JSON.parse(listed(number).dataset.case)));
+});
+
+// told says who judged a case, and what.
+export const told = (v) => [v.is, v.reason ? `, ${v.reason}` : "", v.by ? ` by ${v.by}` : "", v.time ? [", ", minute(v.time)] : "", v.note ? `: ${v.note}` : ""];
+
+function ask(cases) {
+  const [c] = cases.length === 1 ? cases : [];
+  judged = new Map(cases.map((c) => [c.number, place(c)]));
+  byId("judge-title").textContent = c ? `What is case ${c.number}?` : `What are these ${cases.length} cases?`;
+  form.reset();
+  show(byId("judged"), c?.verdict ? ["Now: ", told(c.verdict)] : null);
+  form.family.value = c?.family ?? "";
+  fault.textContent = "";
+  offerFamilies().catch((error) => console.info(error.message)); // a name can be written without
+  signIn().catch((error) => console.info(error.message));
+  form.querySelector("[value=open]").hidden = !c || c.state === "open";
+  choose();
+  dialog.showModal();
+}
+
+// signIn fills in the name: that of the login, else the one given last in this browser.
+async function signIn() {
+  form.by.value = localStorage.getItem("name") ?? "";
+  const { name } = await get("api/v1/login");
+  if (name) form.by.value = name;
+  form.by.readOnly = Boolean(name);
+}
+
+// offerFamilies lists those that other cases have, so that one family keeps one name.
+async function offerFamilies() {
+  const { cases } = await get("api/v1/cases?top=1000");
+  const names = new Set(cases.map((c) => c.family).filter(Boolean));
+  show(byId("families"), [...names].sort().map((value) => el("option", { value })));
+}
+
+// choose asks for days only where a case is put off, and for the family of a botnet only.
+function choose() {
+  for (const [field, is] of [[form.days, "later"], [form.family, "botnet"]]) {
+    field.disabled = !form.verdict.value.startsWith(is);
+    field.parentElement.hidden = field.disabled;
+  }
+}
+
+// judge sends a verdict on one case. A newer one than the person saw is shown first: who
+// judges again then overwrites it.
+async function judge(number, verdict) {
+  try {
+    await post(`api/v1/cases/${number}/verdict`, { ...verdict, after: judged.get(number) });
+    judged.delete(number);
+    picked.delete(number);
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    const now = place(await get(`api/v1/cases/${number}?top=0`));
+    const newer = now !== judged.get(number);
+    judged.set(number, now);
+    return error.message + (newer ? ". Judge again to overwrite that." : "");
+  }
+}
+
+form.verdict.addEventListener("change", choose);
+form.cancel.addEventListener("click", () => dialog.close());
+form.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  const [is, reason = ""] = form.verdict.value.split(" ");
+  const verdict = {
+    is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
+    by: form.by.value.trim(), note: form.note.value.trim(),
+  };
+  if (!form.by.readOnly) localStorage.setItem("name", verdict.by);
+  try {
+    const refusals = [];
+    for (const number of [...judged.keys()]) refusals.push(await judge(number, verdict));
+    refresh();
+    if (judged.size) throw new Refusal(refusals.filter(Boolean).join("; ")); // the others are judged
+    dialog.close();
+  } catch (error) {
+    fault.textContent = error instanceof Refusal ? error.message : "FlowHound does not answer.";
+  }
+});

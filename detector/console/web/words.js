@@ -1,0 +1,75 @@
+// Says numbers, times and ports as people read them.
+import { byId, el } from "./dom.js";
+
+const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+
+export const count = (n) => whole.format(n);
+
+export const plural = (n, one, many = one + "s") => `${count(n)} ${n === 1 ? one : many}`;
+
+// percent has two digits that matter: 0.0012, 37, 100.
+export const percent = (share) => `${Number((100 * share).toPrecision(2))} %`;
+
+export function bytes(n) {
+  const units = ["B", "kB", "MB", "GB", "TB"];
+  let i = 0;
+  for (; n >= 1000 && i < units.length - 1; i++) n /= 1000;
+  return `${Number(n.toPrecision(3))} ${units[i]}`;
+}
+
+export function span(seconds) {
+  if (seconds < 100) return `${Math.max(0, Math.round(seconds))} s`;
+  if (seconds < 6000) return `${Math.round(seconds / 60)} min`;
+  if (seconds < 48 * 3600) return `${Math.round(seconds / 3600)} h`;
+  return `${Math.round(seconds / 86400)} days`;
+}
+
+const two = (n) => String(n).padStart(2, "0");
+
+// zone says how far the clock of whoever looks is from UTC at a time: +02:00 in summer.
+function zone(t) {
+  const ahead = -t.getTimezoneOffset();
+  const away = Math.abs(ahead);
+  return ahead ? `${ahead < 0 ? "-" : "+"}${two(Math.floor(away / 60))}:${two(away % 60)}` : "UTC";
+}
+
+export const clock = (t) => `${two(t.getHours())}:${two(t.getMinutes())}:${two(t.getSeconds())} ${zone(t)}`;
+
+// minute says a time of the API by the clock of whoever looks, with its zone: people look
+// for it in the logs of other machines. Its title has UTC.
+export function minute(text) {
+  const t = new Date(text);
+  const day = `${t.getFullYear()}-${two(t.getMonth() + 1)}-${two(t.getDate())}`;
+  return el("time", { datetime: text, title: text }, `${day} ${two(t.getHours())}:${two(t.getMinutes())} ${zone(t)}`);
+}
+
+const protocols = { 1: "ICMP", 6: "TCP", 17: "UDP", 58: "ICMPv6" };
+
+export const service = (proto, port) =>
+  port ? `${protocols[proto] ?? "protocol " + proto} ${port}` : protocols[proto] ?? "protocol " + proto;
+
+// services names the ports that most links use; a port below 10 % says nothing.
+export function services(ports) {
+  const used = ports.filter((p) => p.share >= 0.1).map((p) => `${service(p.proto, p.port)} (${percent(p.share)})`);
+  return used.length ? used.join(", ") : "many ports";
+}
+
+// help is a word that explains itself to whoever presses it, in other words if a text is
+// given. The explanations are on every page.
+export const help = (word, text = word) => el("button", {
+  type: "button", class: "help", popovertarget: `help-${word.toLowerCase().replaceAll(" ", "-").replace(/[?']/g, "")}`,
+}, text);
+
+// about is what the page says of a case's kind, beside its explanation: what it is, and its centre.
+export const about = (c) => byId(`help-${c.kind}`).dataset;
+
+// kind explains why the hosts of a case belong together; those on a clock have its pace.
+export const kind = (c) => [help(c.kind), `: ${about(c).is}${c.period_seconds ? `, ${span(c.period_seconds)}` : ""}`];
+
+// listed says which lists have known bots.
+export const listed = (feeds) => feeds ? `, listed by ${feeds.join(", ")}` : "";
+
+export const host = (pseudonym, id = pseudonym) =>
+  el("a", { href: `host?pseudonym=${encodeURIComponent(pseudonym)}`, class: "code", id }, pseudonym);
+
+export const caseLink = (number) => el("a", { href: `case?number=${number}`, id: `case-${number}` }, `Case ${number}`);

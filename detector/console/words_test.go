@@ -1,0 +1,33 @@
+package console
+
+import (
+	"flag"
+	"os"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "write the generated document")
+
+// docs/words.md has the explanations that the pages give.
+func TestWordsDocument(t *testing.T) {
+	page := "# Words\n\nWhat the words in the console and in lists of cases mean. In the console each explains itself when it is pressed.\n\n| word | meaning |\n|---|---|\n"
+	ids := map[string]bool{}
+	for _, w := range words {
+		page += "| " + w.Name + " | " + w.Text + " |\n"
+		if ids[w.ID()] || strings.Trim(w.ID(), "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
+			t.Errorf("%s: the name %s is taken, or no name", w.Name, w.ID())
+		}
+		ids[w.ID()] = true
+	}
+	page += "\nThis page is generated from the source of the console.\n"
+	const file = "../../docs/words.md"
+	if *update {
+		if err := os.WriteFile(file, []byte(page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if now, err := os.ReadFile(file); err != nil || string(now) != page {
+		t.Errorf("%s is not what the source says (%v): run make generate", file, err)
+	}
+}

@@ -1,0 +1,96 @@
+package detector
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/ingest"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// errDamaged occurs when the log has cases, but not as they were saved.
+var errDamaged = errors.New("their checkpoint is damaged")
+
+// casesCheckpoint is the name of the cases in the store.
+const casesCheckpoint = "cases"
+
+// history takes the cases of a log from one epoch to the next. What it keeps is a function of
+// the log: the epochs and the verdicts in their order. All detectors of a log share one
+// checkpoint beside it, and each goes on from what the first of them saved. So they show the
+// same cases, and one that was away, or has lost its disk, continues their numbers. It is not
+// safe for concurrent use.
+type history struct {
+	// Cases have the verdicts that were in the log before the slice was closed.
+	// They do not change: each epoch makes new ones.
+	Cases *cases.Cases
+
+	day    flow.Slice
+	log    Log
+	seq    uint64 // of the newest checkpoint that is known
+	logger *slog.Logger
+}
+
+// newHistory returns a history without cases. A day is the number of slices in 24 hours.
+func newHistory(day flow.Slice, log Log, logger *slog.Logger) *history {
+	return &history{Cases: cases.New(day), day: day, log: log, logger: logger}
+}
+
+// load takes the cases from the store, if it has any. After an error they are as
+// before. If that is errDamaged, the next epoch replaces the checkpoint.
+func (h *history) load(ctx context.Context) error {
+	b, seq, err := h.log.Load(ctx, casesCheckpoint)
+	h.seq = seq
+	if seq == 0 {
+		return err
+	}
+	c := cases.New(h.day)
+	if err == nil {
+		err = c.Restore(b)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errDamaged, err)
+	}
+	h.Cases = c
+	return nil
+}
+
+// advance gives the groups of an epoch to the cases, after the verdicts and the hosts'
+// new names that were in the log before it, and saves them. If another detector was
+// first, it goes on from that one's cases. An epoch that the cases have had changes
+// nothing. After an error of the store, the cases are ahead of it until the next epoch.
+func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest.Verdict, renamed map[wire.Name]wire.Name) error {
+	groups, seeds := e.CaseGroups()
+	defer func() {
+		c := h.Cases.Copy() // another detector's may not know the names
+		c.Rename(renamed)
+		e.TellSuspects(groups, c)
+	}()
+	for e.Slice > h.Cases.At {
+		next := h.Cases.Copy()
+		for _, v := range verdicts {
+			if err := next.Judge(v.At, v.Verdict); err != nil {
+				h.logger.Warn("verdict without effect", "err", err, "seq", v.At)
+			}
+		}
+		next.Rename(renamed)
+		next.Learn(e.Slice, e.Centres)
+		next.Step(e.Slice, groups, seeds)
+		seq, err := h.log.Save(ctx, casesCheckpoint, h.seq, next.Save())
+		if errors.Is(err, wire.ErrConflict) {
+			if err = h.load(ctx); err == nil {
+				continue
+			}
+		}
+		h.Cases = next
+		if err == nil {
+			h.seq = seq
+		}
+		return err
+	}
+	return nil
+}

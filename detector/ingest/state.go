@@ -1,0 +1,64 @@
+package ingest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// State is what a detector knows from the log beside its graph. Slices are in
+// the log's count, see [Clock].
+type State struct {
+	Place
+	Told
+	Held []Batch // with contacts of later slices
+}
+
+// Place is how far the log was read, and which slice is at hand there.
+type Place struct {
+	At         uint64                // the last message that took effect
+	Closed     flow.Slice            // the newest closed slice, 0 before the first
+	CloseAt    uint64                // the newest Close
+	Open       flow.Slice            // contacts of slices ≤ Open are applied, later ones held
+	Clock      Clock                 // relates slices to what collectors say
+	Collectors map[string]*Collector // by name
+}
+
+// Batch is a batch with contacts of slices in (Open, Limit] that are not applied
+// yet. What else it has does not count.
+type Batch struct {
+	Shard      flow.Shard
+	Generation flow.Generation
+	Payload    []byte
+	Limit      flow.Slice
+}
+
+// Save returns the state: the same bytes for the same state. A flush of which
+// the commit was not read yet is left out; its messages have to be read again.
+func (m *Machine) Save() []byte {
+	s := m.State
+	s.At -= uint64(len(m.flush))
+	b, err := json.Marshal(s)
+	if err != nil {
+		panic("BUG: state of the log does not encode: " + err.Error())
+	}
+	return b
+}
+
+// Restore sets a new machine to a saved state of its shards.
+func (m *Machine) Restore(b []byte) error {
+	if err := json.Unmarshal(b, &m.State); err != nil {
+		return fmt.Errorf("state of the log: %w", err)
+	}
+	if m.Collectors == nil || m.Seeds == nil || m.Rules == nil || slices.Contains(slices.Collect(maps.Values(m.Collectors)), nil) {
+		return errors.New("state of the log: a part is missing")
+	}
+	m.keep(func(c *flow.Contact) bool { // release ec259b1 saved a contact for each of its owned hosts
+		return !(m.owned[c.Remote.Shard] && c.Remote.Less(&c.Local))
+	})
+	return nil
+}

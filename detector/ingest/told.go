@@ -1,0 +1,72 @@
+package ingest
+
+import (
+	"maps"
+
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Told is what the log tells of hosts beside their contacts.
+type Told struct {
+	Seeds    map[string][]wire.Seed // by source
+	Verdicts []Verdict              // the newest ones, oldest first
+	Rules    map[string]wire.Rules  // by collector
+	Renamed  Renamed                // hosts, since the keys rotated
+	League   League                 `json:",omitzero"`
+	Said     uint64                 // the last message with a verdict, rules or new names
+}
+
+// Verdict is a person's verdict and its place in the log.
+type Verdict struct {
+	At uint64
+	wire.Verdict
+}
+
+// maxVerdicts bounds those that are remembered here. The cases have their own
+// memory, which is seldom more than one slice behind.
+const maxVerdicts = 1 << 10
+
+// League are the groups that operators found together in their newest round, and the
+// slice in which it ended.
+type League struct {
+	wire.League
+	Since flow.Slice
+}
+
+// hear takes what a message says, while a slice is open.
+func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
+	switch c := c.(type) {
+	case wire.Seeds:
+		if t.Seeds[c.Source] = c.Hosts; len(c.Hosts) == 0 {
+			delete(t.Seeds, c.Source)
+		}
+		return
+	case wire.League:
+		t.League = League{c, open}
+		return
+	case wire.Rules:
+		t.Rules = maps.Clone(t.Rules) // readers may have the old ones
+		if t.Rules[c.Collector] = c; c.Empty() {
+			delete(t.Rules, c.Collector)
+		}
+	case wire.Names:
+		t.Renamed.add(c, open)
+	case wire.Verdict:
+		t.Verdicts = append(t.Verdicts, Verdict{at, c})
+		t.Verdicts = t.Verdicts[max(0, len(t.Verdicts)-maxVerdicts):]
+	default: // of a later release
+		return
+	}
+	t.Said = at
+}
+
+// forget forgets, at the end of a slice, what no host in the window has to do with.
+func (t *Told) forget(closed, window flow.Slice) {
+	if closed > shift(t.Renamed.Former, int64(window)) {
+		t.Renamed = Renamed{}
+	}
+	if closed > shift(t.League.Since, 2*int64(window)) { // a round is due in each
+		t.League = League{}
+	}
+}
