@@ -29,6 +29,20 @@ func (b *broker) startNew() *reader {
 	return r
 }
 
+// refresh has the consumer ask for the topic's partitions now. Its group can be stable
+// before it has noted its client.
+func (r *reader) refresh() {
+	r.t.Helper()
+	var client *kgo.Client
+	r.eventually("a client", func() bool {
+		r.Consumer.mu.Lock()
+		defer r.Consumer.mu.Unlock()
+		client = r.client
+		return client != nil
+	})
+	client.ForceMetadataRefresh()
+}
+
 // addPartitions makes the topic have n partitions.
 func (b *broker) addPartitions(n int) {
 	b.t.Helper()
@@ -68,7 +82,7 @@ func TestDefaultReadsNewPartitions(t *testing.T) {
 	r := b.startNew()
 	b.addPartitions(5)
 	b.sendTo(20, 3, 4)
-	r.client.ForceMetadataRefresh()
+	r.refresh()
 	r.all(1, 20)
 }
 
