@@ -29,8 +29,10 @@ from epoch to epoch. HOW SURE says whether it is a botnet:
   unclear            as many for it as against it, or nothing is known
   probably harmless  it looks like file sharing or the like: one line for all of them
 
-flowhound case N has the signs. As CSV or JSON the list has all cases and their numbers.
-A case that is gone is remembered for 90 days. KIND says why hosts are a case:
+Below an open case stand the signs for (+) and against (-) a botnet. SINCE is when it
+was found. flowhound case N has its ports and hosts. As CSV or JSON the list has all
+cases and their numbers. A case that is gone is remembered for 90 days. KIND says why
+hosts are a case:
 
 ` + kindsText() + "\n" + gainText,
 		Example: "  flowhound cases\n  flowhound cases --top 1000 --output csv\n  flowhound cases --output json | jq .cases[].number",
@@ -47,14 +49,10 @@ func listCases(l *api.Cases) cli.Listing {
 	for _, c := range l.Cases {
 		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive})
 		if c.State != cases.Open || c.Level != signs.Harmless {
-			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, c.Says})
+			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, withSigns(c.Case)})
 		}
 	}
-	short.Outro = "\n" + confirmed(l)
-	if f := l.Folded; len(f.Cases) > 0 {
-		short.Outro += folded(len(f.Cases), "case", f.Hosts, f.Looks) +
-			"\n  flowhound judge " + ranges(f.Cases) + " harmless --reason file-sharing    # if you agree; it can be taken back\n\n"
-	}
+	short.Outro = "\n" + lookFirst(l) + confirmed(l) + probablyHarmless(l)
 	short.Outro += signs.English.Sprintf("%d open of %d cases among %d hosts, window to %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	if l.LeftOut > 0 {
 		short.Outro += signs.English.Sprintf("%d more groups are no cases: there is no room for so many. They are weaker than those listed.\n", l.LeftOut)
@@ -64,6 +62,46 @@ func listCases(l *api.Cases) cli.Listing {
 	}
 	list.Short = &short
 	return list
+}
+
+// withSigns returns the sentence about a case and, while it waits for a verdict, a line for each sign.
+func withSigns(c api.Case) string {
+	text := c.Says
+	if c.State == cases.Open {
+		for _, s := range c.Signs {
+			text += "\n" + signed(s)
+		}
+	}
+	return text
+}
+
+// lookFirst names the next step, if a case needs a look.
+func lookFirst(l *api.Cases) string {
+	if len(l.Cases) == 0 || l.Cases[0].State != cases.Open || l.Cases[0].Level == signs.Harmless {
+		return ""
+	}
+	return fmt.Sprintf("flowhound case %d has the ports and hosts of the first one.\n\n", l.Cases[0].Number)
+}
+
+// probablyHarmless stands for the cases that nobody has to look at: why one of them is taken for
+// harmless, and how to judge all.
+func probablyHarmless(l *api.Cases) string {
+	f := l.Folded
+	if len(f.Cases) == 0 {
+		return ""
+	}
+	text := folded(len(f.Cases), "case", f.Hosts, f.Looks) + "\n"
+	if i := slices.IndexFunc(l.Cases, func(c api.ListedCase) bool { return slices.Contains(f.Cases, c.Number) }); i >= 0 {
+		c := l.Cases[i]
+		if k := slices.IndexFunc(c.Signs, func(s signs.Sign) bool { return !s.For }); k >= 0 {
+			text += cli.Wrap(fmt.Sprintf("  case %d, for one: %s", c.Number, c.Signs[k].Text), 4, 4) + "\n"
+		}
+	}
+	reason := "REASON" // a verdict keeps its reason: only the true one is offered
+	if slices.Equal(f.Looks, []signs.Looks{signs.Sharing}) {
+		reason = "file-sharing"
+	}
+	return text + fmt.Sprintf("  flowhound judge %s harmless --reason %s    # if you agree; judge N open takes it back\n\n", ranges(f.Cases), reason)
 }
 
 // confirmed says of each confirmed botnet whether it is over, however many open cases come

@@ -14,8 +14,16 @@ import (
 func say(b *strings.Builder, what string, s signs.Summary) {
 	fmt.Fprintf(b, "%s: %s\n%s\n", what, s.Level, cli.Wrap("  "+s.Says, 2, 2))
 	for _, sign := range s.Signs {
-		fmt.Fprintln(b, cli.Wrap(map[bool]string{true: "  + ", false: "  - "}[sign.For]+sign.Text, 4, 4))
+		fmt.Fprintln(b, cli.Wrap("  "+signed(sign), 4, 4))
 	}
+}
+
+// signed puts + before what speaks for a botnet, and - before what speaks against it.
+func signed(s signs.Sign) string {
+	if s.For {
+		return "+ " + s.Text
+	}
+	return "- " + s.Text
 }
 
 // folded says in one line which groups are probably harmless: "9 groups with 3,057 hosts

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -41,6 +42,7 @@ func TestListCases(t *testing.T) {
 	add := func(number uint32, state string, level signs.Level) {
 		var c api.ListedCase
 		c.Number, c.State, c.Level, c.Says = number, state, level, "they do something"
+		c.Signs = []signs.Sign{{For: true, Text: fmt.Sprint("odd about ", number)}, {Text: fmt.Sprint("usual about ", number)}}
 		list.Cases = append(list.Cases, c)
 	}
 	add(7, cases.Open, signs.Likely)
@@ -55,9 +57,18 @@ func TestListCases(t *testing.T) {
 	if err := listCases(&list).Print(&programs, cli.CSV); err != nil {
 		t.Fatal(err)
 	}
-	if text := people.String(); strings.Count(text, "they do something") != 2 ||
-		!strings.Contains(text, "3 cases with 1,234 hosts are probably harmless: file sharing\n  flowhound judge 2-3 5 harmless --reason file-sharing") {
-		t.Errorf("people see\n%s", text)
+	for _, want := range []string{
+		"they do something\n      + odd about 7\n      - usual about 7\n   1  probably harmless",
+		"they do something\n\nflowhound case 7 has", // a case that is judged has no signs
+		"3 cases with 1,234 hosts are probably harmless: file sharing\n  case 2, for one: usual about 2\n  flowhound judge 2-3 5 harmless --reason file-sharing",
+	} {
+		if text := people.String(); strings.Count(text, "they do something") != 2 || !strings.Contains(text, want) {
+			t.Errorf("people see\n%s\nwant %q in it", text, want)
+		}
+	}
+	list.Folded.Looks = append(list.Folded.Looks, signs.Ordinary)
+	if text := listCases(&list).Short.Outro; strings.Contains(text, "file-sharing") {
+		t.Errorf("ordinary use is to be judged as file sharing:\n%s", text)
 	}
 	if text := programs.String(); strings.Count(text, "they do something") != 5 || !strings.HasPrefix(text, "case,state,kind,hosts,seeds,gain,life,since,seen,level,says,centre,last_active\r\n") {
 		t.Errorf("programs see\n%s", text)

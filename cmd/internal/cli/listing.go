@@ -18,7 +18,8 @@ type Listing struct {
 	Columns []string // their names: CSV has them as they are, people see capitals
 	Rows    [][]any  // strings, bools, numbers, times; nil and the zero time stand for nothing
 	Outro   string
-	// Sentences says that the last column has some: they go on below where they do not fit.
+	// Sentences says that the last column has some: they go on below where they do not fit, and
+	// further lines of a cell stand below its row.
 	Sentences bool
 	// Short is what people get instead, if it is not nil: fewer columns or rows.
 	Short *Listing
@@ -95,7 +96,7 @@ func (l Listing) align(b *strings.Builder) {
 		}
 		text = strings.TrimRight(text, " ")
 		if l.Sentences {
-			text = Wrap(text, last, widths[0]+2)
+			text = wrapRow(text, last, widths[0]+2)
 		}
 		b.WriteString(text + "\n")
 	}

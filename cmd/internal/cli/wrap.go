@@ -25,3 +25,13 @@ func Wrap(line string, from, indent int) string {
 	}
 	return b.String() + line
 }
+
+// wrapRow wraps a row whose last cell begins in column from, and indents that cell's further lines.
+func wrapRow(row string, from, indent int) string {
+	lines := strings.Split(row, "\n")
+	lines[0] = Wrap(lines[0], from, indent)
+	for i := 1; i < len(lines); i++ {
+		lines[i] = Wrap(strings.Repeat(" ", indent)+lines[i], indent+2, indent+2)
+	}
+	return strings.Join(lines, "\n")
+}
