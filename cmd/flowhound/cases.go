@@ -121,7 +121,7 @@ func confirmed(l *api.Cases) (text string) {
 	return text
 }
 
-// kindOf says what a case looks like, or else which detector found it.
+// kindOf says what a case looks like, or else its kind.
 func kindOf(c api.Case) string {
 	if c.FileSharing {
 		return "file sharing?"

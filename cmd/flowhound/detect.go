@@ -33,11 +33,11 @@ groups of hosts that are no accident: first what each looks like and the signs f
 and against (-) a botnet, the surest one first, then the numbers. KIND says why hosts
 are a group:
 
-` + kindsText() + `  beat     one host that calls one server so, as many harmless programs do; up to 20
+` + kindsText() + `  beat     one host that calls one server at the same interval, often harmless; up to 20
 
 CLOCK is that interval. GAIN says how sure it is that a group is no accident, not that
 it is harmful: the probability that chance alone makes one like it is at most e^-GAIN.
-What a file is, its content tells; each may be packed with gzip:
+The format is told by the content; each may be packed (gzip, xz, zstd, bzip2, zip):
 
   pcap, pcapng     of export packets (NetFlow, IPFIX, sFlow), or of the traffic itself
   raw exports      export packets one behind the other, with their templates

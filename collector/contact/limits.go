@@ -13,7 +13,8 @@ import (
 // not exist. An exporter that the configuration does not name is a stranger until
 // it was heard for ten minutes. Strangers share a further limit, for who can
 // forge one address can forge many, and one of them gets half of it. The graph has
-// bounds of its own, which strangers meet first (detector/graph/config.go).
+// bounds of its own, which strangers meet first (detector/graph/config.go), and one
+// for each host (detector/graph/cap.go).
 type Limits struct {
 	General   int           // of each exporter; 0 for none
 	Strangers int           // of all strangers together; 0 for none
@@ -135,7 +136,7 @@ func (a *accounts) room(e *account) int {
 }
 
 // cover reports whether no run's exporter can exceed its limit by n more
-// contacts, which is so but for attacks.
+// contacts, as none can unless it is very large or forged.
 func (a *accounts) cover(runs []run, n int) bool {
 	for i := range runs {
 		if a.room(runs[i].account) < n {

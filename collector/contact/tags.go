@@ -63,7 +63,7 @@ func tagOf(hash uint64) uint8 { return uint8(hash) | 1 }
 // add counts the pending records and returns the set of those that began a
 // contact, by their numbers. Each pass is as short as can be, and asks for the memory
 // that the next one needs.
-func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64, known uint32) (fresh uint64) {
+func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64, familiar uint32) (fresh uint64) {
 	pend := t.pend[:t.n]
 	t.n = 0
 	for i := range pend {
@@ -73,7 +73,7 @@ func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64,
 	for i := range pend {
 		p := &pend[i]
 		s := t.slot(p, slices[p.record])
-		if s.add(&records[p.record], p.from, baseMS, known) {
+		if s.add(&records[p.record], p.from, baseMS, familiar) {
 			fresh |= 1 << p.record
 		}
 	}

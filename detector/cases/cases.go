@@ -149,7 +149,7 @@ func (c *Cases) NumberOf(g *Group) uint32 {
 	return 0
 }
 
-// Step takes the groups of an epoch, the most surprising first, and the hosts
+// Step takes the groups of an epoch, the surest botnet first, and the hosts
 // that are known bots. An epoch that is not newer than the last one is ignored.
 func (c *Cases) Step(s flow.Slice, groups []Group, seeds []flow.Host) {
 	if s <= c.At {

@@ -18,7 +18,7 @@ type Clock struct {
 	Company string
 }
 
-// Period returns the pause between two calls in seconds, the middle of all pairs'.
+// Period returns the pause between two calls in seconds, halfway between Least and Most.
 func (c *Clock) Period() float64 { return (c.Least + c.Most) / 2 }
 
 // centre returns the host that tells groups of one gain apart.

@@ -10,7 +10,7 @@ import (
 
 // Result are the groups of an epoch.
 type Result struct {
-	Groups []Group // highest gain first
+	Groups []Group // highest gain first, until an epoch orders them by their signs
 	member numbers
 	scores []float64 // by place among all members in the view
 }
