@@ -34,7 +34,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Metrics of the state.
 var (
 	descLag           = desc("log_lag_messages", "Messages that the log holds beyond the detector's position.")
-	descSkipped       = desc("log_skipped_messages_total", "Messages of the log without effect, by reason: missing ones were dropped before they were read, cut ones are the rest of a flush, other_keys those of a collector with another key file.", "reason")
+	descSkipped       = desc("log_skipped_messages_total", "Messages of the log without effect, by reason: missing ones were dropped before they were read, cut ones are a part of a flush only, other_keys those of a collector with another key file.", "reason")
 	descDrops         = desc("contact_drops_total", "Contacts or directions of contacts not in the graph, by reason.", "reason")
 	descCollectors    = desc("collectors", "Collectors that a slice waits for, and those left out until they catch up, by state.", "state")
 	descIncomplete    = desc("window_incomplete", "Whether the window lacks contacts that the log no longer held: 1 or 0.")

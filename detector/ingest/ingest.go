@@ -29,7 +29,7 @@ type Stats struct {
 	Unheld                             uint64 // contacts that could not wait for their slice
 	HeldBytes                          uint64 // of the batches that wait now
 	Missing                            uint64 // messages that the log dropped before they were read
-	Cut                                uint64 // messages that are the rest of a flush
+	Cut                                uint64 // messages that are a part of a flush only
 	Unreadable                         uint64 // messages
 	OtherKeys                          uint64 // messages of collectors with another key file
 }
@@ -111,10 +111,8 @@ func (m *Machine) commit(c wire.Commit, flush []wire.Entry) (err error) {
 		src.Ends++
 	}
 	src.Commit = c
-	if len(flush) != c.Batches {
-		m.stats.Cut += uint64(len(flush))
-		flush = nil
-	}
+	others, _ := c.Before(len(flush))
+	m.stats.Cut, flush = m.stats.Cut+uint64(others), flush[others:]
 	m.Renamed.use(c.Generation, m.Open)
 	limit := m.limit(src)
 	for _, e := range flush {

@@ -179,6 +179,32 @@ func TestIsTheDefinition(t *testing.T) {
 	}
 }
 
+// A server that is killed can leave the beginning of a transaction behind. That counts for nothing,
+// and the flush that follows it counts once.
+func TestAfterTornFlush(t *testing.T) {
+	var cs []flow.Contact
+	for id := range int64(5) {
+		cs = append(cs, flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: 10, FirstMS: id, Bits: flow.BitOut})
+	}
+	w, whole := new(writer), new(writer)
+	w.flush(wire.Commit{Collector: "pop", Ended: 10}, cs...)
+	w.log = w.log[:2]
+	for _, w := range []*writer{w, whole} {
+		w.flush(wire.Commit{Collector: "pop", Ended: 10}, cs...)
+		w.add(wire.Close{Slice: 10}.Message())
+	}
+	out := new(recorded)
+	m := New(flow.AllShards(), Config{Ahead: 1000, Slack: 1000}, out)
+	for _, e := range w.log {
+		if err := m.Step(e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want := naive(whole.log); !slices.Equal(out.closes, want) || m.stats.Contacts != 5 || m.stats.Cut != 2 {
+		t.Errorf("got %q, %+v, want %q and 2 messages cut", out.closes, m.stats, want)
+	}
+}
+
 // What cannot be read is counted and costs nothing else.
 func TestUnreadable(t *testing.T) {
 	out, w := &recorded{}, new(writer)

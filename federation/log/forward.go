@@ -276,9 +276,9 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 		switch c := control(e).(type) {
 		case wire.Commit:
 			lost = p.flush.missing(idOf(c))
-			if c.Batches != len(flush)-1 {
+			if others, whole := c.Before(len(flush) - 1); !whole {
 				lost++
-			} else if p.last, err = f.append(ctx, remote, p.last, f.forReaders(ctx, remote, flush)); err != nil {
+			} else if p.last, err = f.append(ctx, remote, p.last, f.forReaders(ctx, remote, flush[others:])); err != nil {
 				return err
 			}
 			p.flush = idOf(c)

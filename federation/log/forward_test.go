@@ -53,6 +53,21 @@ func same(t *testing.T, got, want []string) {
 	}
 }
 
+// The beginning of a transaction that a killed server left in the spool costs no flush.
+func TestForwardAfterTornFlush(t *testing.T) {
+	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
+	p := startPop(t, local)
+	if _, err := local.Append(limit(t), 0, batchesOf(wire.Commit{Batches: 1})...); err != nil {
+		t.Fatal(err)
+	}
+	p.flushes(t, 2)
+	f := startForwarder(t, local, ring.pop())
+	f.caughtUp()
+	if got, lost := history(t, ring.l), f.Status(limit(t)).LostFlushes; len(got) != 3 || lost != 0 {
+		t.Errorf("got flushes %q and %d lost ones, want 3 and none", got, lost)
+	}
+}
+
 // Everything that a collector writes arrives as it is, and nothing else; a
 // forwarder that starts again sends nothing twice.
 func TestForward(t *testing.T) {

@@ -189,7 +189,13 @@ func (p *pop) flushes(t testing.TB, n int) {
 // history reads all flushes, each as "started/flush", in their order. It fails
 // if one is torn or mixed with another, or if its batches are not what was
 // written. The first may have lost its beginning and is then left out.
-func history(t testing.TB, l *Log) (flushes []string) {
+func history(t testing.TB, l *Log) []string { t.Helper(); return flushesOf(t, l, false) }
+
+// historyAfterKills is history for a log whose server was killed. That can leave the beginning of a
+// transaction behind, without its commit.
+func historyAfterKills(t testing.TB, l *Log) []string { t.Helper(); return flushesOf(t, l, true) }
+
+func flushesOf(t testing.TB, l *Log, killed bool) (flushes []string) {
 	t.Helper()
 	var batches []wire.Message
 	for _, m := range all(t, l, 1) {
@@ -210,6 +216,10 @@ func history(t testing.TB, l *Log) (flushes []string) {
 		if flushes == nil && cut > 0 {
 			batches = nil
 			continue
+		}
+		if cut < 0 && killed {
+			t.Logf("before flush %d are %d batches without a commit", c.Flush, -cut)
+			batches, cut = batches[-cut:], 0
 		}
 		if cut != 0 {
 			t.Fatalf("flush %d: %d batches, want %d", c.Flush, len(batches), len(written))

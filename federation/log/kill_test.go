@@ -89,8 +89,8 @@ func checkAcked(t *testing.T, acked, got []string) {
 	}
 }
 
-// Whenever the collector, the remote log or both die, no flush is torn, and each
-// that the local log acknowledged is there and arrives in the remote one: once
+// Whenever the collector, the remote log or both die, no commit lacks a batch, and each
+// flush that the local log acknowledged is there and arrives in the remote one: once
 // and in order.
 func TestKill(t *testing.T) {
 	dir, ringDir := t.TempDir(), t.TempDir()
@@ -118,13 +118,13 @@ func TestKill(t *testing.T) {
 		}
 	}
 	local := open(t, testConfig(dir))
-	checkAcked(t, acked, history(t, local))
+	checkAcked(t, acked, historyAfterKills(t, local))
 	remote := DefaultConfig()
 	remote.URL = "nats://" + addr
 	startForwarder(t, local, remote).caughtUp()
-	got := history(t, open(t, remote))
-	if !slices.Equal(got, history(t, local)) {
-		t.Errorf("seed %d: the remote log has %d flushes, the local one %d", seed, len(got), len(history(t, local)))
+	got := historyAfterKills(t, open(t, remote))
+	if !slices.Equal(got, historyAfterKills(t, local)) {
+		t.Errorf("seed %d: the remote log has %d flushes, the local one %d", seed, len(got), len(historyAfterKills(t, local)))
 	}
 	t.Logf("seed %d: %d flushes, %d acknowledged", seed, len(got), len(acked))
 }

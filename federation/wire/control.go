@@ -45,6 +45,17 @@ type Commit struct {
 	AtMS     int64  `json:"at_ms"` // the collector's clock, Unix milliseconds
 }
 
+// Before returns how many of the n batches right before the commit, from the first on, are to be
+// passed over, and whether the rest is the whole flush. With too few, the log has dropped the
+// beginning. With too many, a server was killed while it stored a transaction, and left its
+// beginning behind: that was never acknowledged, and costs the flush after it nothing.
+func (c Commit) Before(n int) (others int, whole bool) {
+	if n < c.Batches {
+		return n, false
+	}
+	return n - c.Batches, true
+}
+
 // Message implements Control.
 func (c Commit) Message() Message { return encode(CommitKey(c.Collector), c) }
 
