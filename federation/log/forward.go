@@ -296,15 +296,21 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 	return nil
 }
 
-// forReaders returns a flush in the form that the remote log's detectors read. If that
-// cannot be found out, as release ec259b1 lets no collector do, it is the former one,
+// forReaders returns a flush in the form that the remote log's detectors read. If a log that
+// is up does not tell, as that of release ec259b1 tells no collector, it is the former one,
 // which all of them read.
 func (f *Forwarder) forReaders(ctx context.Context, remote *Log, flush []wire.Message) []wire.Message {
 	if f.ask.Due() {
-		ctx, cancel := context.WithTimeout(ctx, answerReaders)
-		defer cancel()
-		newest, err := remote.Last(ctx, wire.CloseKey)
-		f.former = err != nil || wire.FormerRing(newest)
+		_ = f.persist(ctx, func() error { // only ctx ends it, and then nothing is appended
+			ctx, cancel := context.WithTimeout(ctx, answerReaders)
+			defer cancel()
+			reconnects := remote.conn.Stats().Reconnects
+			newest, err := remote.Last(ctx, wire.CloseKey)
+			if f.former = err != nil || wire.FormerRing(newest); remote.conn.IsConnected() && remote.conn.Stats().Reconnects == reconnects {
+				return nil
+			}
+			return err
+		})
 	}
 	if f.former {
 		return wire.ForFormerRing(flush)

@@ -3,6 +3,7 @@ package log
 import (
 	"errors"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -50,6 +51,23 @@ func same(t *testing.T, got, want []string) {
 	t.Helper()
 	if !slices.Equal(got, want) {
 		t.Errorf("the log has flushes\n%q, want\n%q", got, want)
+	}
+}
+
+// A log that is down when it is asked who reads it is no log of an earlier release: the spool
+// reaches it with each contact once.
+func TestForwardAfterOutage(t *testing.T) {
+	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
+	f := startForwarder(t, local, ring.pop())
+	f.caughtUp()
+	time.Sleep(200 * time.Millisecond) // it has found its place
+	ring.l.Close()
+	startPop(t, local).flushes(t, 3)
+	time.Sleep(answerReaders + time.Second)
+	ring.start()
+	f.caughtUp()
+	if got, want := all(t, ring.l, 1), all(t, local, 1); !reflect.DeepEqual(got, want) {
+		t.Errorf("the log has %d messages, the spool %d: want the same ones", len(got), len(want))
 	}
 }
 
