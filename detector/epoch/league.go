@@ -177,7 +177,7 @@ func leagueEvidence(g *wire.LeagueGroup, yours, outside int) []string {
 	}
 	for _, w := range g.Words {
 		if w.There && w.Alone > 0 {
-			evidence = append(evidence, signs.English.Sprintf("%s of yours would be in no group without %s's word", signs.Plural(w.Alone, "host"), w.Operator))
+			evidence = append(evidence, signs.English.Sprintf("%s of yours would not be in it without %s's word", signs.Plural(w.Alone, "host"), w.Operator))
 		}
 	}
 	return evidence

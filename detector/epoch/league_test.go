@@ -56,7 +56,7 @@ func TestLeague(t *testing.T) {
 	want := "3 operators see it together: 412 hosts have 2,904 links among them, where chance gives 61; " +
 		"2 hosts of yours talk with 10 hosts outside that belong to it; " +
 		"it is there without isp-b's word, and without isp-c's word; it is not there without isp-d's word; " +
-		"1 host of yours would be in no group without isp-c's word; the probability that chance alone makes such a group is at most e^-100"
+		"1 host of yours would not be in it without isp-c's word; the probability that chance alone makes such a group is at most e^-100"
 	if said != want {
 		t.Errorf("got %s\nwant %s", said, want)
 	}

@@ -32,6 +32,14 @@ type tally [steps]uint32
 
 func (t *tally) add(peers uint32) { t[step(peers)]++ }
 
+// move counts a host with fewer peers than before, or not at all if it has none left.
+func (t *tally) move(before, now uint32) {
+	t[step(before)]--
+	if now > 0 {
+		t.add(now)
+	}
+}
+
 func (t *tally) join(other *tally) {
 	for step, hosts := range other {
 		t[step] += hosts

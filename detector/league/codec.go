@@ -126,9 +126,9 @@ func (r *reader) number(most uint64, what string) uint64 {
 		if b < 0x80 {
 			break
 		}
-		if shift += 7; shift > 56 {
-			n = most + 1
-			break
+		if shift += 7; shift > 63 {
+			r.fail(fault(Range, "%s: a number without an end", what))
+			return 0
 		}
 	}
 	if r.err == nil && n > most {

@@ -16,9 +16,8 @@ type Group struct {
 	Customers []Member // the operator's own
 	Outside   []Host   // outside hosts of the group that the operator named itself
 
-	Operators    int // that have customers in it
-	Hosts        int // all of them
-	AllCustomers int // of them, customers of any operator
+	Operators int // that have customers in it
+	Hosts     int // all of them
 	// Links, Expected and Gain say what holds the group together, as in [group.Group].
 	Links          int
 	Expected, Gain float64
@@ -30,7 +29,7 @@ type Group struct {
 // Member is a customer in a group.
 type Member struct {
 	Host
-	// Needs are the operators, a bit each, without whose word this customer would be in no group.
+	// Needs are the operators, a bit each, without whose word this customer would not be in the group.
 	// Its own operator is none of them.
 	Needs uint64
 }
@@ -39,8 +38,31 @@ type Member struct {
 // of each.
 func (s *Searcher) Search() {
 	s.joint = s.join()
+	found := s.search(s.without(-1))
+	s.weigh(found)
+	var hidden []group.Group
+	for operator := range s.operators {
+		if slices.ContainsFunc(s.groups, func(r result) bool { return s.drowns(r, operator) }) {
+			hidden = append(hidden, s.search(s.without(operator))...)
+		}
+	}
+	if len(hidden) > 0 {
+		s.weigh(append(found, distinct(hidden)...))
+	}
+}
+
+// drowns reports whether a group has most of the told customers, by the word of one operator. Beside
+// one that claims far more hosts than it has, all others look so close together, and a botnet among
+// them shows only without it. But in a small league the botnet itself looks the same: the group stays.
+func (s *Searcher) drowns(r result, operator int) bool {
+	return r.without>>operator&1 == 0 && 2*len(r.customers) > len(s.joint.peers)-s.joint.outside
+}
+
+// weigh makes groups the result, each with what is left of it without the word of each operator.
+func (s *Searcher) weigh(groups []group.Group) {
 	var found [][]graph.Vertex
-	for _, g := range s.search() {
+	s.groups = nil
+	for _, g := range groups {
 		s.groups = append(s.groups, newResult(s, g))
 		found = append(found, g.Hosts)
 	}
@@ -95,20 +117,22 @@ func newResult(s *Searcher, g group.Group) (r result) {
 // then.
 func (r *result) compare(operator int, in []int, groups int) {
 	together, others := make([]int, groups+1), 0
-	for i := range r.customers {
-		c := &r.customers[i]
-		if c.operator == operator {
-			continue
-		}
-		others++
-		if in[c.host] == 0 {
-			c.needs |= 1 << operator
-		} else {
+	for _, c := range r.customers {
+		if c.operator != operator {
+			others++
 			together[in[c.host]]++
 		}
 	}
-	if others > 0 && 2*slices.Max(together) > others {
+	together[0] = 0
+	most := slices.Index(together, slices.Max(together)) // 0 if none of them is in a group
+	if 2*together[most] > others {
 		r.without |= 1 << operator
+	}
+	for i, c := range r.customers {
+		// A file sharer who was drawn into a botnet is in a group without the liar too: in its swarm.
+		if c.operator != operator && (most == 0 || in[c.host] != most) {
+			r.customers[i].needs |= 1 << operator
+		}
 	}
 }
 
@@ -132,7 +156,7 @@ func (s *Searcher) TellGroups(operator int, w io.Writer) error {
 				named = append(named, uint32(row))
 			}
 		}
-		for _, n := range []int{number, r.operators, len(r.Hosts), len(r.customers), r.Links} {
+		for _, n := range []int{number, r.operators, len(r.Hosts), r.Links} {
 			to.number(uint64(n))
 		}
 		to.float(r.Expected)
@@ -159,6 +183,9 @@ func (r *reader) float() float64 {
 	return math.Float64frombits(binary.LittleEndian.Uint64(b[:]))
 }
 
+// mostOverlap is in how many groups the hosts of an operator may be on average.
+const mostOverlap = 8
+
 // TakeGroups takes the groups that own customers are in, and says who these are.
 func (o *Operator) TakeGroups(r io.Reader) (groups []Group, err error) {
 	from := newReader(r, o.round, groupsMessage)
@@ -168,9 +195,11 @@ func (o *Operator) TakeGroups(r io.Reader) (groups []Group, err error) {
 			outside[row] = x
 		}
 	}
+	// Groups have few hosts in common. Without a bound, each byte of a message would take 30 here.
+	customers, hosts := mostOverlap*len(o.told), mostOverlap*o.rows
 	for from.more() {
 		g := Group{}
-		for _, n := range []*int{&g.Number, &g.Operators, &g.Hosts, &g.AllCustomers, &g.Links} {
+		for _, n := range []*int{&g.Number, &g.Operators, &g.Hosts, &g.Links} {
 			*n = int(from.number(1<<32, "a number of a group"))
 		}
 		g.Expected, g.Gain = from.float(), from.float()
@@ -183,6 +212,10 @@ func (o *Operator) TakeGroups(r io.Reader) (groups []Group, err error) {
 		}
 		for _, row := range from.places(o.rows, "outside host") {
 			g.Outside = append(g.Outside, o.hosts[outside[row]])
+		}
+		customers, hosts = customers-len(g.Customers), hosts-len(g.Outside)
+		if len(g.Customers) == 0 || customers < 0 || hosts < 0 {
+			from.fail(fault(Range, "a group without a customer, or far more hosts in groups than were told"))
 		}
 		groups = append(groups, g)
 	}

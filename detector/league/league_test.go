@@ -365,3 +365,71 @@ func TestSmallLeague(t *testing.T) {
 	f(215, 0)
 	f(32, 499)
 }
+
+// boast lets the last operator claim hosts that it has not: outside hosts that it alone talks with,
+// and others that it does not name.
+func (r *round) boast(named, others int) {
+	o := r.operators[len(r.operators)-1]
+	for i := range named {
+		h := Host{Peers: uint32(Usual.Popular)}
+		if i%2 == 0 {
+			h.Peers = 1
+		}
+		binary.BigEndian.PutUint32(h.Pseudonym[12:], uint32(r.world.hosts+i))
+		o.outside = append(o.outside, graph.Vertex(len(o.hosts)))
+		o.hosts, o.kinds, o.row = append(o.hosts, h), append(o.kinds, Outside), append(o.row, 0)
+	}
+	o.rest[step(100)] += uint32(others)
+}
+
+// Next to an operator that claims far more hosts than it has, the customers of all others look close
+// together. No such group is said to be there without its word, and a botnet is still found.
+func TestBoasting(t *testing.T) {
+	f := func(bots, named, others int) {
+		t.Helper()
+		w := newWorld(1, 3, bots)
+		r := begin(t, w)
+		r.boast(named, others)
+		r.meet()
+		infected, found := 0, 0
+		for _, x := range w.bots {
+			if w.owner(x) == 0 {
+				infected++
+			}
+		}
+		for _, g := range r.end()[0] {
+			right, wrong := 0, 0
+			for _, m := range g.Customers {
+				switch {
+				case g.Without&4 == 0 || m.Needs&4 != 0: // the case says that it rests on the liar
+				case slices.Contains(w.bots, vertex(m.Host)):
+					right++
+				default:
+					wrong++
+				}
+			}
+			if found = max(found, right); wrong > 1 {
+				t.Errorf("%d bots, %d and %d hosts claimed: %d harmless customers are in a group without the liar's word", bots, named, others, wrong)
+			}
+		}
+		if 10*found < 8*infected {
+			t.Errorf("%d and %d hosts claimed: found %d of %d bots", named, others, found, infected)
+		}
+	}
+	for _, bots := range []int{0, 1600} {
+		f(bots, 200_000, 0)
+		f(bots, 0, 1_000_000)
+	}
+}
+
+// Who is in another group without an operator's word owes it the place in this one: so it is with a
+// file sharer whom a liar links with a botnet.
+func TestDrawnFromAnotherGroup(t *testing.T) {
+	r := result{customers: []customer{{host: 0}, {host: 1}, {host: 2}, {host: 3}, {host: 4}, {host: 5, operator: 1}}}
+	r.compare(1, []int{2, 2, 2, 1, 0, 0}, 2)
+	for i, want := range []uint64{0, 0, 0, 2, 2, 0} {
+		if got := r.customers[i].needs; got != want || r.without != 2 {
+			t.Errorf("customer %d needs %b, want %b; the group is there without %b", i, got, want, r.without)
+		}
+	}
+}

@@ -22,6 +22,7 @@ func (s *Searcher) without(operator int) told {
 			t.rest.join(&s.operators[i].rest)
 			continue
 		}
+		t.rest.join(&s.operators[i].unsaid)
 		for k, x := range s.operators[i].hosts {
 			t.peers[x] -= uint32(s.operators[i].has[k])
 		}
@@ -127,9 +128,7 @@ func (s *Searcher) peel(peers []uint32, limit int) (left []uint32) {
 				if left[y] == least(y) {
 					gone = append(gone, y)
 				}
-				if left[y] > 0 {
-					left[y]--
-				}
+				left[y]--
 			}
 		}
 	}

@@ -102,6 +102,7 @@ func TestLinksRefused(t *testing.T) {
 	}
 	take := func(message []byte) error {
 		s := newSearcher(t, 2)
+		s.rule.Least = 1
 		// Three hosts are kept. The first operator has one, two and one customers with them.
 		first := nameList(1, [3]uint64{5, 0, 1}, [3]uint64{5, 0, 2}, [3]uint64{5, 0, 1})
 		if err := s.TakeNames(readers([][]byte{first, first})); err != nil {
@@ -118,7 +119,8 @@ func TestLinksRefused(t *testing.T) {
 	refused(t, "no direction", take(linkList(toldLinks{9, []graph.Peer{0}, nil})), Range, 0)
 	refused(t, "a step that is none", take(linkList(toldLinks{steps, nil, nil})), Range, 0)
 	refused(t, "more links than peers", take(linkList(toldLinks{1, to(0, 1), nil})), Peers, 0)
-	refused(t, "more fellows than peers", take(linkList(toldLinks{0, nil, nil}, toldLinks{1, nil, to(0)})), Peers, 0)
+	refused(t, "more fellows than peers", take(linkList(toldLinks{1, to(0), nil}, toldLinks{2, to(1), to(0)})), Peers, 0)
+	refused(t, "a customer that nobody would tell", take(linkList(toldLinks{9, nil, nil})), Range, 0)
 	refused(t, "more links than customers", take(linkList(toldLinks{9, to(0), nil}, toldLinks{9, to(0), nil})), Peers, 0)
 	refused(t, "more than there is", take(append(linkList(toldLinks{9, to(0), nil}), 0)), Cut, 0)
 	refused(t, "a number without an end", take(written(thisRound, linksMessage, func(w *writer) { _, _ = w.Write(bytes.Repeat([]byte{0xff}, 99)) })), Range, 0)
@@ -144,9 +146,24 @@ func TestAnswersRefused(t *testing.T) {
 		return err
 	}
 	numbers := func(w *writer) {
-		_, _ = w.Write(make([]byte, 5+8+8+1))
+		_, _ = w.Write(make([]byte, 4+8+8+1))
 	}
 	refused(t, "a customer that was not told", groups(func(w *writer) { numbers(w); w.places([]uint32{uint32(len(o.told))}) }), Range, -1)
+	refused(t, "a group of nobody", groups(func(w *writer) { numbers(w); w.places(nil); w.places(nil) }), Range, -1)
+	first := func(times int, operators uint64) func(*writer) {
+		return func(w *writer) {
+			for range times {
+				numbers(w)
+				w.places([]uint32{0})
+				w.number(operators)
+				w.places(nil)
+			}
+		}
+	}
+	refused(t, "groups without an end", groups(first(mostOverlap*len(o.told)+1, 0)), Range, -1)
+	if err := groups(first(1, 1<<(MostOperators-1))); err != nil {
+		t.Errorf("the word of the last operator: %v", err)
+	}
 	refused(t, "half a group", groups(numbers), Cut, -1)
 	refused(t, "too few rows", o.TakeKept(bytes.NewReader(written(thisRound, keptMessage, func(*writer) {}))), Cut, -1)
 	refused(t, "another round's groups", func() error {
@@ -236,7 +253,7 @@ func FuzzSearcher(f *testing.F) {
 
 func FuzzAnswers(f *testing.F) {
 	f.Add(written(thisRound, keptMessage, func(w *writer) { _, _ = w.Write([]byte{0xff}) }), written(thisRound, groupsMessage, func(w *writer) {
-		_, _ = w.Write(make([]byte, 5+8+8+1))
+		_, _ = w.Write(make([]byte, 4+8+8+1))
 		w.places([]uint32{0})
 		w.number(1)
 		w.places([]uint32{2, 5})

@@ -57,11 +57,10 @@ func (s *Searcher) join() *joint {
 // botnet begins to show depends on how many of its hosts are customers.
 var limits = []int{3, 4, 6, 8, 12, 16, 24, 48, 96}
 
-// search returns the groups in what all operators told.
-func (s *Searcher) search() []group.Group {
+// search returns the groups in what was told.
+func (s *Searcher) search(t told) []group.Group {
 	tight := slices.DeleteFunc(slices.Clone(limits), func(n int) bool { return n >= s.rule.Popular })
 	found := make([][][]graph.Vertex, len(tight)+1)
-	t := s.without(-1)
 	wide := s.part(t, s.rule.Popular)
 	parallel.For(len(found), runtime.GOMAXPROCS(0), func(_, i int) {
 		p := wide

@@ -29,6 +29,9 @@ type telling struct {
 	names int      // number of these
 	hosts []uint32 // its kept outside hosts, by their number among all
 	has   []uint8  // by the same place, how many of its customers talk with them
+	// unsaid is what joins the tally of lone hosts without this operator's word. Those that it named
+	// leave their step, as a negative number that wraps, and come back with fewer customers.
+	unsaid tally
 
 	links graph.Rows // by customer: its outside hosts, as places in hosts, then customers before it
 	inner []int      // by customer, where these begin in links.Peers
@@ -122,7 +125,13 @@ func (s *Searcher) TakeNames(lists []io.Reader) error {
 		kept := s.rule.keeps(customers)
 		for i := range from {
 			if l := &from[i]; l.there && l.Name == name {
-				s.operators[i].keep(kept, uint32(len(s.customers)), l.customers)
+				t := &s.operators[i]
+				if t.keep(kept, uint32(len(s.customers)), l.customers); !kept {
+					t.unsaid.move(uint32(customers), uint32(customers)-uint32(l.customers))
+				}
+				if len(t.hosts) > s.room() {
+					return by(i, fault(Range, "more than %d names that others have too", s.room()))
+				}
 				if l.next(); l.err != nil {
 					return by(i, l.err)
 				}
@@ -135,6 +144,10 @@ func (s *Searcher) TakeNames(lists []io.Reader) error {
 		}
 	}
 }
+
+// room is how many outside hosts of one operator are kept at most, and how many of its customers:
+// all of them make one graph.
+func (s *Searcher) room() int { return (mostHosts - 1) / 2 / len(s.operators) }
 
 // by returns an error as one of an operator's message.
 func by(operator int, err error) error {
@@ -167,7 +180,7 @@ func (s *Searcher) TellKept(operator int, w io.Writer) error {
 func (s *Searcher) TakeLinks(operator int, r io.Reader) error {
 	from, t := newReader(r, s.round, linksMessage), &s.operators[operator]
 	t.rest = from.tally()
-	customers := from.number(mostHosts, "customers")
+	customers := from.number(uint64(s.room()), "customers")
 	t.links.Start = []uint32{0}
 	left := bytes.Clone(t.has) // customers of each host that no link was told of yet
 	links := []uint32(nil)     // by customer
@@ -182,6 +195,9 @@ func (s *Searcher) TakeLinks(operator int, r io.Reader) error {
 		}
 		if int(t.peers[x]) >= steps {
 			return by(operator, fault(Range, "step %d of %d", t.peers[x], steps))
+		}
+		if inner-begin < s.rule.Least {
+			return by(operator, fault(Range, "a customer with fewer than %d outside hosts", s.rule.Least))
 		}
 		for _, p := range t.links.Peers[begin:inner] {
 			if left[p.Vertex()] == 0 {

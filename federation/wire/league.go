@@ -32,7 +32,7 @@ type LeagueGroup struct {
 type Word struct {
 	Operator string `json:"operator"`
 	// There says that most of the group is there without it, too. Alone counts the own
-	// customers that would be in no group.
+	// customers that would not be in it.
 	There bool `json:"there"`
 	Alone int  `json:"alone"`
 }
