@@ -2,6 +2,7 @@ package league
 
 import (
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -94,7 +95,7 @@ func FuzzAnswers(f *testing.F) {
 	f.Fuzz(func(t *testing.T, q byte, body []byte) {
 		m := &meeting{plan: plan{"x", []string{"a", "b"}}, starts: map[string]string{}, done: map[string]bool{}, stop: func(error) {}, kept: [][]byte{{1, 2}, {3}}}
 		s := &Searcher{greeted: map[string]*guest{}, meeting: m}
-		o := &Operator{cfg: Config{Identity: &identity.Identity{ID: operatorID("a")}}, session: &session{raised: map[string]int{}, names: []byte("names")}}
+		o := &Operator{cfg: Config{Identity: &identity.Identity{ID: operatorID("a")}, Logger: slog.New(slog.DiscardHandler)}, session: &session{raised: map[string]int{}, names: []byte("names")}}
 		for _, from := range []struct {
 			name   string
 			answer func() reply

@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 	"time"
+	"unicode"
 
 	joint "github.com/flowhound/flowhound/detector/league"
 	"github.com/flowhound/flowhound/federation/exchange"
@@ -62,7 +63,8 @@ func told(b []byte) reply {
 const (
 	maxText     = 1 << 10
 	maxPlan     = 1 << 16
-	maxMessage  = 1 << 30 // names or links of one operator
+	maxNames    = 1 << 30 // of one operator; few of them are kept
+	maxMessage  = 1 << 27 // any other, which is kept whole: links of ten million customers fit
 	roundLength = len(joint.Round{})
 )
 
@@ -74,7 +76,8 @@ type failure struct {
 	Who string `json:"who"` // "" for nobody alone
 	Why string `json:"why"`
 
-	refused bool // what was asked of Who
+	refused bool         // what was asked of Who
+	reason  joint.Reason // why a message of Who was refused here, "" if none was
 }
 
 func (f *failure) Error() string { return f.Why }
@@ -87,7 +90,7 @@ func fail(who, format string, args ...any) *failure {
 type line struct {
 	exchange *exchange.Exchange
 	patience time.Duration // with a member that says nothing
-	longest  time.Duration // with one that keeps saying "later"
+	longest  time.Duration // with one that keeps saying "later", or answers drop by drop
 }
 
 // How long one step of a round may take. The searcher gives up first, because it knows who is late;
@@ -149,6 +152,8 @@ func (l line) ask(ctx context.Context, to *identity.Card, q question, body ...[]
 		switch {
 		case s == refused:
 			return nil, &failure{Who: to.Name, Why: to.Name + " refuses: " + text, refused: true}
+		case s == over && to.Role == identity.Operator: // only the searcher ends a round for all
+			return nil, fail(to.Name, "%s has left the round: %s", to.Name, text)
 		case s == over:
 			return nil, fmt.Errorf("%w: %s", errOver, text)
 		case time.Since(begin) > l.longest:
@@ -175,7 +180,7 @@ func (l line) why(err error) string {
 
 // try asks a member once.
 func (l line) try(ctx context.Context, to *identity.Card, request []byte) (state, io.ReadCloser, error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithTimeout(ctx, l.longest)
 	silent := time.AfterFunc(l.patience, cancel)
 	answer, err := l.exchange.Ask(ctx, wire.Member{Name: to.Name, Address: to.Address}, request)
 	if err != nil {
@@ -218,12 +223,17 @@ func (p *patient) Close() error {
 func readText(r io.ReadCloser) string {
 	defer r.Close()
 	b, _ := io.ReadAll(io.LimitReader(r, maxText))
-	return string(bytes.ToValidUTF8(bytes.Map(func(c rune) rune {
-		if c < ' ' {
+	return printable(string(b))
+}
+
+// printable returns the beginning of another member's text, without what would steer a terminal.
+func printable(text string) string {
+	return strings.Map(func(c rune) rune {
+		if !unicode.IsPrint(c) {
 			return ' '
 		}
 		return c
-	}, b), nil))
+	}, strings.ToValidUTF8(text[:min(len(text), maxText)], ""))
 }
 
 // take reads an answer of at most so many bytes, to its end.
@@ -250,10 +260,16 @@ type message struct {
 	at     uint64        // what was read
 	answer io.ReadCloser // nil before the first, and when it broke
 	broken int           // since the last byte
+	waited time.Duration // for the sender, in all. Lists are read side by side: not all time is its fault
 }
 
 // Read implements io.Reader.
 func (m *message) Read(b []byte) (n int, err error) {
+	most, begin := uint64(maxMessage), time.Now()
+	if m.ask == askNames {
+		most = maxNames
+	}
+	defer func() { m.waited += time.Since(begin) }()
 	for {
 		if m.answer == nil {
 			if m.answer, err = m.line.ask(m.ctx, m.to, m.ask, m.round[:], binary.LittleEndian.AppendUint64(nil, m.at)); err != nil {
@@ -263,8 +279,10 @@ func (m *message) Read(b []byte) (n int, err error) {
 		n, err = m.answer.Read(b)
 		m.at += uint64(n)
 		switch {
-		case m.at > maxMessage:
-			return 0, fail(m.to.Name, "%s sends more than %d bytes", m.to.Name, maxMessage)
+		case m.at > most:
+			return 0, fail(m.to.Name, "%s sends more than %d bytes", m.to.Name, most)
+		case m.waited+time.Since(begin) > m.line.longest:
+			return 0, fail(m.to.Name, "%s has not said all after %v", m.to.Name, m.line.longest)
 		case n > 0:
 			m.broken = 0
 			return n, nil

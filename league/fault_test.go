@@ -26,6 +26,9 @@ func TestFaults(t *testing.T) {
 				patience = 15 * time.Second
 			}
 			l := newLeague(t, 3, patience)
+			if !others {
+				l.shrink()
+			}
 			outcomes := l.run(func(i int, n node) node {
 				if i == 2 {
 					return fault(l, n.(*Operator))
@@ -86,16 +89,18 @@ func TestFaults(t *testing.T) {
 		}
 		return r
 	}), true, "isp-c sent what makes no sense")
+	f("calls the round over", false, answers(func(q question, _ []byte, r reply) reply {
+		if q == askNames {
+			return say(over, "good night")
+		}
+		return r
+	}), true, "isp-c has left the round: good night")
 	f("too many names", false, func(l *league, o *Operator) node {
 		busy := *l.internet
 		for i := range 30 * customersEach {
 			busy.links = append(busy.links, [2]netip.Addr{customer(2, i/30), outside(i % others)})
 		}
-		p, err := l.keys[2].Permuter(1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		l.detectors[2].view = busy.edge(2, p)
+		l.sees(2, &busy)
 		return o
 	}, true, "isp-c may ask for")
 }
@@ -103,6 +108,9 @@ func TestFaults(t *testing.T) {
 // An operator who invents links can draw harmless customers of another one into a group. The group
 // says that it owes them to that one's word.
 func TestInventedLinks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a round; detector/league has the same without keys")
+	}
 	l := newLeague(t, 3, time.Minute)
 	invented, harmless := *l.internet, 0
 	for i := 0; harmless < 4; i++ { // with more, a liar has more links than the rule tells, and chance picks
@@ -119,11 +127,7 @@ func TestInventedLinks(t *testing.T) {
 			}
 		}
 	}
-	p, err := l.keys[2].Permuter(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.detectors[2].view = invented.edge(2, p)
+	l.sees(2, &invented)
 	for i, o := range l.run(nil) {
 		if o.err != nil {
 			t.Fatalf("member %d: %v", i, o.err)

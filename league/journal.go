@@ -44,13 +44,21 @@ func (j Journal) Last() (*Report, error) {
 	return r, nil
 }
 
-// Recover leaves the audit line of a round that was broken off by the end of its process.
+// Ready returns an error unless a round can have its audit line. Without one nothing may be told.
+func (j Journal) Ready() error {
+	if err := j.Recover(); err != nil || j.Audit == "" {
+		return err
+	}
+	return pseudonym.CheckAudit(j.Audit)
+}
+
+// Recover leaves the audit line of a round that has none: its process ended, or the audit file broke.
 func (j Journal) Recover() error {
 	last, err := j.Last()
 	if err != nil || last == nil || !last.UnderWay {
 		return err
 	}
-	last.Failed = "broken off by the end of the process"
+	last.Failed = "broken off before its audit line was written"
 	return j.End(*last)
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/flowhound/flowhound/collector/blind"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/graph"
 	joint "github.com/flowhound/flowhound/detector/league"
@@ -48,9 +49,12 @@ const (
 	infected      = 300
 )
 
+// customer returns a public address: partners would name it, were it not for the cards.
 func customer(operator, i int) netip.Addr {
-	return netip.AddrFrom4([4]byte{100, byte(64 + operator), byte(i >> 8), byte(i)})
+	return netip.AddrFrom4([4]byte{198, 19, byte(4*operator + i>>8), byte(i)})
 }
+
+func network(operator int) netip.Prefix { return netip.PrefixFrom(customer(operator, 0), 22) }
 
 func outside(i int) netip.Addr { return netip.AddrFrom4([4]byte{198, 18, byte(i >> 8), byte(i)}) }
 
@@ -87,7 +91,7 @@ func newInternet(seed uint64, operators int) *internet {
 
 // edge is the graph of what passes an operator's edge, by its own pseudonyms.
 func (n *internet) edge(operator int, p *pseudonym.Permuter) *graph.View {
-	own := netip.PrefixFrom(customer(operator, 0), 16)
+	own := network(operator)
 	var contacts []flow.Contact
 	for i, l := range n.links {
 		if own.Contains(l[0]) || own.Contains(l[1]) {
@@ -153,7 +157,7 @@ func newLeague(t *testing.T, operators int, patience time.Duration) *league {
 	var cards []*identity.Card
 	var dirs []string
 	for i := range operators + 1 {
-		id, own := identity.ID{Role: identity.Operator, Name: name(i)}, []netip.Prefix{netip.PrefixFrom(customer(i, 0), 16)}
+		id, own := identity.ID{Role: identity.Operator, Name: name(i)}, []netip.Prefix{network(i)}
 		if i == operators {
 			id, own = identity.ID{Role: identity.Searcher, Name: "cert"}, nil
 		}
@@ -186,18 +190,45 @@ func newLeague(t *testing.T, operators int, patience time.Duration) *league {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p, err := keys.Permuter(1)
-			if err != nil {
-				t.Fatal(err)
-			}
-			l.detectors = append(l.detectors, &detector{view: l.internet.edge(i, p)})
-			l.keys = append(l.keys, keys)
+			l.detectors, l.keys = append(l.detectors, new(detector)), append(l.keys, keys)
+			l.sees(i, l.internet)
 			c.Keys, c.Detector, c.Names = func() (*pseudonym.Keys, error) { return keys.Keys, nil }, l.detectors[i], 4_000
 			c.Journal = Journal{Dir: dir, Audit: filepath.Join(dir, "audit.jsonl"), User: "test"}
 		}
 		l.configs = append(l.configs, c)
 	}
 	return l
+}
+
+// shrink leaves the operators few hosts to name, for tests that do not look at what is found.
+func (l *league) shrink() *league {
+	few := *l.internet
+	few.links = slices.DeleteFunc(slices.Clone(few.links), func(link [2]netip.Addr) bool {
+		return link[0].As4()[1] != 19 || link[0].As4()[3] > 3
+	})
+	for i := range l.detectors {
+		l.sees(i, &few)
+	}
+	return l
+}
+
+// sees gives an operator the graph of its edge in an internet.
+func (l *league) sees(operator int, n *internet) {
+	p, err := l.keys[operator].Permuter(1)
+	if err != nil {
+		l.Fatal(err)
+	}
+	l.detectors[operator].view = n.edge(operator, p)
+}
+
+// key returns an operator's key of the round, nil if it has none.
+func (o *Operator) key() *blind.Key {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.session == nil {
+		return nil
+	}
+	return o.session.key
 }
 
 // node is an operator or a searcher.
@@ -271,11 +302,11 @@ func (l *league) checkFound(i, operators int) {
 	if len(l.detectors[i].found) != 1 || len(l.detectors[i].found[0].Groups) == 0 {
 		l.Fatalf("%s found %+v", name(i), l.detectors[i].found)
 	}
-	g, own := l.detectors[i].found[0].Groups[0], netip.PrefixFrom(customer(i, 0), 16)
+	g, own := l.detectors[i].found[0].Groups[0], network(i)
 	bots := 0
 	for at, h := range g.Hosts {
 		a, err := l.keys[i].Reveal(h.Host.Pseudonym, h.Generation)
-		if err != nil || own.Contains(a) != (at < g.Customers) || !own.Contains(a) && a.As4()[0] != 198 {
+		if err != nil || own.Contains(a) != (at < g.Customers) || !own.Contains(a) && a.As4()[1] != 18 {
 			l.Errorf("%s: host %d of a group with %d customers is %v, %v", name(i), at, g.Customers, a, err)
 		}
 		if l.internet.bots[a] {

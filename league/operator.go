@@ -47,6 +47,7 @@ type session struct {
 	links   []byte
 	raised  map[string]int          // names that each partner asked for
 	refused map[string]*joint.Fault // by partner, why it gets no more names
+	strays  int                     // requests of another round
 }
 
 // Why an operator refuses to raise points.
@@ -80,6 +81,9 @@ func (o *Operator) answer(from identity.ID, q question, body []byte) reply {
 		return reply{state: idle}
 	}
 	if joint.Round(body[:roundLength]) != s.round {
+		if s.strays++; s.strays == 1 {
+			o.cfg.Logger.Warn("a request of another round is refused", "peer", from.Name)
+		}
 		return say(over, "%s is in another round", o.cfg.Identity.Name)
 	}
 	if from.Role == identity.Operator && q == askRaise {
@@ -164,6 +168,10 @@ func (o *Operator) Round(ctx context.Context) (r Report, err error) {
 // attempt takes part in one round until its end.
 func (o *Operator) attempt(ctx context.Context) (r Report, err error) {
 	r.Time = time.Now()
+	if err := o.cfg.Journal.Ready(); err != nil {
+		r.Failed = err.Error()
+		return r, err
+	}
 	defer func() {
 		if err != nil {
 			r.Failed = err.Error()
@@ -192,6 +200,12 @@ func (o *Operator) attempt(ctx context.Context) (r Report, err error) {
 		end(err)
 	})
 	if err := m.take(round); err != nil {
+		if f := (*failure)(nil); errors.As(err, &f) && f.reason != "" {
+			r.count(f.reason)
+		}
+		if f := (*joint.Fault)(nil); errors.As(err, &f) { // of the searcher
+			r.count(f.Reason)
+		}
 		return r, m.giveUp(ctx, err)
 	}
 	return r, nil
@@ -242,10 +256,23 @@ func (m *member) greet(ctx context.Context) error {
 	if len(m.session.members) == 0 || len(m.session.members) == len(p.Members) {
 		return fmt.Errorf("the plan of %s is not for two operators, of which this is one", m.searcher.Name)
 	}
+	if err := m.note(joint.Told{}); err != nil { // partners can have names made from now on
+		return err
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.Operator.session = m.session
 	return nil
+}
+
+// note writes into the journal what the round may tell at most, in case that it dies with the process.
+func (m *member) note(told joint.Told) error {
+	most := *m.report
+	most.Told, most.Asked = told, map[string]int{}
+	for _, partner := range most.With {
+		most.Asked[partner] = m.cfg.Names
+	}
+	return m.cfg.Journal.Begin(most)
 }
 
 func names(cards []*identity.Card) (list []string) {
@@ -264,6 +291,9 @@ func (m *member) leave() {
 	for _, f := range m.session.refused {
 		m.report.count(f.Reason)
 	}
+	for range m.session.strays {
+		m.report.count(joint.OtherRound)
+	}
 }
 
 // take goes through the round, step by step.
@@ -271,12 +301,10 @@ func (m *member) take(ctx context.Context) error {
 	if err := m.choose(ctx); err != nil {
 		return fail(m.cfg.Identity.Name, "%s: its own detector: %v", m.cfg.Identity.Name, err)
 	}
-	most := *m.report
-	most.Told = m.part.Told()
-	if err := m.cfg.Journal.Begin(most); err != nil {
-		return fail(m.cfg.Identity.Name, "%s: its audit file: %v", m.cfg.Identity.Name, err)
+	if err := m.note(m.part.Told()); err != nil {
+		return fail(m.cfg.Identity.Name, "%s: %v", m.cfg.Identity.Name, err)
 	}
-	m.report.Told.Names = most.Told.Names
+	m.report.Told.Names = m.part.Told().Names
 	if err := m.name(ctx); err != nil {
 		return err
 	}
@@ -371,7 +399,7 @@ func (m *member) raiseAll(ctx context.Context, points []byte) ([]byte, error) {
 }
 
 func badPoints(partner *identity.Card) error {
-	return fail(partner.Name, "%s answered with what is %v", partner.Name, blind.ErrPoint)
+	return &failure{Who: partner.Name, Why: fmt.Sprintf("%s answered with what is %v", partner.Name, blind.ErrPoint), reason: badPoint}
 }
 
 // raiseBy has a partner raise points, also where the connection breaks now and then.
@@ -380,7 +408,7 @@ func (m *member) raiseBy(ctx context.Context, partner *identity.Card, points []b
 	for range breaks {
 		answer, err := m.line.ask(ctx, partner, askRaise, m.session.round[:], points)
 		if f := (*failure)(nil); errors.As(err, &f) && f.refused {
-			f.Who = m.cfg.Identity.Name // who is refused cannot go on, the others can
+			return nil, fail(m.cfg.Identity.Name, "%v", f) // who is refused cannot go on, the others can
 		}
 		if err != nil {
 			return nil, err

@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -54,22 +56,22 @@ func (l *league) greet(s *Searcher, operator, release int) reply {
 // An operator that answers and never gets ready is given up like a silent one. systemd starts a
 // killed one again sooner than the others lose patience, and then it knows of no round.
 func TestNeverReady(t *testing.T) {
-	f := func(in *session, want string) {
+	f := func(in *session, patience, longest time.Duration, want string) {
 		t.Helper()
-		l := newLeague(t, 2, 2*time.Second)
+		l := newLeague(t, 2, patience)
 		o, s := NewOperator(l.configs[0]), NewSearcher(l.configs[2])
 		defer s.Stop()
 		o.session = in
-		s.line.longest = 5 * time.Second
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		s.line.longest = longest
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		err := s.ready(ctx, new(meeting), []*identity.Card{l.serve(o)})
 		if f := (*failure)(nil); !errors.As(err, &f) || f.Who != "isp-a" || !strings.Contains(f.Why, want) {
 			t.Errorf("got %v, want a failure of isp-a with %q", err, want)
 		}
 	}
-	f(nil, "isp-a has left the round")
-	f(new(session), "isp-a is not ready after")
+	f(nil, 5*time.Second, time.Minute, "isp-a has left the round")
+	f(new(session), time.Minute, 3*time.Second, "isp-a is not ready after")
 }
 
 // An operator that died before it heard why it was left out is welcome in the next night.
@@ -129,7 +131,7 @@ func TestRaiseRefused(t *testing.T) {
 // isp-b is the first whom isp-a asks, and the last whom isp-c asks.
 func TestBadPointsBlamed(t *testing.T) {
 	for _, victim := range []string{"isp-a", "isp-c"} {
-		l := newLeague(t, 3, 15*time.Second)
+		l := newLeague(t, 3, 15*time.Second).shrink()
 		outcomes := l.run(func(i int, n node) node {
 			return wrap(n, func(from identity.ID, q question, body []byte, r reply) reply {
 				if i == 1 && from.Name == victim && q == askRaise && r.state == here {
@@ -138,6 +140,12 @@ func TestBadPointsBlamed(t *testing.T) {
 				return r
 			})
 		})
+		if log := l.log.String(); !strings.Contains(log, "isp-b answered with what is not a point") {
+			t.Errorf("bad points for %s: nobody says so:\n%s", victim, log)
+		}
+		if lines := l.audited(int(victim[4] - 'a')); !strings.Contains(lines[0], "1 (point)") {
+			t.Errorf("bad points for %s are not counted: %s", victim, lines[0])
+		}
 		for _, i := range []int{0, 2} {
 			if o := outcomes[i]; o.err != nil || strings.Join(o.With, " ") != name(2-i) {
 				t.Errorf("bad points for %s: %s had a round with %v: %v", victim, name(i), o.With, o.err)
@@ -148,18 +156,107 @@ func TestBadPointsBlamed(t *testing.T) {
 
 // The journal knows of a round before a point leaves, and the key is gone before a link does.
 func TestOrderOfRound(t *testing.T) {
-	l := newLeague(t, 2, time.Minute)
-	l.run(func(i int, n node) node {
+	l := newLeague(t, 2, time.Minute).shrink()
+	outcomes := l.run(func(i int, n node) node {
 		return wrap(n, func(_ identity.ID, q question, _ []byte, r reply) reply {
 			if q == askRaise && r.state == here {
 				if last, err := l.configs[1-i].Journal.Last(); err != nil || last == nil || !last.UnderWay {
 					t.Errorf("%s sends points, and its journal has %v, %v", name(1-i), last, err)
 				}
 			}
-			if q == askLinks && r.state == here && n.(*Operator).session.key != nil {
+			if q == askLinks && r.state == here && n.(*Operator).key() != nil {
 				t.Errorf("%s tells links, and still has its key", name(i))
 			}
 			return r
 		})
 	})
+	for i, o := range outcomes {
+		if o.err != nil || i < 2 && o.Told.Names == 0 {
+			t.Errorf("member %d: told %+v, %v", i, o.Told, o.err)
+		}
+	}
+}
+
+// An operator that tells its names drop by drop is given up.
+func TestDropByDrop(t *testing.T) {
+	l := newLeague(t, 2, time.Minute)
+	o, s := NewOperator(l.configs[0]), NewSearcher(l.configs[2])
+	defer s.Stop()
+	wrap(o, func(identity.ID, question, []byte, reply) reply {
+		return reply{here, func(w io.Writer) (err error) {
+			for ; err == nil; time.Sleep(50 * time.Millisecond) {
+				_, err = w.Write([]byte{1})
+			}
+			return err
+		}}
+	})
+	s.line.longest = 3 * time.Second
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	names := &message{ctx: ctx, line: s.line, to: l.serve(o), ask: askNames}
+	defer names.Close()
+	_, err := io.Copy(io.Discard, names)
+	if f := (*failure)(nil); !errors.As(err, &f) || f.Who != "isp-a" {
+		t.Errorf("got %v, want a failure of isp-a", err)
+	}
+}
+
+// When one of two operators fails, the searcher says so and does not wait for ever.
+func TestTooFewLeft(t *testing.T) {
+	l := newLeague(t, 2, 5*time.Second).shrink()
+	l.configs[2].Wait = 5 * time.Second
+	l.configs[1].Detector = brokenDetector{}
+	outcomes := l.run(nil)
+	last, err := l.configs[2].Journal.Last()
+	if err != nil || last == nil || !strings.Contains(last.Failed, "no graph today") || !strings.Contains(fmt.Sprint(outcomes[2].err), "too few operators") {
+		t.Errorf("the searcher ends with %v, and remembers %v, %v", outcomes[2].err, last, err)
+	}
+}
+
+type brokenDetector struct{ Detector }
+
+func (brokenDetector) Choose(context.Context, joint.Rule) (io.ReadCloser, error) {
+	return nil, errors.New("no graph today")
+}
+
+// Nothing is told while the audit file is broken, and a round that lacks its line gets it afterwards.
+func TestBrokenAudit(t *testing.T) {
+	l := newLeague(t, 2, time.Minute)
+	j := l.configs[0].Journal
+	m := &member{Operator: NewOperator(l.configs[0]), report: &Report{With: []string{"isp-b"}, Searcher: "cert"}}
+	defer m.Stop()
+	refuses := func() {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		if _, err := m.Round(ctx); err == nil || !strings.Contains(err.Error(), "audit file") {
+			t.Errorf("got %v, want no round without an audit file", err)
+		}
+	}
+	if err := os.WriteFile(j.Audit, []byte("garbage\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	refuses()
+	if err := m.note(joint.Told{Names: 77}); err != nil { // it broke within a round
+		t.Fatal(err)
+	}
+	refuses()
+	if err := errors.Join(os.Remove(j.Audit), j.Ready()); err != nil {
+		t.Fatal(err)
+	}
+	if lines := l.audited(0); len(lines) != 1 || !strings.Contains(lines[0], "at most: 77 outside hosts") || !strings.Contains(lines[0], "made 4,000 names for isp-b") {
+		t.Errorf("got %q", lines)
+	}
+}
+
+// A request of another round is refused and counted.
+func TestStrayRequest(t *testing.T) {
+	l := newLeague(t, 2, time.Minute)
+	m := &member{Operator: NewOperator(l.configs[0]), session: &session{round: joint.Round{1}}, report: new(Report)}
+	defer m.Stop()
+	m.Operator.session = m.session
+	r := m.answer(operatorID("isp-b"), askRaise, make([]byte, roundLength))
+	if m.leave(); r.state != over || m.report.Refused[joint.OtherRound] != 1 || !strings.Contains(l.log.String(), "another round") {
+		t.Errorf("got state %d, refused %v, log %s", r.state, m.report.Refused, l.log.String())
+	}
 }

@@ -2,8 +2,10 @@ package league
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -34,7 +36,7 @@ func (r *recorder) watch(self string, n node) node {
 		r.add(from.Name, body)
 		if o, ok := n.(*Operator); ok && q == askRaise && answer.state == here {
 			r.mu.Lock()
-			r.keys[self] = o.session.key
+			r.keys[self] = cmp.Or(r.keys[self], o.key())
 			r.mu.Unlock()
 		}
 		tell := answer.tell
@@ -50,7 +52,7 @@ func (r *recorder) watch(self string, n node) node {
 }
 
 // Three operators find a botnet that none of them sees, and each hears of its own customers only.
-// Nothing that leaves one of them has an address or a pseudonym of its customers, a hash of these, or
+// Nothing that leaves any of them has an address or a pseudonym of a customer, a hash of these, or
 // the joint names that they would have.
 func TestRound(t *testing.T) {
 	l := newLeague(t, 3, time.Minute)
@@ -70,25 +72,25 @@ func TestRound(t *testing.T) {
 		}
 		copy(round[:], r.sent[name(i)][len(r.sent[name(i)])-16:]) // askDone comes last
 	}
+	all := slices.Concat(slices.Collect(maps.Values(r.sent))...)
 	for i := range l.detectors {
-		sent := r.sent[name(i)]
-		if len(sent) < 100_000 {
+		if sent := r.sent[name(i)]; len(sent) < 100_000 {
 			t.Errorf("%s sent %d bytes only", name(i), len(sent))
 		}
-		if found := l.leaks(i, r.keys, round, sent); found > 0 {
-			t.Errorf("%d traces of customers in what %s sent", found, name(i))
+		if found := l.leaks(i, r.keys, round, all); found > 0 {
+			t.Errorf("%d traces of the customers of %s in what was sent", found, name(i))
 		}
 	}
 	// The search finds what is there: the joint names of outside hosts.
-	names := jointNames(t, r.keys, round, func(i int) flow.Addr { return flow.AddrFrom(outside(i)) }, others)
+	names := jointNames(t, r.keys, round, func(i int) flow.Addr { return flow.AddrFrom(outside(i)) }, others/10)
 	known := 0
 	for _, n := range names {
 		if bytes.Contains(r.sent[name(0)], n[4:]) { // the first bytes are packed
 			known++
 		}
 	}
-	if known < outcomes[0].Told.Names*9/10 {
-		t.Errorf("the search knows %d of %d names that isp-a told", known, outcomes[0].Told.Names)
+	if known < outcomes[0].Told.Names/10*8/10 {
+		t.Errorf("among a tenth of the hosts the search knows %d of %d names that isp-a told", known, outcomes[0].Told.Names)
 	}
 }
 

@@ -105,7 +105,7 @@ func (m *meeting) answer(name string, q question, body []byte) reply {
 		if err := json.Unmarshal(body[roundLength:], f); err != nil {
 			return say(refused, "why it gives up: %v", err)
 		}
-		f.Why = name + " says: " + f.Why
+		f.Why = name + " says: " + printable(f.Why)
 		m.stop(f)
 		return reply{state: here}
 	case q == askDone:
@@ -156,17 +156,21 @@ func (s *Searcher) greet(name string, text []byte) reply {
 }
 
 // Round waits for operators, and takes one round with them to its end. It begins anew without
-// those who fall silent or send what makes no sense.
+// those who fall silent or send what makes no sense, if enough of the others come back.
 func (s *Searcher) Round(ctx context.Context) (r Report, err error) {
 	defer func() {
 		if len(r.With) > 0 {
 			err = errors.Join(err, s.cfg.Journal.End(r))
 		}
 	}()
+	var late <-chan time.Time // never, until a round has failed
 	for {
-		m, err := s.gather(ctx)
+		m, err := s.gather(ctx, late)
 		if err != nil {
 			return r, err
+		}
+		if m == nil {
+			return r, fmt.Errorf("%s, and too few operators came back", r.Failed)
 		}
 		r = Report{Time: time.Now(), With: m.Members, Refused: r.Refused}
 		s.cfg.Logger.Info("a round begins", "operators", strings.Join(m.Members, " "))
@@ -181,18 +185,21 @@ func (s *Searcher) Round(ctx context.Context) (r Report, err error) {
 			return r, err
 		}
 		s.cfg.Logger.Warn("the round begins anew", "err", err)
+		late = time.After(s.cfg.Wait + 2*s.cfg.Patience)
 	}
 }
 
 // gather waits until there are operators for a round: all that have a card here and are not
-// missing, or as many as there are after a while.
-func (s *Searcher) gather(ctx context.Context) (*meeting, error) {
+// missing, or as many as there are after a while. It returns nil when it is late.
+func (s *Searcher) gather(ctx context.Context, late <-chan time.Time) (*meeting, error) {
 	tick := time.NewTicker(min(time.Second, s.cfg.Patience/8))
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
+		case <-late:
+			return nil, nil
 		case <-tick.C:
 		}
 		cards, err := s.cfg.Cards()

@@ -213,8 +213,8 @@ func TestLeague(t *testing.T) {
 
 	accused := lie(boxes[0], boxes[2], n, bots)
 	startRound(t, boxes).end(t)
-	number := boxes[0].checkCase(bots, "a group that 3 operators see, ", 15)
 	boxes[0].checkWord(accused, "isp-c")
+	number := boxes[0].checkCase(bots, "a group that 3 operators see, ", 15)
 	boxes[0].checkVerdict(number)
 }
 
@@ -228,39 +228,38 @@ func (b *leagueBox) checkVerdict(number string) {
 	b.await("the end of the alarm", 30*time.Second, func() bool { return !calls() })
 }
 
-// lie lets one operator's edge have flows of its customers with whomever some harmless customers of
-// another one talk with, and returns these: they are in no group yet.
+// lie lets some harmless customers of one operator talk with hosts that nobody shares, and has another
+// one's edge claim that its customers talk with all of these. It returns the harmless ones.
 func lie(honest, liar *leagueBox, n *traffic.Network, bots map[string]bool) (accused map[string]bool) {
 	grouped := honest.grouped()
-	peers := map[flow.Addr][]flow.Record{}
-	var liars []flow.Addr
+	var customers [operators][]flow.Addr
 	for x := range uint32(n.Config.Hosts) {
-		if a := n.Addr(x); ownerOf(n, x) == 2 && a.Is4() && len(liars) < 8 {
-			liars = append(liars, flow.AddrFrom(a))
+		if a, owner := n.Addr(x), ownerOf(n, x); owner >= 0 && a.Is4() && !bots[a.String()] && grouped[a.String()] == "" {
+			customers[owner] = append(customers[owner], flow.AddrFrom(a))
 		}
 	}
+	now := time.Now().UnixMilli()
+	talk := func(x, y flow.Addr) []flow.Record {
+		r := flow.Record{Src: x, Dst: y, SrcPort: 40_000, DstPort: 30_000, Proto: 17, Packets: 2, Bytes: 300, StartMS: now, EndMS: now}
+		answer := r
+		answer.Src, answer.Dst, answer.SrcPort, answer.DstPort = y, x, r.DstPort, r.SrcPort
+		return []flow.Record{r, answer}
+	}
 	accused = map[string]bool{}
-	var invented []flow.Record
-	for r := range edge(n, 0) {
-		a := r.Src.NetIP().String()
-		if !strings.HasPrefix(a, "100.") || bots[a] || grouped[a] != "" || r.SrcPort < 1024 || r.DstPort < 1024 {
-			continue
-		}
-		if accused[a] || len(accused) == 10 || slices.ContainsFunc(peers[r.Src], func(o flow.Record) bool { return o.Dst == r.Dst }) {
-			continue
-		}
-		if peers[r.Src] = append(peers[r.Src], r); len(peers[r.Src]) < 10 {
-			continue
-		}
-		accused[a] = true
-		for _, r := range peers[r.Src] {
-			for _, r.Src = range liars {
-				invented = append(invented, r)
+	var seen, invented []flow.Record
+	for i, x := range customers[0][:5] {
+		accused[x.NetIP().String()] = true
+		for k := range 10 {
+			y := flow.AddrFrom(netip.AddrFrom4([4]byte{203, 0, 113, byte(1 + 10*i + k)}))
+			seen = append(seen, talk(x, y)...)
+			for _, z := range customers[2][:8] {
+				invented = append(invented, talk(z, y)...)
 			}
 		}
 	}
+	honest.send(honest.t.Context(), "10.0.1.1", slices.Values(seen))
 	liar.send(liar.t.Context(), "10.0.3.1", slices.Values(invented))
-	liar.awaitEdge()
+	liar.awaitEdge() // the other one's is whole by then, too
 	return accused
 }
 
@@ -290,18 +289,19 @@ func (b *leagueBox) grouped() map[string]string {
 // checkWord checks that whoever is in a group by one operator's word only is told so.
 func (b *leagueBox) checkWord(accused map[string]bool, operator string) {
 	b.t.Helper()
-	if len(accused) < 10 {
-		b.t.Fatalf("only %d harmless customers to accuse", len(accused))
-	}
 	drawn := map[string]int{}
-	for a, number := range b.grouped() {
-		if accused[a] {
-			drawn[number]++
+	b.await("a harmless customer in a case", time.Minute, func() bool {
+		for a, number := range b.grouped() {
+			if accused[a] {
+				drawn[number]++
+			}
 		}
-	}
+		return len(drawn) > 0
+	})
 	b.t.Logf("of %d harmless customers %s drew into cases: %v", len(accused), operator, drawn)
+	owes := regexp.MustCompile(`(it is not there|nor|would not be in it) without ` + operator + `'s word`)
 	for number := range drawn {
-		if said := b.run("case", number); !strings.Contains(said, "without "+operator+"'s word") {
+		if said := b.run("case", number); !owes.MatchString(said) {
 			b.t.Errorf("case %s accuses by the word of %s, and does not say so:\n%s", number, operator, said)
 		}
 	}

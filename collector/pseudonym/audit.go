@@ -105,6 +105,15 @@ func Note(path string, r Request, outcome string) error {
 	return nil
 }
 
+// CheckAudit returns an error unless the audit file at path can be opened for more lines, and its
+// chain is whole. It creates the file when it is missing.
+func CheckAudit(path string) error {
+	if err := appendAudit(path, Request{}, nil); err != nil {
+		return fmt.Errorf("audit file %s: %w", path, err)
+	}
+	return nil
+}
+
 // entry is what an audit line says beside the request.
 type entry struct{ pseudonym, outcome string }
 
@@ -237,7 +246,7 @@ func appendAudit(path string, r Request, entries []entry) error {
 		return err
 	}
 	c, end, err := readChain(fd, head)
-	if err != nil {
+	if err != nil || len(entries) == 0 {
 		return err
 	}
 	text, c, err := r.lines(entries, c, end.rest)

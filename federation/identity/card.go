@@ -192,7 +192,8 @@ func (c *Card) readLines(text []byte) error {
 			c.Networks = append(c.Networks, n)
 		}
 	}
-	if _, _, err := net.SplitHostPort(c.Address); err != nil || len(c.Address) > wire.MaxAddress {
+	hidden := func(r rune) bool { return !unicode.IsPrint(r) } // it is shown beside the fingerprint
+	if _, _, err := net.SplitHostPort(c.Address); err != nil || len(c.Address) > wire.MaxAddress || strings.ContainsFunc(c.Address, hidden) {
 		return fmt.Errorf("%s: address %.80q: want host:port", c.ID, c.Address)
 	}
 	if len(c.Networks) > maxNetworks || !slices.Equal(c.Networks, merge(c.Networks)) {

@@ -210,6 +210,16 @@ func TestLeague(t *testing.T) {
 	f("isp-c as isp-b", &tls.Config{Certificates: []tls.Certificate{forged}, InsecureSkipVerify: true}, ispA.TLS(anybody), false)
 }
 
+// A card's address is shown beside its fingerprint, and must not be able to overwrite that.
+func TestCardSteersNoTerminal(t *testing.T) {
+	if err := new(Card).readLines([]byte(addressLine + "a.example:8475\n")); err != nil {
+		t.Fatal(err)
+	}
+	if err := new(Card).readLines([]byte(addressLine + "a\x1bM.example:8475\n")); err == nil {
+		t.Error("an address with an escape was taken")
+	}
+}
+
 // Whatever is read as a card is one that its owner signed.
 func FuzzReadCards(f *testing.F) {
 	c, err := OwnCard(f.TempDir(), ID{Operator, "isp-a"}, "192.0.2.1:8475", networks("198.51.100.0/24", "2001:db8::/32"))
