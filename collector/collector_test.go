@@ -358,6 +358,38 @@ func TestLogAwayDropsWholeFlushes(t *testing.T) {
 	})
 }
 
+// However long the log stands still, each slice is ended by a commit of its own, after its
+// contacts: detectors take a commit that ends several for a step of the collector's clock.
+func TestStalledLogEndsEachSlice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startRig(t, setup{})
+		time.Sleep(r.cfg.Slice)
+		r.log.SetFault(refuses)
+		rng := rand.New(rand.NewPCG(3, 4))
+		for range 20 {
+			r.feedMany(rng, 10)
+			time.Sleep(time.Minute)
+		}
+		r.log.SetFault(nil)
+		time.Sleep(time.Minute)
+		r.stop()
+		log, records := r.log.read(t), uint64(0)
+		for i := 2; i < len(log.commits); i++ { // the first one only takes the name over
+			before, c := log.commits[i-1], log.commits[i]
+			if records += c.Records; c.Ended-before.Ended > 1 {
+				t.Errorf("flush %d ends slice %d, the one before %d", c.Flush, c.Ended, before.Ended)
+			}
+			if c.Ended > log.commits[1].Ended+2 && records < 200 {
+				t.Errorf("slice %d is ended after %d records of 200", c.Ended, records)
+			}
+		}
+		if n := flows(paired(t, log.contacts)); n != 200 || r.metric("merged_flushes_total") == 0 {
+			t.Errorf("%d flows in the log, want 200, merged", n)
+		}
+		r.conserved()
+	})
+}
+
 // While the log is slower than the routers, tables keep what hosts do and merge it:
 // everything is counted in the log, in far fewer contacts, and nothing is dropped. Only
 // when more hosts talk than the tables may keep, whole flushes go.
@@ -424,8 +456,11 @@ func TestStopWritesAllThatWaits(t *testing.T) {
 func TestFullTableFlushesEarly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startRig(t, setup{workers: 2})
-		r.feedMany(rand.New(rand.NewPCG(5, 6)), 20_000)
-		synctest.Wait()
+		rng := rand.New(rand.NewPCG(5, 6))
+		for range 20 { // a flusher that gets no turn meanwhile would let the tables grow
+			r.feedMany(rng, 1000)
+			synctest.Wait()
+		}
 		if n := r.Status().Flush; n < 3 {
 			t.Errorf("%v early flushes of tables of 1024 after 20000 contacts", n)
 		}

@@ -33,7 +33,7 @@ func (c *Collector) openSessions() error {
 	decoding := c.decoding()
 	decoding.OnForgotten = server.Forgotten
 	w := c.newWorker(decoding)
-	var logged time.Time
+	warning := again.Every(malformedEvery)
 	w.receive = func(ctx context.Context) error {
 		return server.Receive(ctx, func(b tcp.Batch) {
 			if !b.End {
@@ -45,10 +45,8 @@ func (c *Collector) openSessions() error {
 			if !b.Why.Malformed() {
 				return
 			}
-			now := c.deps.Now()
-			c.exporters.Refuse(b.From, nil, b.Why.String(), now.UnixMilli())
-			if now.Sub(logged) >= malformedEvery {
-				logged = now
+			c.exporters.Refuse(b.From, nil, b.Why.String(), c.deps.Now().UnixMilli())
+			if warning.Due() {
 				c.deps.Logger.Warn("IPFIX session ended: what came is no IPFIX", "exporter", c.exporters.List().Name(b.From), "reason", b.Why)
 			}
 		})

@@ -201,7 +201,7 @@ func TestSessionsWaitForTheLog(t *testing.T) {
 		}
 		sent <- nil
 	}()
-	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedFlushes > 0 })
+	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedContacts >= 20_000 })
 	time.Sleep(300 * time.Millisecond) // what was in hand is flushed
 	before := r.metric("records_total")
 	time.Sleep(300 * time.Millisecond)

@@ -140,6 +140,9 @@ func (p *Publisher) release(f *Flush, written bool) {
 	for _, tell := range f.Waiting {
 		tell(written)
 	}
+	if cap(f.Contacts) > max(4*len(f.Contacts), maxTransaction) {
+		return // it has grown while the log was away
+	}
 	select {
 	case p.released <- f:
 	default:
@@ -184,8 +187,8 @@ func (p *Publisher) Run(ctx context.Context) error {
 	}
 }
 
-// write appends a flush, in as many transactions as it needs. Only the last one
-// says which slices are over.
+// write appends a flush, in as many transactions as it needs. Slices are ended after all
+// contacts, and one by one: a commit that ends several is one of a clock that has stepped.
 func (p *Publisher) write(ctx context.Context, f *Flush) error {
 	contacts := f.Contacts
 	for len(contacts) > maxTransaction {
@@ -198,7 +201,13 @@ func (p *Publisher) write(ctx context.Context, f *Flush) error {
 	}
 	rest := *f
 	rest.Contacts = contacts
-	return p.transact(ctx, &rest)
+	for _, rest.Ended = range append(f.Passed, f.Ended) {
+		if err := p.transact(ctx, &rest); err != nil {
+			return err
+		}
+		rest.Contacts, rest.Records, rest.Late = nil, 0, 0
+	}
+	return nil
 }
 
 // transact appends the batches of a flush and its commit.

@@ -12,11 +12,12 @@ import (
 type Flush struct {
 	Contacts   []flow.Contact // pseudonymised, whichever host is Local
 	Generation flow.Generation
-	Ended      flow.Slice // the newest slice that is over by the clock
-	Records    uint64     // flow records in the contacts
-	Late       uint64     // of those, moved out of an ended slice
-	AtMS       int64      // when it was taken, Unix milliseconds
-	Last       bool       // the collector stops: nothing is dropped for it
+	Ended      flow.Slice   // the newest slice that is over by the clock
+	Passed     []flow.Slice // those that were the newest before it, while the contacts waited in the tables
+	Records    uint64       // flow records in the contacts
+	Late       uint64       // of those, moved out of an ended slice
+	AtMS       int64        // when it was taken, Unix milliseconds
+	Last       bool         // the collector stops: nothing is dropped for it
 	// Waiting are called once each, with whether the flush is in the log or was dropped.
 	Waiting []func(written bool)
 }
