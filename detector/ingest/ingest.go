@@ -238,9 +238,7 @@ func (m *Machine) advance(to, ahead flow.Slice) {
 			case s > to && s <= last:
 				m.wait = append(m.wait, c)
 			default:
-				if c.Slice = min(s, to); c.Remote.Less(&c.Local) { // saved by release ec259b1
-					c = c.Flip()
-				}
+				c.Slice = min(s, to)
 				now = append(now, c)
 			}
 		}

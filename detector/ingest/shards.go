@@ -30,17 +30,11 @@ func (m *Machine) holdOf(waiting []Batch, keep func(*flow.Contact) bool) {
 	}
 }
 
-// keep lets only those contacts go on waiting that wanted is true for.
-func (m *Machine) keep(wanted func(*flow.Contact) bool) {
-	waiting := m.Held
-	m.Held, m.stats.HeldBytes = nil, 0
-	m.holdOf(waiting, wanted)
-}
-
 // Narrow lets only the contacts of some of its shards' hosts through from now on.
 func (m *Machine) Narrow(owned flow.ShardSet) {
-	m.owned = owned
-	m.keep(m.concerns)
+	waiting := m.Held
+	m.owned, m.Held, m.stats.HeldBytes = owned, nil, 0
+	m.holdOf(waiting, m.concerns)
 }
 
 // SaveShard returns what the contacts of a shard's hosts depend on, as Save does.

@@ -107,6 +107,8 @@ func TestWaitingByShards(t *testing.T) {
 			m.Place = p.Place
 			m.Join(p)
 		}
-		f("all taken over", m, "ab", "ac", "bc", "bd", "dc")
+		all := []string{"ab", "ac", "bc", "bd", "dc"}
+		f("taken over, saved and restored", restored(m.Save(), 0, 1, 3), all...)
+		f("all taken over", m, all...)
 	}
 }

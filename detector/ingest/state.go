@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -57,8 +58,28 @@ func (m *Machine) Restore(b []byte) error {
 	if m.Collectors == nil || m.Seeds == nil || m.Rules == nil || slices.Contains(slices.Collect(maps.Values(m.Collectors)), nil) {
 		return errors.New("state of the log: a part is missing")
 	}
-	m.keep(func(c *flow.Contact) bool { // release ec259b1 saved a contact for each of its owned hosts
-		return !(m.owned[c.Remote.Shard] && c.Remote.Less(&c.Local))
-	})
+	m.holdOnce()
 	return nil
+}
+
+// holdOnce lets each contact wait once, as its lesser host sees it. Release ec259b1 saved it for each
+// of its owned hosts, which may be the greater one alone.
+func (m *Machine) holdOnce() {
+	waiting := m.Held
+	m.Held, m.stats.HeldBytes = nil, 0
+	for _, b := range waiting {
+		m.buf, _ = wire.ReadBatch(b.Payload, b.Shard, m.buf[:0]) // was read before
+		lesser := map[flow.Shard][]flow.Contact{}
+		for _, c := range m.buf {
+			if c.Remote.Less(&c.Local) {
+				if c = c.Flip(); m.owned[c.Local.Shard] {
+					continue // the second of two
+				}
+			}
+			lesser[c.Local.Shard] = append(lesser[c.Local.Shard], c)
+		}
+		for _, b.Shard = range slices.Sorted(maps.Keys(lesser)) {
+			m.hold(b, lesser[b.Shard])
+		}
+	}
 }
