@@ -46,7 +46,7 @@ func (e *Epoch) addLeague() error {
 	for i := range own {
 		own[i] = e.see(e.League.Groups[i].Hosts)
 	}
-	all, err := round.Gather(&e.ring, own)
+	all, err := round.GatherEach(&e.ring, own)
 	if err != nil {
 		return err
 	}

@@ -106,6 +106,8 @@ func TestRingIsOne(t *testing.T) {
 		if r.Self == 0 { // the others came late
 			w.Ring.Seeds, w.Seeds, w.League = seeds, FindSeeds(w.View, seeds), league
 		}
+		cfg := cfg
+		cfg.MaxSuspects += 10 * r.Self // as while it is raised, one member after the other
 		e, err := Compute(w, cfg, time.Now)
 		if err != nil {
 			t.Error(err)

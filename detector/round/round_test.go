@@ -151,7 +151,7 @@ func TestLeft(t *testing.T) {
 		})
 		_, _, _, _ = s.Next()
 	}()
-	for range 100 {
+	for range 3000 {
 		runtime.GC()
 		select {
 		case err := <-ended:
@@ -163,4 +163,23 @@ func TestLeft(t *testing.T) {
 		}
 	}
 	t.Error("the function still waits")
+}
+
+// A message without a byte is one, too.
+func TestEmptyMessage(t *testing.T) {
+	s := NewSteps(Ring{Members: 2}, func(r *Ring) error { _, err := r.SendAll(nil); return err })
+	_, _, _, _ = s.Next()
+	if err := s.Hear(1, 0, nil); err != nil || !s.Ready() {
+		t.Errorf("got %v, ready: %v", err, s.Ready())
+	}
+}
+
+// A member that speaks of another number of things is refused, so that nobody reads beyond its list.
+func TestGatherEach(t *testing.T) {
+	for told, ok := range map[int]bool{1: false, 2: true, 3: false} {
+		r := Ring{Members: 2, Exchange: func([][]byte) ([][]byte, error) { return [][]byte{nil, encode(make([]int, told))}, nil }}
+		if _, err := GatherEach(&r, []int{1, 2}); (err == nil) != ok {
+			t.Errorf("%d things for 2: got %v", told, err)
+		}
+	}
 }

@@ -55,7 +55,7 @@ func (s *Steps) Hear(from, round int, message []byte) error {
 		return fmt.Errorf("message of round %d from member %d of %d: member %d is in round %d", round, from, m.members, m.self, now)
 	}
 	if round >= now && m.in[round-now][from] == nil {
-		m.in[round-now][from] = append(message, []byte{}...)
+		m.in[round-now][from] = append([]byte{}, message...) // never nil
 	}
 	return nil
 }
