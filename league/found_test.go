@@ -21,7 +21,7 @@ func TestFoundRoom(t *testing.T) {
 	}
 	h := joint.Host{Pseudonym: known.permuters[1].Host(flow.AddrFrom(outside(1))).Pseudonym, Generation: 1}
 	group := func(customers, outside int) joint.Group {
-		return joint.Group{Operators: 2, Gain: 1, Customers: slices.Repeat([]joint.Member{{Host: h}}, customers), Outside: slices.Repeat([]joint.Host{h}, outside)}
+		return joint.Group{Operators: 2, Gain: 1, Customers: slices.Repeat([]joint.Suspect{{Host: h}}, customers), Outside: slices.Repeat([]joint.Host{h}, outside)}
 	}
 	m := &member{Operator: &Operator{cfg: l.configs[0]}, hosts: known, report: &Report{With: []string{"isp-b"}, Searcher: "cert"}}
 	found, err := m.found([]joint.Group{group(5000, 80_000), group(65_000, 10), group(57, 231)})

@@ -53,8 +53,8 @@ func first(top int, all []detectedGroup) []detectedGroup {
 }
 
 // pageGroup returns a group as the page shows it.
-func pageGroup(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) report.Group {
-	r := report.Group{ID: x.ID, Summary: x.Summary, Members: pageMembers(g, e, x)}
+func pageGroup(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) report.Section {
+	r := report.Section{ID: x.ID, Summary: x.Summary, Members: pageMembers(g, e, x)}
 	if len(x.Ports) > 0 {
 		r.Services = services(x.Ports)
 	}
@@ -73,10 +73,10 @@ func pageGroup(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) report.Group {
 }
 
 // pageMembers returns the members of a group with their roles and partners.
-func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Member {
-	list := make([]report.Member, len(x.hosts))
+func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Host {
+	list := make([]report.Host, len(x.hosts))
 	for i, v := range x.hosts {
-		list[i] = report.Member{Name: fmt.Sprint(g.name(v)), Partners: partners(e, x.ID, v), Bot: e.IsSeed(v)}
+		list[i] = report.Host{Name: fmt.Sprint(g.name(v)), Partners: partners(e, x.ID, v), Bot: e.IsSeed(v)}
 	}
 	list[0].Role = x.Role
 	return list

@@ -16,15 +16,15 @@ import (
 	"github.com/flowhound/flowhound/detector/signs"
 )
 
-// Group is a group of hosts with its number.
-type Group struct {
+// Entry is what the chart shows of a group: its summary, under a number and a link.
+type Entry struct {
 	ID   int
 	Link string // where its dot leads
 	signs.Summary
 }
 
 // Clock reports whether its hosts call on a clock: how many partners they have says nothing.
-func (g Group) Clock() bool { return g.PeriodSeconds > 0 }
+func (g Entry) Clock() bool { return g.PeriodSeconds > 0 }
 
 // Margins of the chart, which is small enough that its text can be read on a phone.
 const (
@@ -56,7 +56,7 @@ func Class(l signs.Level) string {
 // Draw returns a figure with the first of all groups, called by a word such as "case", and
 // with the word for partners in its caption, which may explain itself. It is empty if no
 // group is known by its data.
-func Draw(word string, partners template.HTML, all []Group) template.HTML {
+func Draw(word string, partners template.HTML, all []Entry) template.HTML {
 	c := lay(all[:min(Most, len(all))])
 	if c == nil {
 		return ""
@@ -88,7 +88,7 @@ type tick struct {
 
 // dot is a group at its place.
 type dot struct {
-	Group
+	Entry
 	X, Y, R  int
 	Labelled bool // with its number
 }
@@ -116,9 +116,9 @@ func (s scale) ticks(text func(float64) string) (ticks []tick) {
 }
 
 // lay gives each group that is known by its data a place, and returns nil if there is none.
-func lay(all []Group) *chart {
+func lay(all []Entry) *chart {
 	partners, bytes, least, hosts := float64(mostPartnersShown), float64(mostKBytes), 1000., 1
-	var known []Group
+	var known []Entry
 	for _, g := range all {
 		if g.Bytes > 0 {
 			known = append(known, g)
@@ -134,11 +134,11 @@ func lay(all []Group) *chart {
 	c := &chart{Columns: x.ticks(plain), Rows: y.ticks(size)}
 	for _, g := range known {
 		r := max(leastRadius, greatestRadius*math.Sqrt(float64(g.Hosts)/float64(hosts)))
-		c.Dots = append(c.Dots, dot{Group: g, X: x.at(float64(g.Partners)), Y: y.at(float64(g.Bytes)), R: int(r)})
+		c.Dots = append(c.Dots, dot{Entry: g, X: x.at(float64(g.Partners)), Y: y.at(float64(g.Bytes)), R: int(r)})
 		c.Clocks = c.Clocks || g.Clock()
 	}
 	for _, l := range signs.Levels {
-		if slices.ContainsFunc(known, func(g Group) bool { return g.Level == l }) {
+		if slices.ContainsFunc(known, func(g Entry) bool { return g.Level == l }) {
 			c.Levels = append(c.Levels, l)
 		}
 	}

@@ -12,12 +12,12 @@ import (
 // A group's place tells its partners and data, by the logarithm; all dots are in the chart,
 // whatever the numbers.
 func TestPlaces(t *testing.T) {
-	var all []Group
+	var all []Entry
 	for i, known := range []struct {
 		partners int
 		bytes    uint64
 	}{{1, 1000}, {10, 1e6}, {100, 1e6}, {0, 1}, {1e6, math.MaxUint64}, {9, 0}} {
-		g := Group{ID: i + 1}
+		g := Entry{ID: i + 1}
 		g.Partners, g.Bytes, g.Hosts = known.partners, known.bytes, 9-i // the largest first
 		all = append(all, g)
 	}
@@ -35,7 +35,7 @@ func TestPlaces(t *testing.T) {
 			t.Errorf("%+v is not in the chart", x)
 		}
 	}
-	c = lay([]Group{all[0], all[0], all[0], all[0], all[0]})
+	c = lay([]Entry{all[0], all[0], all[0], all[0], all[0]})
 	if !c.Dots[0].Labelled || slices.ContainsFunc(c.Dots[1:], func(d dot) bool { return d.Labelled }) {
 		t.Errorf("of five groups at one place not only the first has its number: %+v", c.Dots)
 	}
@@ -45,9 +45,9 @@ func TestPlaces(t *testing.T) {
 // from elsewhere is text.
 func TestDraw(t *testing.T) {
 	const evil = `"><script>`
-	g := Group{ID: 7, Link: "case?number=7"}
+	g := Entry{ID: 7, Link: "case?number=7"}
 	g.Level, g.Says, g.Hosts, g.Partners, g.Bytes = signs.Likely, evil, 9, 128, 3100
-	got := string(Draw("case", "partners", []Group{g}))
+	got := string(Draw("case", "partners", []Entry{g}))
 	for _, want := range []string{`href="case?number=7"`, `<title>case 7, likely a botnet: 128 partners, 3.1 kB; `, `class="likely"`, "All cases"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %s in\n%s", want, got)
@@ -56,7 +56,7 @@ func TestDraw(t *testing.T) {
 	if strings.Contains(got, "<script") || strings.Contains(got, " style=") {
 		t.Errorf("not escaped, or with a style that the console's policy forbids:\n%s", got)
 	}
-	many := make([]Group, Most+1)
+	many := make([]Entry, Most+1)
 	for i := range many {
 		many[i] = g
 	}
@@ -64,7 +64,7 @@ func TestDraw(t *testing.T) {
 		t.Errorf("of %d groups %d are drawn", len(many), strings.Count(got, "<circle"))
 	}
 	g.Bytes = 0
-	if got := Draw("group", "partners", []Group{g}); got != "" {
+	if got := Draw("group", "partners", []Entry{g}); got != "" {
 		t.Errorf("there is a chart of an edge list: %s", got)
 	}
 }

@@ -98,9 +98,9 @@ func (l *list) Chart() template.HTML {
 	if !l.Narrow() {
 		shown = slices.Concat(l.found, l.calm)
 	}
-	groups := make([]chart.Group, len(shown))
+	groups := make([]chart.Entry, len(shown))
 	for i, c := range shown {
-		groups[i] = chart.Group{ID: int(c.Number), Link: "case?number=" + strconv.Itoa(int(c.Number)), Summary: c.Summary}
+		groups[i] = chart.Entry{ID: int(c.Number), Link: "case?number=" + strconv.Itoa(int(c.Number)), Summary: c.Summary}
 	}
 	return chart.Draw("case", help("Partners", "partners"), groups)
 }

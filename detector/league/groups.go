@@ -12,9 +12,9 @@ import (
 
 // Group is what an operator learns of a group that its customers are in.
 type Group struct {
-	Number    int      // its place in the searcher's list, the same for all operators
-	Customers []Member // the operator's own
-	Outside   []Host   // outside hosts of the group that the operator named itself
+	Number    int       // its place in the searcher's list, the same for all operators
+	Customers []Suspect // the operator's own
+	Outside   []Host    // outside hosts of the group that the operator named itself
 
 	Operators int // that have customers in it
 	Hosts     int // all of them
@@ -26,8 +26,8 @@ type Group struct {
 	Without uint64
 }
 
-// Member is a customer in a group.
-type Member struct {
+// Suspect is a customer in a group.
+type Suspect struct {
 	Host
 	// Needs are the operators, a bit each, without whose word this customer would not be in the group.
 	// Its own operator is none of them.
@@ -205,7 +205,7 @@ func (o *Operator) TakeGroups(r io.Reader) (groups []Group, err error) {
 		g.Expected, g.Gain = from.float(), from.float()
 		g.Without = from.number(math.MaxUint64, "operators")
 		for _, place := range from.places(len(o.told), "customer") {
-			g.Customers = append(g.Customers, Member{Host: o.hosts[o.told[place]]})
+			g.Customers = append(g.Customers, Suspect{Host: o.hosts[o.told[place]]})
 		}
 		for i := range g.Customers {
 			g.Customers[i].Needs = from.number(math.MaxUint64, "operators")

@@ -25,11 +25,11 @@ type Picture struct {
 // Spot is a host in a picture.
 type Spot struct {
 	X, Y, R int
-	Member
+	Host
 }
 
 // Picture returns nil if there is nothing to draw.
-func (g Group) Picture() *Picture {
+func (g Section) Picture() *Picture {
 	if len(g.Drawn) < 2 {
 		return nil
 	}

@@ -29,23 +29,23 @@ type Page struct {
 }
 
 // Thing is a group, or several that are pieces of one thing.
-type Thing []Group
+type Thing []Section
 
-// Group is a group of hosts.
-type Group struct {
+// Section is what the page shows of a group: its summary, its hosts and their picture.
+type Section struct {
 	ID int
 	signs.Summary
 	Clock    string // how often it calls, "" without a clock
 	Services string // that its hosts use among them
-	Members  []Member
+	Members  []Host
 	// Drawn are places of members that are linked, Pairs the links among them as places
 	// in Drawn.
 	Drawn []uint32
 	Pairs [][2]uint32
 }
 
-// Member is a host of a group.
-type Member struct {
+// Host is a host of a group.
+type Host struct {
 	Name     string
 	Role     string // "server", "caller" or ""
 	Partners int    // others of the group that it is linked with
@@ -74,10 +74,10 @@ func (p *Page) Write(w io.Writer) error { return page.Execute(w, p) }
 
 // Chart shows all groups by partners and data.
 func (p *Page) Chart() template.HTML {
-	var all []chart.Group
+	var all []chart.Entry
 	for _, t := range p.Things {
 		for _, g := range t {
-			all = append(all, chart.Group{ID: g.ID, Link: "#group-" + strconv.Itoa(g.ID), Summary: g.Summary})
+			all = append(all, chart.Entry{ID: g.ID, Link: "#group-" + strconv.Itoa(g.ID), Summary: g.Summary})
 		}
 	}
 	return chart.Draw("group", "partners", all)
@@ -117,7 +117,7 @@ func (p *Page) Groups() (n int) {
 }
 
 // Listed returns the members that the page lists.
-func (g Group) Listed() []Member { return g.Members[:min(shownMembers, len(g.Members))] }
+func (g Section) Listed() []Host { return g.Members[:min(shownMembers, len(g.Members))] }
 
 // More returns how many members it does not list.
-func (g Group) More() int { return max(0, len(g.Members)-shownMembers) }
+func (g Section) More() int { return max(0, len(g.Members)-shownMembers) }
