@@ -3,7 +3,6 @@ package wire
 import (
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"unicode"
@@ -12,6 +11,10 @@ import (
 
 // MaxRemark is how many characters a remark has at most.
 const MaxRemark = 200
+
+// unbracket takes away the brackets by which reports keep an address from becoming a link:
+// 192[.]0[.]2[.]1.
+var unbracket = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[:]", ":", "[::]", "::")
 
 // CheckRemark returns an error for a text that is long, has control characters, or names
 // an address: it is stored where only pseudonyms may be. The error tells the place of the
@@ -24,10 +27,11 @@ func CheckRemark(text string) error {
 		return errors.New("want one line of text")
 	}
 	for i, word := range strings.Fields(text) {
+		word = unbracket.Replace(strings.ReplaceAll(strings.ToLower(word), "dot", "."))
 		if slices.ContainsFunc(words(word, "0123456789._-"), hasIPv4) {
 			return fmt.Errorf("word %d looks like an address: name a ticket that has it, or a pseudonym; if it is a version, write 1.2.3 (4)", i+1)
 		}
-		if slices.ContainsFunc(words(word, "0123456789abcdefABCDEF:.-"), isIPv6OrMAC) {
+		if slices.ContainsFunc(words(word, "0123456789abcdef:"), hasIPv6) || slices.ContainsFunc(words(word, "0123456789abcdef:.-"), isMAC) {
 			return fmt.Errorf("word %d looks like an address: name a ticket that has it, or a pseudonym", i+1)
 		}
 	}
@@ -54,14 +58,16 @@ func hasIPv4(word string) bool {
 	return false
 }
 
-// isIPv6OrMAC also takes the punctuation of a sentence around the address.
-func isIPv6OrMAC(word string) bool {
+// hasIPv6 finds two colons beside a digit, or eight groups (RFC 4291 §2.2). It parses
+// nothing, for a label may stand before the address and a port after it.
+func hasIPv6(word string) bool {
+	groups := len(words(word, "0123456789abcdef"))
+	return groups >= 8 || groups > 0 && strings.Contains(word, "::")
+}
+
+// isMAC also takes the punctuation of a sentence around the address.
+func isMAC(word string) bool {
 	word = strings.Trim(word, ".-")
-	for _, word := range []string{word, strings.TrimSuffix(word, ":"), strings.TrimPrefix(word, ":")} {
-		if _, err := netip.ParseAddr(word); err == nil && len(word) > 2 {
-			return true
-		}
-	}
-	groups := words(word, "0123456789abcdefABCDEF")
+	groups := words(word, "0123456789abcdef")
 	return len(strings.Join(groups, "")) == 12 && (len(groups) == 6 || strings.Count(word, ".") == 2)
 }
