@@ -191,6 +191,13 @@ A botnet can have the name of a family. Open cases that behave like it say so th
 		if err != nil {
 			return fmt.Errorf("judge: %w", err)
 		}
+		// The detector would refuse an address too, but must not even receive one.
+		if err := wire.CheckRemark(v.Note); err != nil {
+			return fmt.Errorf("judge: --note: %w", err)
+		}
+		if err := wire.CheckRemark(v.Reason); err != nil {
+			return fmt.Errorf("judge: --reason: %w", err)
+		}
 		server := ask()
 		for _, n := range numbers {
 			var c api.CaseDetails

@@ -15,6 +15,10 @@ import (
 // any address: whoever asked for them in the console sees that they have an answer. The
 // addresses are out by then, so that an appliance that cannot be told is no error.
 func tellRevealed(cmd *cobra.Command, c *client, number, reason string) {
+	if err := wire.CheckRemark(reason); err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the reason is in the audit file only, not in the case's history: %v\n", err)
+		reason = ""
+	}
 	note := wire.Verdict{Is: cases.Revealed, By: userName(), Note: reason}
 	if err := c.post(cmd.Context(), "/api/v1/cases/"+url.PathEscape(number)+"/verdict", note, new(api.CaseDetails)); err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "the console does not show that this was answered: %v\n", err)

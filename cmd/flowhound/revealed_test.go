@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -48,10 +49,34 @@ func TestRevealIsTold(t *testing.T) {
 	if !strings.Contains(out, "192.0.2.2") || said != "" {
 		t.Errorf("got %q and %q", out, said)
 	}
+	for _, reason := range []string{"complaint about 198.51.100.7", strings.Repeat("long ", 41)} {
+		out, said = reveal("--output", "csv", "--reason", reason)
+		if got := heard(); !strings.HasSuffix(got, `"is":"revealed"}`) {
+			t.Errorf("%q: the appliance heard %q, want no note", reason, got)
+		}
+		if !strings.Contains(out, "192.0.2.2") || !strings.Contains(said, "the reason is in the audit file only") {
+			t.Errorf("%q: got %q and %q", reason, out, said)
+		}
+	}
 	gone := httptest.NewServer(nil)
 	gone.Close()
 	out, said = reveal("--output", "csv", "--server", gone.URL)
 	if !strings.Contains(out, "192.0.2.2") || !strings.Contains(said, "the console does not show that this was answered") {
 		t.Errorf("without an appliance: got %q and %q", out, said)
+	}
+}
+
+// A verdict with an address is refused before the appliance hears of it.
+func TestJudgeSendsNoAddress(t *testing.T) {
+	heard := listen(t)
+	for _, flag := range []string{"--note", "--reason"} {
+		cmd := newJudgeCommand()
+		cmd.SetOut(io.Discard)
+		cmd.SetErr(io.Discard)
+		cmd.SetArgs([]string{"7", "botnet", flag, "about 198.51.100.7"})
+		err := cmd.Execute()
+		if got := heard(); got != "" || err == nil || !strings.Contains(err.Error(), flag+": word 2 looks like an address") {
+			t.Errorf("%s: got %v, and the appliance heard %q", flag, err, got)
+		}
 	}
 }

@@ -1,5 +1,6 @@
 // Takes a person's verdict on a case, or on several.
 import { byId, el, show } from "./dom.js";
+import { checkRemark } from "./remark.js";
 import { get, post, refresh, Refusal } from "./server.js";
 import { minute } from "./words.js";
 
@@ -113,8 +114,10 @@ form.addEventListener("submit", async (event) => {
     is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
     by: form.by.value.trim(), note: form.note.value.trim(),
   };
-  if (!form.by.readOnly) localStorage.setItem("name", verdict.by);
   try {
+    checkRemark("note", verdict.note);
+    checkRemark("name", verdict.by);
+    if (!form.by.readOnly) localStorage.setItem("name", verdict.by);
     const refusals = [];
     for (const number of [...judged.keys()]) refusals.push(await judge(number, verdict));
     refresh();

@@ -1,5 +1,6 @@
 // Saves a request for the addresses of hosts, which whoever holds the key answers.
 import { byId, el, show } from "./dom.js";
+import { checkRemark } from "./remark.js";
 import { get, Refusal } from "./server.js";
 import { minute, plural } from "./words.js";
 
@@ -58,6 +59,7 @@ form.addEventListener("submit", async (event) => {
   event.preventDefault();
   const { number, member, answers } = asked;
   try {
+    checkRemark("reason", form.reason.value);
     const found = await get(`api/v1/cases/${number}?top=${all}`);
     if (member) {
       // The case has the host's role and contacts, which a report about it states.
