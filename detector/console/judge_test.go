@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -71,5 +72,41 @@ func TestJudgeTogether(t *testing.T) {
 	defer mu.Unlock()
 	if len(asked) != 2 || !strings.Contains(asked[1], `"after":9,"by":"anna"`) || !strings.Contains(asked[1], `"note":"ticket 2","reason":"reported"`) {
 		t.Errorf("got %q", asked)
+	}
+}
+
+// A verdict that a colleague gives after a case was ticked is not overwritten unseen, though
+// the list was drawn anew meanwhile.
+func TestTickRemembersTheVerdict(t *testing.T) {
+	b := peer.Browse(t)
+	before, after := someCases(2), someCases(2)
+	confirmed := after.Cases[1]
+	confirmed.State, confirmed.Verdict = "botnet", &api.CaseVerdict{Place: 9, Is: "botnet", By: "ben"}
+	after.Cases[1], after.Confirmed, after.Open = confirmed, []api.ListedCase{confirmed}, 1
+	var judged atomic.Bool
+	list := func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(map[bool]any{false: before, true: after}[judged.Load()])
+	}
+	judge := func(w http.ResponseWriter, r *http.Request) {
+		var v struct{ After int }
+		if _ = json.NewDecoder(r.Body).Decode(&v); v.After != 9 {
+			w.WriteHeader(http.StatusConflict)
+		}
+		_, _ = w.Write([]byte(`{"error": "case 2 was judged since you looked"}`))
+	}
+	b.Open(serve(t, map[string]any{"status": well, "cases": list, "login": map[string]string{"name": "anna"},
+		"cases/1/verdict": map[string]int{}, "cases/2/verdict": judge, "cases/2": api.CaseDetails{Case: confirmed.Case}}))
+	b.Await("document.querySelector('#heard').textContent")
+	b.Eval("document.querySelector('#pick-1').click(); document.querySelector('#pick-2').click()")
+	judged.Store(true)
+	b.Eval(`import("./console/server.js").then((s) => s.refresh())`)
+	b.Await("document.querySelector('#confirmed #pick-2')?.checked")
+	b.Eval("document.querySelector('#judge-picked').click()")
+	b.Await("document.querySelector('#judge [name=by]').value === 'anna'")
+	b.Eval("document.querySelector('#judge form').verdict.value = 'harmless mistake'; document.querySelector('#judge .main').click()")
+	const fault = "document.querySelector('#judge [role=alert]').textContent"
+	b.Await(fault + " || !document.querySelector('#judge').open")
+	if got, want := b.Eval(fault), "case 2 was judged since you looked. Judge again to overwrite that."; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -7,7 +7,7 @@ import { minute } from "./words.js";
 const dialog = byId("judge");
 const form = dialog.querySelector("form");
 const fault = form.querySelector("[role=alert]");
-const picked = new Set(); // numbers of cases that are to be judged together
+const picked = new Map(); // cases that are to be judged together, by number, as they were when ticked
 let judged; // of the cases that are asked about, by number, the place of the verdict that was seen
 
 const place = (c) => c.place ?? c.verdict?.place ?? 0;
@@ -26,7 +26,7 @@ const listed = (number) => byId(`judge-${number}`);
 // pick lets a person judge the cases of the list, one or those that are ticked. It is called
 // whenever the list was drawn anew.
 export function pick() {
-  for (const number of picked) {
+  for (const number of picked.keys()) {
     if (listed(number)) byId(`pick-${number}`).checked = true;
     else picked.delete(number);
   }
@@ -38,14 +38,16 @@ export function pick() {
 
 byId("main").addEventListener("change", ({ target }) => {
   if (!target.id.startsWith("pick-")) return;
-  picked[target.checked ? "add" : "delete"](Number(target.id.slice("pick-".length)));
+  const number = Number(target.id.slice("pick-".length));
+  if (target.checked) picked.set(number, JSON.parse(listed(number).dataset.case));
+  else picked.delete(number);
   pick();
 });
 byId("main").addEventListener("click", ({ target }) => {
   const { id, dataset } = target;
   if (dataset.case) ask([JSON.parse(dataset.case)]);
   else if (dataset.judge) ask(JSON.parse(dataset.judge).map(([number, place]) => ({ number, place, state: "open" })));
-  else if (id === "judge-picked") ask([...picked].map((number) => JSON.parse(listed(number).dataset.case)));
+  else if (id === "judge-picked") ask([...picked.values()]);
 });
 
 // told says who judged a case, and what.
