@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -116,7 +117,7 @@ func (v *viewer) ask(pseudonym string) {
 	if err := json.Unmarshal([]byte(v.Eval("saved").(string)), &request); err != nil {
 		v.t.Fatal(err)
 	}
-	if m := request.Members; len(m) != 1 || m[0].Pseudonym != pseudonym || request.Number == 0 || request.Reason != "ticket 7" {
+	if m := request.Members; len(m) != 1 || m[0].Pseudonym != pseudonym || request.Number == 0 || !strings.HasPrefix(request.Reason, "ticket 7, request ") {
 		v.t.Fatalf("the request is for %v of case %d, because of %q", m, request.Number, request.Reason)
 	}
 	if m := request.Members[0]; m.LastContact.IsZero() || m.Proto == 0 {

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -12,23 +12,33 @@ import (
 )
 
 // Whoever asks for addresses learns that the file is saved, to whom it goes and how the
-// answer comes, and finds later that they asked.
+// answer comes, and finds later that they asked. Only the answer to that file counts as one.
 func TestAskingEndsWell(t *testing.T) {
 	b := peer.Browse(t)
-	c, answered := star(), star()
+	var mu sync.Mutex // guards c
+	c := star()
 	c.History = []api.CaseEvent{{What: "revealed", By: "somebody, for an earlier request"}}
-	answered.History = append(c.History, api.CaseEvent{What: "revealed", By: "ben"})
-	var revealed atomic.Bool
 	tell := func(w http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(w).Encode(map[bool]any{false: c, true: answered}[revealed.Load()])
+		mu.Lock()
+		defer mu.Unlock()
+		_ = json.NewEncoder(w).Encode(c)
+	}
+	reveal := func(by, reason string) {
+		mu.Lock()
+		c.History = append(c.History, api.CaseEvent{What: "revealed", By: by, Note: reason})
+		mu.Unlock()
+		b.Eval(`import("./console/server.js").then((s) => s.refresh())`)
+		b.Await("document.querySelector('main').innerText.includes('revealed, by " + by + "')")
 	}
 	url := serve(t, map[string]any{"status": well, "cases/1": tell, "cases/1/links": api.CaseLinks{Hosts: []api.LinkedHost{{}}, Links: [][2]uint32{}}})
 	b.Screen(390, 844, "dark")
 	b.Open(url + "/case?number=1")
 	b.Await("document.querySelector('#ask')")
 	b.Eval("document.querySelector('#ask').click()")
+	b.Eval(`URL.createObjectURL = (blob) => { window.saved = blob.text(); return "#"; }`)
 	b.Eval("document.querySelector('#request input').value = 'ticket 7'; document.querySelector('#request .main').click()")
 	b.Await("!document.querySelector('#handed').hidden")
+	reason := b.Eval("saved.then((text) => JSON.parse(text).reason)").(string)
 	shoot(b, "asked")
 	has := func(place string, want ...string) {
 		t.Helper()
@@ -43,11 +53,13 @@ func TestAskingEndsWell(t *testing.T) {
 	b.Eval("document.querySelector('#handed button').click()")
 	b.Open(url + "/case?number=1")
 	b.Await("document.querySelector('#asked')")
-	has("#asked", "Asked 20", "(ticket 7): flowhound-case-1.json", "Not answered yet")
+	has("#asked", "Asked 20", "(ticket 7", "): flowhound-case-1.json", "Not answered yet")
 	b.Eval("document.querySelector('#ask').scrollIntoView()")
 	shoot(b, "asked-before")
-	revealed.Store(true)
-	b.Await("document.querySelector('#asked').innerText.includes('✓ Answered by ben')")
+	reveal("carl", "ticket 7") // one other host, for the same ticket
+	has("#asked", "No answer to this file yet. Since then carl named hosts of this case")
+	reveal("ben", reason)
+	has("#asked", "✓ Answered by ben")
 	b.Eval("document.querySelector('#ask').click()")
 	if again := b.Eval("document.querySelector('#handed').hidden && !document.querySelector('#request form').hidden"); again != true {
 		t.Error("nobody can ask again")

@@ -23,14 +23,24 @@ export function requestButton({ number, history }, member) {
     dialog.showModal();
   });
   const last = JSON.parse(localStorage.getItem(key(number, member)));
-  return el("div", {}, button, el("p", { id: "asked", class: "muted" }, last ? was(last, answers[last.answers]) : null));
+  return el("div", {}, button, el("p", { id: "asked", class: "muted" }, last ? was(last, answers) : null));
 }
 
 // What was asked is remembered in this browser: the appliance never hears of it.
 const key = (number, member) => `asked ${number} ${member?.pseudonym ?? ""}`;
 
-const was = ({ name, reason, time }, answer) => ["Asked ", minute(time), ` (${reason}): ${name}. `,
-  answer ? [el("strong", {}, "✓ Answered"), ` by ${answer.by}, who has the addresses.`] : "Not answered yet: the addresses come from whoever holds the key, not to this page."];
+// mark tells a request from all others. It is part of the reason, which reveal --request
+// repeats in the history of the case. Its letters cannot look like an address.
+const mark = () => Array.from({ length: 6 }, () => "ghjkmnpqrstvwxz"[Math.floor(Math.random() * 15)]).join("");
+
+const was = (request, answers = []) => ["Asked ", minute(request.time), ` (${request.reason}): ${request.name}. `, outcome(request, answers)];
+
+function outcome(request, answers) {
+  const answer = answers.find((h) => h.note === request.reason);
+  if (answer) return [el("strong", {}, "✓ Answered"), ` by ${answer.by}, who has the addresses.`];
+  if (answers.length > request.answers) return `No answer to this file yet. Since then ${answers.at(-1).by} named hosts of this case: ask whether yours are among them.`;
+  return "Not answered yet: the addresses come from whoever holds the key, not to this page.";
+}
 
 // finish says where the file is, to whom it goes, and how the answer is seen.
 function finish(name, hosts) {
@@ -59,7 +69,8 @@ form.addEventListener("submit", async (event) => {
   event.preventDefault();
   const { number, member, answers } = asked;
   try {
-    checkRemark("reason", form.reason.value);
+    const reason = `${form.reason.value.trim()}, request ${mark()}`;
+    checkRemark("reason", reason);
     const found = await get(`api/v1/cases/${number}?top=${all}`);
     if (member) {
       // The case has the host's role and contacts, which a report about it states.
@@ -67,8 +78,8 @@ form.addEventListener("submit", async (event) => {
       Object.assign(found, { members: [listed ?? member], former: [] });
     }
     const name = `flowhound-case-${number}${member ? "-host" : ""}.json`;
-    save(name, JSON.stringify({ reason: form.reason.value, ...found }));
-    const record = { name, reason: form.reason.value, time: new Date().toISOString(), answers };
+    save(name, JSON.stringify({ reason, ...found }));
+    const record = { name, reason, time: new Date().toISOString(), answers };
     localStorage.setItem(key(number, member), JSON.stringify(record));
     show(byId("asked"), was(record));
     finish(name, found.members.length + found.former.length);
