@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 )
@@ -41,13 +43,21 @@ func TestJourney(t *testing.T) {
 	defer j.start()()
 	records, _, _ := ispDay(t)
 	router := &appliance{t: t, udp: netip.MustParseAddrPort(j.app.Collector().Listening()[0])}
-	router.send(t.Context(), "127.0.0.2", slices.Values(records))
-	for len(j.app.Detector().Cases().All()) == 0 {
+	for hours := 0; !j.alarmed(); hours++ {
+		if hours == 6 { // two rankings in a row raise the alarm
+			t.Fatalf("no alarm after %d hours\n%s", hours, j.log.String())
+		}
+		router.send(t.Context(), "127.0.0.2", slices.Values(records))
 		j.pass(1)
 	}
 
+	mail := j.mail()
+	link := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(j.base) + `(/\S+)$`).FindStringSubmatch(mail.Text)
+	if link == nil || !strings.Contains(mail.Subject, "looks like the control traffic of a botnet") {
+		t.Fatalf("got mail %q, want one about a botnet with a link to %s", mail, j.base)
+	}
 	j.Screen(390, 844, "dark")
-	j.see("/case?number=1", "likely a botnet", "exchange little data with many partners each", "Ask for their addresses")
+	j.see(link[1], "likely a botnet", "exchange little data with many partners each", "Ask for their addresses")
 
 	j.press("#judge-1")
 	j.check("the dialog of the verdict")
@@ -80,6 +90,8 @@ func TestJourney(t *testing.T) {
 
 // start starts the appliance, and returns what ends it.
 func (j *journey) start() (stop func()) {
+	// Its clock begins just after a full hour, so that no slice ends unless the test says so.
+	j.ahead.Store(int64(time.Until(time.Now().Truncate(time.Hour).Add(time.Hour + time.Minute))))
 	cfg := app.DefaultConfig()
 	cfg.StateDir, cfg.Slice, cfg.Window = j.dir, time.Hour, 2*time.Hour
 	cfg.Collector.Flush, cfg.Collector.Grace = 100*time.Millisecond, 0
@@ -100,6 +112,16 @@ func (j *journey) start() (stop func()) {
 			j.t.Error(err)
 		}
 	}
+}
+
+// alarmed reports whether a person is called to the first case.
+func (j *journey) alarmed() bool {
+	known := j.app.Detector().Cases()
+	if len(known.All()) == 0 {
+		return false
+	}
+	level, _ := known.Calls(&known.All()[0])
+	return level == signs.Likely
 }
 
 // pass lets so many hours pass, a slice each. A clock that went by two at once would have
