@@ -14,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -44,15 +45,31 @@ func TestDemoFindsTheBotnet(t *testing.T) {
 	}
 }
 
+// interrupter keeps the progress of a demonstration, and ends it after a quarter of the flows.
+type interrupter struct {
+	peer.Said
+	cancel context.CancelFunc
+}
+
+func (i *interrupter) Write(p []byte) (int, error) {
+	if strings.Contains(string(p), "(25 %)") {
+		i.cancel()
+	}
+	return i.Said.Write(p)
+}
+
+// A demonstration that is interrupted does not first send the rest.
 func TestDemoStopsWithItsContext(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	begun := time.Now()
-	if _, err := RunDemo(ctx, DefaultDemoConfig()); !errors.Is(err, context.DeadlineExceeded) {
+	progress := &interrupter{cancel: cancel}
+	c := DefaultDemoConfig()
+	c.Hosts, c.Progress = 12_000, progress
+	if _, err := RunDemo(ctx, c); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want the context's end", err)
 	}
-	if took := time.Since(begun); took > 20*time.Second {
-		t.Errorf("stopped after %v", took)
+	if strings.Contains(progress.String(), "(50 %)") {
+		t.Errorf("it went on after a quarter:\n%s", progress.String())
 	}
 }
 

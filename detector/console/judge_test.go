@@ -58,9 +58,9 @@ func TestJudgeTogether(t *testing.T) {
 	shoot(b, "picked")
 	b.Eval("document.querySelector('#judge-picked').click()")
 	b.Await("document.querySelector('#judge [name=by]').value === 'anna'")
-	b.Eval("document.querySelector('#judge .main').click()")
-	if open := b.Eval("document.querySelector('#judge').open"); open != true {
-		t.Error("cases were judged though nobody chose what they are")
+	b.Eval("document.querySelector('#judge form').addEventListener('submit', () => { window.submitted = true; })")
+	if submitted := b.Eval("document.querySelector('#judge .main').click(); window.submitted"); submitted == true {
+		t.Fatal("cases were judged though nobody chose what they are")
 	}
 	b.Eval(`const f = document.querySelector("#judge form"); f.verdict.value = "botnet reported"; f.verdict.dispatchEvent(new Event("change")); f.note.value = "ticket 2"`)
 	b.Eval("document.querySelector('#judge .main').click()")

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -57,10 +58,9 @@ func TestBackKeepsThePlace(t *testing.T) {
 		b.Await("location.pathname === '/case' && document.querySelector('main h1')")
 		b.Eval("history.back()")
 		b.Await("location.pathname === '/' && document.readyState === 'complete' && document.querySelector('#case-222')")
-		b.Await("new Promise((done) => setTimeout(() => done(true), 200))")
-		if after := b.Eval(top).(float64); after < before-40 || after > before+40 {
-			t.Errorf("%d pixels: the case is at %v, was at %v", width, after, before)
-		}
+		// The chart pushes the rows down, and the first answer makes the page scroll for the last time.
+		b.Await("document.querySelector('#heard').textContent")
+		b.Await(fmt.Sprintf("innerWidth === %d && Math.abs(%s - %v) <= 40", width, top, before))
 	}
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", b.Faults)
