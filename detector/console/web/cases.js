@@ -1,6 +1,7 @@
 // The list of cases, which the appliance writes: here it stays new, and takes verdicts.
 import { byId, show } from "./dom.js";
 import { comeBack } from "./place.js";
+import { objection } from "./remark.js";
 import { patience, watch } from "./server.js";
 import { minute } from "./words.js";
 import { pick } from "./judge.js";
@@ -40,6 +41,13 @@ function draw(tag) {
   }
   pick();
 }
+
+// Who looks for a customer types the address, which the detector must not be sent.
+main.addEventListener("input", ({ target }) => {
+  if (target.id !== "search") return;
+  const address = objection(target.value).includes("address");
+  target.setCustomValidity(address ? "The console knows no addresses: flowhound lookup ADDRESS finds a host." : "");
+});
 
 local();
 comeBack();
