@@ -12,12 +12,14 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // event is what happened to a case, and how the case stands after that epoch.
 type event struct {
 	api.CaseEvent
 	api.Case
+	alarmed bool // it has an alarm, perhaps that of a case which it took in
 }
 
 // happened returns what happened to the cases from one epoch to a later one: what
@@ -40,8 +42,9 @@ func happened(e *epoch.Epoch, before, after *cases.Cases) (events []event) {
 		if n := x.JoinedAfter(before.At); n > 0 && x.Verdict.Is == cases.Botnet && old.Verdict.Is == cases.Botnet {
 			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: joined, Reason: fmt.Sprintf("%d joined the confirmed botnet", n)})
 		}
+		alarmed := x.Alarm.Level != "" && x.Alarm.Level != signs.Harmless
 		for _, h := range news {
-			events = append(events, event{api.NewCaseEvent(e, h), api.NewCase(e, x)})
+			events = append(events, event{api.NewCaseEvent(e, h), api.NewCase(e, x), alarmed})
 		}
 	}
 	return events

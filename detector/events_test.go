@@ -96,3 +96,29 @@ func TestHappened(t *testing.T) {
 	f(two, three, "new hosts")
 	f(three, three)
 }
+
+// hostsFrom returns an overlay of n hosts with consecutive names.
+func hostsFrom(first, n int) (g cases.Group) {
+	g.Kind, g.Gain, g.Hosts = "overlay", 100, n
+	for i := first; i < first+n; i++ {
+		g.Members = append(g.Members, cases.Member{Host: flow.Host{Pseudonym: flow.Pseudonym{1, byte(i >> 8), byte(i)}}})
+	}
+	return g
+}
+
+// A swarm that takes in a confirmed botnet is an alert, though it still looks harmless.
+func TestMergeIsAlert(t *testing.T) {
+	before, swarm, both := cases.New(24), hostsFrom(0, 100), hostsFrom(0, 130)
+	swarm.Bulk, both.Bulk = .9, .9
+	before.Step(1, []cases.Group{swarm, hostsFrom(100, 30)}, nil)
+	if err := before.Judge(1, wire.Verdict{Case: 2, Is: cases.Botnet}); err != nil {
+		t.Fatal(err)
+	}
+	after := before.Copy()
+	after.Step(2, []cases.Group{both}, nil)
+	e := &epoch.Epoch{Window: epoch.Window{End: func(flow.Slice) time.Time { return time.Time{} }}}
+	events := happened(e, before, after)
+	if !slices.ContainsFunc(events, func(h event) bool { return h.Number == 1 && newRecord(h).Event.Kind == "alert" }) {
+		t.Errorf("got no alert for case 1 in %+v", events)
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // A person is called to a case by what two rankings in a row say, until somebody judged it or
@@ -73,4 +74,48 @@ func TestJoinedConfirmed(t *testing.T) {
 	f("abcdefg", 3)
 	c.At += day - 2
 	f("abcdefg", 1)
+}
+
+// A botnet that merges into another case calls a person to that one, unless it is a confirmed
+// botnet itself.
+func TestMergeKeepsAlarm(t *testing.T) {
+	f := func(small, smallIs, swarmIs string, want signs.Level) {
+		t.Helper()
+		c := New(day)
+		step := func(swarm string, others ...Group) {
+			g := group(swarm)
+			g.Bulk = .9 // it looks like file sharing
+			var seeds []flow.Host
+			if len(others) > 0 && small == "known bot" {
+				seeds = append(seeds, host('x'))
+			}
+			c.Step(c.At+1, append([]Group{g}, others...), seeds)
+		}
+		other := group("xyz")
+		if small == "file sharing" {
+			other.Bulk = .9
+		}
+		step("abcdefgh", other)
+		step("abcdefgh", other)
+		for i, is := range []string{swarmIs, smallIs} {
+			v := wire.Verdict{Case: uint32(i + 1), Is: is, Reason: map[string]string{Harmless: "mistake"}[is]}
+			if err := c.Judge(c.Judged+1, v); err != nil && is != Open {
+				t.Fatal(err)
+			}
+		}
+		for range 3 {
+			step("abcdefghxyz")
+			if got, ok := c.Calls(c.Find(1)); got != want || !ok && want != signs.Harmless || c.Find(2).Into != 1 {
+				t.Errorf("%s, %s, into a swarm that is %s: got %s %v after %s, want %s", small, smallIs, swarmIs, got, ok, history(c.Find(1)), want)
+			}
+		}
+	}
+	f("known bot", Open, Harmless, signs.Likely)
+	f("known bot", Open, Open, signs.Likely)
+	f("no signs", Open, Harmless, signs.Unclear)
+	f("no signs", Botnet, Open, signs.Likely)
+	f("no signs", Botnet, Harmless, signs.Likely)
+	f("known bot", Open, Botnet, signs.Harmless)
+	f("no signs", Harmless, Harmless, signs.Harmless)
+	f("file sharing", Open, Harmless, signs.Harmless)
 }

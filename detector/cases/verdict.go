@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -148,11 +149,25 @@ func (x *Case) reconsider(s flow.Slice) {
 	}
 }
 
-// takeIn notes that another case merged into this one.
+// takeIn notes that another case merged into this one. That ends the other one's alarm while
+// its hosts live on, so this one takes it over, and a person looks again.
 func (x *Case) takeIn(s flow.Slice, other *Case) {
 	x.tell(Event{Slice: s, What: TookIn, Case: other.Number})
-	if other.Verdict.Is == Botnet && (x.Verdict.Is == Harmless || x.Verdict.Is == Later) {
-		x.reopen(s, fmt.Sprintf("took in case %d, a botnet", other.Number))
+	level, what := other.Alarm.Level, "which nobody had judged"
+	switch {
+	case other.Verdict.Is == Botnet:
+		level, what = signs.Likely, "a botnet"
+	case other.Verdict.Is != Open || level == "" || level == signs.Harmless:
+		return
+	}
+	if x.Verdict.Is == Harmless || x.Verdict.Is == Later {
+		x.reopen(s, fmt.Sprintf("took in case %d, %s", other.Number, what))
+	}
+	if !x.Alarm.Level.Surer(level) {
+		x.Alarm = Alarm{level, s}
+	}
+	if level.Surer(x.Surest) {
+		x.Surest = level
 	}
 }
 
