@@ -18,7 +18,7 @@ type revealedHost struct {
 	Since     time.Time  `json:"since,omitzero"`    // when it joined the case
 	Until     time.Time  `json:"until,omitzero"`    // when it was a member last, if it left
 	Network   string     `json:"network,omitempty"` // whose address it is, if a database was named
-	Role      string     `json:"role,omitempty"`    // see [api.CaseMember]
+	Role      string     `json:"role,omitempty"`    // see [roleOf]
 	api.Contact
 
 	route netip.Prefix // the address alone, or the prefix that is one IPv6 host
@@ -48,13 +48,21 @@ func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.
 		if a.Address.Is6() {
 			bits = keys.IPv6Prefix()
 		}
-		hosts = append(hosts, revealedHost{Address: a.Address, Pseudonym: a.Pseudonym, Since: members[i].Since, Until: members[i].Until, Role: members[i].Role, Contact: members[i].Contact,
+		hosts = append(hosts, revealedHost{Address: a.Address, Pseudonym: a.Pseudonym, Since: members[i].Since, Until: members[i].Until, Role: roleOf(members[i]), Contact: members[i].Contact,
 			route: netip.PrefixFrom(a.Address, bits)})
 	}
 	if refused != nil {
 		refused = fmt.Errorf("reveal: %d of %d hosts have no address by this key file: %w", len(answers)-len(hosts), len(answers), refused)
 	}
 	return hosts, refused
+}
+
+// roleOf returns a member's role, or "former server" if it has none now and was the server.
+func roleOf(m api.CaseMember) string {
+	if m.Role == "" && m.WasServer {
+		return "former server"
+	}
+	return m.Role
 }
 
 // listRevealed lists hosts, with their networks if these were asked for, and with their

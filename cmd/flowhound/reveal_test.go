@@ -202,3 +202,35 @@ func TestFirstContact(t *testing.T) {
 	f(at(9), time.Time{}, "xarf", `"first_seen":"2026-12-22T05:00:00Z"`)
 	f(time.Time{}, time.Time{}, "xarf", `"first_seen":"2026-12-22T05:00:00Z"`)
 }
+
+// The server that bots called before is no infected customer, and a bot that left before they
+// moved never called the new one.
+func TestReportsAfterServerMoved(t *testing.T) {
+	at := func(hour int) time.Time { return time.Date(2026, 12, 22, hour, 0, 0, 0, time.UTC) }
+	keyFile, name := newKeys(t)
+	c := api.CaseDetails{
+		Members: []api.CaseMember{{Pseudonym: name("192.0.2.200"), Since: at(6), Role: "server"}, {Pseudonym: name("192.0.2.1"), Since: at(1)}},
+		Former: []api.CaseMember{
+			{Pseudonym: name("192.0.2.2"), Since: at(1), Until: at(6)},
+			{Pseudonym: name("192.0.2.100"), Since: at(1), Until: at(5), WasServer: true},
+			{Pseudonym: name("192.0.2.3"), Since: at(1), Until: at(5)},
+		},
+	}
+	c.Number, c.Kind, c.State, c.Seen, c.PeriodSeconds = 7, "star", "botnet", at(9), 300
+	reveal := revealCase(t, keyFile, c)
+	out, said := reveal("--output", "xarf")
+	got := ""
+	for line := range strings.Lines(out) {
+		var r xarfReport
+		if err := json.Unmarshal([]byte(line), &r); err != nil {
+			t.Fatal(err)
+		}
+		got += r.Source + ">" + r.Server + " "
+	}
+	if want := "192.0.2.1>192.0.2.200 192.0.2.2>192.0.2.200 192.0.2.3> "; got != want {
+		t.Errorf("got %q (%s), want %q", got, said, want)
+	}
+	if out, _ = reveal("--output", "csv"); strings.Count(out, ",former server,") != 1 {
+		t.Errorf("want one former server in\n%s", out)
+	}
+}

@@ -68,7 +68,7 @@ func toReport(c *api.CaseDetails, members []api.CaseMember, since time.Time) ([]
 		return nil, fmt.Errorf("case %d: the appliance does not tell which host is the server, which must not be reported: update it", c.Number)
 	}
 	bots := slices.DeleteFunc(joinedSince(members, since), func(m api.CaseMember) bool {
-		return m.Role == signs.Server || signs.KindOf(c.Kind).Role == signs.Caller && m.Role != signs.Caller
+		return m.Role == signs.Server || m.WasServer || signs.KindOf(c.Kind).Role == signs.Caller && m.Role != signs.Caller
 	})
 	if len(bots) == 0 {
 		if since.IsZero() {
@@ -98,18 +98,22 @@ func reported(hosts []revealedHost) (bots []revealedHost, server string) {
 
 // printReports prints a report for each infected host of a case, one a line.
 func printReports(w io.Writer, from xarfContact, c *api.CaseDetails, hosts []revealedHost) error {
+	var served time.Time // when the server joined: who left before that called another one
+	if i := slices.IndexFunc(hosts, func(h revealedHost) bool { return h.Role == signs.Server }); i >= 0 {
+		served = hosts[i].Since
+	}
 	hosts, server := reported(hosts)
 	for _, h := range hosts {
 		r := xarfReport{
 			Version: "4.2.0", ID: newUUID(), Reporter: from, Sender: from, Source: h.Address.String(), SourcePort: h.OwnPort,
 			Category: "infrastructure", Type: "botnet", EvidenceSource: "flow_analysis", Evidence: evidenceOf(c, &h), Family: c.Family,
-			Server: server, Protocol: "p2p", FirstSeen: firstSeen(c, &h), LastSeen: lastSeen(c, &h),
+			Protocol: "p2p", FirstSeen: firstSeen(c, &h), LastSeen: lastSeen(c, &h),
 		}
 		if r.Time = r.LastSeen; c.PeriodSeconds > 0 {
 			r.Protocol = protocolOf(c, &h)
 		}
-		if server != "" {
-			r.ServerPort = h.Port
+		if server != "" && (h.Until.IsZero() || !h.Until.Before(served)) {
+			r.Server, r.ServerPort = server, h.Port
 		}
 		if err := cli.PrintJSONLine(w, r); err != nil {
 			return err

@@ -130,6 +130,8 @@ type CaseMember struct {
 	Since     time.Time `json:"since"`          // when it joined
 	Until     time.Time `json:"until,omitzero"` // of one that left: when it was there last
 	Role      string    `json:"role,omitempty"` // see [cases.Case.Role]
+	// WasServer says that the others called it as their server before, and do not now.
+	WasServer bool `json:"was_server,omitempty"`
 	Contact
 }
 

@@ -1,11 +1,13 @@
 package api
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -52,5 +54,28 @@ func TestHarmlessHosts(t *testing.T) {
 	if _, folded := bySigns(c.All(), c.At); len(folded.Cases) < 3 || folded.Hosts != 90 {
 		t.Errorf("got %+v, want 90 hosts in three cases or more", folded)
 
+	}
+}
+
+// Bots move to another server: the first one stays marked, also in a checkpoint and under new
+// keys.
+func TestFormerServer(t *testing.T) {
+	c := cases.New(24)
+	e := &epoch.Epoch{Window: epoch.Window{End: func(s flow.Slice) time.Time { return time.Unix(int64(s)*3600, 0) }}}
+	for _, server := range []byte{8, 8, 9, 9} {
+		g := cases.Group{Centre: flow.Pseudonym{server}}
+		g.Kind, g.Gain = "star", 1
+		for _, name := range []byte{1, 2, 3, 4, server} {
+			g.Members = append(g.Members, cases.Member{Host: flow.Host{Pseudonym: flow.Pseudonym{name}}, Generation: 1})
+		}
+		c.Step(c.At+1, []cases.Group{g}, nil)
+	}
+	c.Rename(map[wire.Name]wire.Name{{Pseudonym: flow.Pseudonym{8}, Generation: 1}: {Pseudonym: flow.Pseudonym{20}, Generation: 2}})
+	if err := c.Restore(c.Save()); err != nil {
+		t.Fatal(err)
+	}
+	d := details(e, c.Find(1), 100)
+	if len(d.Former) != 1 || !d.Former[0].WasServer || slices.ContainsFunc(d.Members, func(m CaseMember) bool { return m.WasServer }) {
+		t.Errorf("got members %+v, former ones %+v", d.Members, d.Former)
 	}
 }

@@ -24,6 +24,7 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 	for i := range c.Known {
 		x := &c.Known[i]
 		x.Group = c.names.rename(x.Group)
+		x.Served = c.names.all(x.Served)
 		former := c.names.all(Members(x.Former))
 		x.Former = Former(slices.DeleteFunc(former, func(m Member) bool { _, still := find(x.Members, m.Host); return still }))
 	}

@@ -53,7 +53,7 @@ func (x *Case) valid() bool {
 	outside := func(p [2]uint32) bool { return p[0] >= p[1] || int(p[1]) >= len(x.Members) }
 	return x.Since <= x.Seen && len(x.Members) > 0 && x.Hosts >= len(x.Members) && isVerdict(x.Verdict.Is) &&
 		len(x.Sizes) > 0 && !slices.ContainsFunc(x.Sizes, late) && len(x.History) > 0 &&
-		x.Members.canonical() && !slices.ContainsFunc(x.Members, future) && x.Former.valid(x) &&
+		x.Members.canonical() && !slices.ContainsFunc(x.Members, future) && x.Former.valid(x) && x.Served.canonical() &&
 		slices.IsSortedFunc(x.Pairs, comparePairs) && !slices.ContainsFunc(x.Pairs, outside)
 }
 

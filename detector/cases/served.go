@@ -1,0 +1,27 @@
+package cases
+
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/signs"
+)
+
+// WasServer reports whether a host was the server of the case before, and is not now.
+func (x *Case) WasServer(m Member) bool {
+	_, was := find(x.Served, m.Host)
+	return was
+}
+
+// served returns the former servers of a case that goes on in a group. One that is neither in
+// the group nor among the former hosts is forgotten.
+func (x *Case) served(g *Group) Members {
+	servers := slices.Clone(x.Served)
+	if i := slices.IndexFunc(x.Members, func(m Member) bool { return m.Host.Pseudonym == x.Centre }); i >= 0 && x.Role(x.Members[i]) == signs.Server {
+		servers = unique(append(servers, x.Members[i]))
+	}
+	return slices.DeleteFunc(servers, func(m Member) bool {
+		_, stays := find(g.Members, m.Host)
+		_, left := find(x.Former, m.Host)
+		return g.Role(m) == signs.Server || !stays && !left
+	})
+}
