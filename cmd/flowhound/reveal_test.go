@@ -12,6 +12,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -232,5 +233,30 @@ func TestReportsAfterServerMoved(t *testing.T) {
 	}
 	if out, _ = reveal("--output", "csv"); strings.Count(out, ",former server,") != 1 {
 		t.Errorf("want one former server in\n%s", out)
+	}
+}
+
+// Servers that bots merely use get no report and no route: those that the caller of a fan calls,
+// and those of hosts that call nearly the same servers.
+func TestInnocentServers(t *testing.T) {
+	c := api.CaseDetails{}
+	c.Number, c.Kind, c.State, c.PeriodSeconds = 7, "fan", "botnet", 300
+	fan := revealing(t, c, func(i int, m *api.CaseMember) {
+		if i == 0 {
+			m.Role = signs.Caller
+		}
+	}, 4)
+	c.Summary = signs.Judge(signs.Facts{Group: signs.Group{Kind: signs.Overlay, Hosts: 7}, Pairs: 12, Ordinary: 12, Clients: 3, Servers: 4}).Summary
+	overlay := revealing(t, c, func(int, *api.CaseMember) {}, 7)
+	for _, output := range []string{"xarf", "gobgp", "exabgp"} {
+		if out, said := fan("--output", output); strings.Count(out, "\n") != 1 || !strings.Contains(out, "192.0.2.1/32") && !strings.Contains(out, `"192.0.2.1"`) {
+			t.Errorf("fan, %s: got %q, %q, want the caller alone", output, out, said)
+		}
+		if out, said := overlay("--output", output); strings.Contains(out, "192.0.2.") || !strings.Contains(said, "may be innocent") {
+			t.Errorf("same servers, %s: got %.80q, %q, want a refusal", output, out, said)
+		}
+	}
+	if out, said := overlay("--output", "csv"); strings.Count(out, "192.0.2.") != 7 {
+		t.Errorf("same servers, csv: got %q, %q, want all hosts", out, said)
 	}
 }
