@@ -24,8 +24,9 @@ type Verdict struct {
 }
 
 // maxVerdicts bounds those that are remembered here. The cases have their own
-// memory, which is seldom more than one slice behind.
-const maxVerdicts = 1 << 10
+// memory, which is seldom more than one slice behind: in that time each of the
+// 4,096 cases can be judged, and the verdict taken back.
+const maxVerdicts = 1 << 13
 
 // League are the groups that operators found together in their newest round, and the
 // slice in which it ended.
