@@ -30,10 +30,14 @@ func (a *Alarm) take(s, day flow.Slice, now, before signs.Level) {
 func (c *Cases) Calls(x *Case) (level signs.Level, ok bool) {
 	unjudged := x.Into == 0 && x.Verdict.Is == Open
 	switch {
-	case x.Surest == signs.Harmless || x.Alarm.Level == "" || x.Life == Gone && (unjudged || c.At-x.Seen >= c.day):
+	case x.Surest == signs.Harmless || x.Alarm.Level == "" || x.Life == Gone && unjudged || c.over(x):
 		return signs.Harmless, false
 	case !x.Open():
 		return signs.Harmless, true
 	}
 	return x.Alarm.Level, true
 }
+
+// over reports whether a case is gone for a day, which is as long as its alert lasts. It went
+// an hour after it was seen last.
+func (c *Cases) over(x *Case) bool { return x.Life == Gone && c.At-x.Seen >= hour(c.day)+c.day }

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/signs"
@@ -118,4 +119,24 @@ func TestMergeKeepsAlarm(t *testing.T) {
 	f("known bot", Open, Botnet, signs.Harmless)
 	f("no signs", Harmless, Harmless, signs.Harmless)
 	f("file sharing", Open, Harmless, signs.Harmless)
+}
+
+// The alert of a case lasts for a day after it went away. As long as that a verdict ends it.
+func TestJudgeGone(t *testing.T) {
+	f := func(gone int, want string) {
+		t.Helper()
+		c := New(day)
+		epoch(c, "abcd")
+		epoch(c, "abcd")
+		for range 1 + gone {
+			epoch(c, "")
+		}
+		err := c.Judge(1, wire.Verdict{Case: 1, Is: Harmless, Reason: "mistake"})
+		if level, said := c.Calls(c.Find(1)); fmt.Sprint(err) != want || level != signs.Harmless || said != (err == nil) {
+			t.Errorf("gone for %d hours: got %v, then %s %v, want %s", gone, err, level, said, want)
+		}
+	}
+	f(0, "<nil>")
+	f(day-1, "<nil>")
+	f(day, "case 1 is gone")
 }

@@ -358,10 +358,11 @@ func TestJudgeErrors(t *testing.T) {
 	f(wire.Verdict{Case: 1, Is: Later, Days: 9, Family: "x"}, `family "x": only a botnet has one`)
 	f(wire.Verdict{Case: 1, Is: Botnet, Family: "192.0.2.1"}, `family: name "192.0.2.1": want 1 to 32 of a-z, 0-9 and "-"`)
 	f(wire.Verdict{Case: 2, Is: Botnet}, "case 2 merged into case 1: judge that one")
-	f(wire.Verdict{Case: 3, Is: Botnet}, "case 3 is gone")
 	f(wire.Verdict{Case: 4, Is: Botnet}, "there is no case 4")
 	epoch(c, "")
 	f(wire.Verdict{Case: 2, Is: Botnet}, "case 2 merged into case 1, which is gone")
+	c.At += day
+	f(wire.Verdict{Case: 3, Is: Botnet}, "case 3 is gone")
 }
 
 func TestTakeBack(t *testing.T) {

@@ -107,7 +107,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("%s holds for good: only later ends after some days", v.Is)
 	case x == nil:
 		return fmt.Errorf("there is no case %d", v.Case)
-	case x.Life == Gone && v.Is != Revealed:
+	case (x.Into != 0 || c.over(x)) && v.Is != Revealed:
 		return c.gone(x)
 	case v.Is == Open && x.Verdict.Is == Open:
 		return fmt.Errorf("case %d: there is no verdict to take back", v.Case)
