@@ -67,7 +67,7 @@ var (
 	descCaseSign   = desc("case_sign", "What speaks for and against a botnet: 1 for each sign of the same cases, unless they are probably harmless.", "case", "speaks", "sign")
 	descCaseAlarm  = desc("case_alarm_hosts", "Hosts of each case to which a person is called, by severity: 0 once somebody judged it, or while the other severity holds.", "case", "severity")
 	descConfirmed  = desc("confirmed_hosts", "Hosts of each botnet that a person confirmed, until it is gone for a day.", "case")
-	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet in the last 24 hours, and after the verdict.", "case")
+	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet in the last 24 hours, and after the verdict: 0 once it has another verdict.", "case")
 	descLargest    = desc("largest_cluster_hosts", "Hosts of the largest open case that is not probably harmless, for the alert rules of release 633de26.")
 	descTopScore   = desc("suspect_score", "Score of the strongest suspects, by pseudonym.", "host")
 	descPartners   = desc("suspect_partners", "Hosts of its case with which a suspect has contact, of those with the most in the cases to which a person is called, by pseudonym.", "host", "case")
@@ -221,7 +221,8 @@ func collectCases(out emitter, c *cases.Cases) {
 
 var speaks = map[bool]string{true: "for", false: "against"}
 
-// collectConfirmed shows the botnets that a person confirmed.
+// collectConfirmed shows the botnets that a person confirmed. One that is none any more has
+// 0 new hosts, for the alert rule believes what was said last while nothing is said.
 func collectConfirmed(out emitter, c *cases.Cases) {
 	shown := 0
 	for i := range slices.Backward(c.All()) {
@@ -229,6 +230,8 @@ func collectConfirmed(out emitter, c *cases.Cases) {
 			out.gauge(descConfirmed, float64(x.Hosts), numberOf(x))
 			out.gauge(descJoined, float64(c.JoinedConfirmed(x)), numberOf(x))
 			shown++
+		} else if !c.Confirmed(x) && c.WasConfirmed(x) {
+			out.gauge(descJoined, 0, numberOf(x))
 		}
 	}
 }

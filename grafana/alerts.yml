@@ -293,4 +293,4 @@ groups:
           link: '{{ or $labels.console (printf "http://%s" $labels.instance) }}/case?number={{ $labels.case }}'
           runbook: >-
             The key holder names them: `flowhound reveal --case {{ $labels.case }} --since 24h`.
-            The alert ends when no host has joined for a day.
+            The alert ends when no host has joined for a day, or with another verdict.

@@ -94,6 +94,12 @@ func (c *Cases) Hourly(x *Case) []int {
 // Confirmed reports whether a person called a case a botnet, and it is not gone for a day.
 func (c *Cases) Confirmed(x *Case) bool { return x.Verdict.Is == Botnet && c.At-x.Seen < c.day }
 
+// WasConfirmed reports whether a person ever called a case a botnet, and it was seen in the
+// last two days: one more than it can be [Cases.Confirmed].
+func (c *Cases) WasConfirmed(x *Case) bool {
+	return c.At-x.Seen < 2*c.day && slices.ContainsFunc(x.History, func(e Event) bool { return e.What == Botnet })
+}
+
 // JoinedLately returns how many of a case's hosts joined in the day before the newest
 // epoch.
 func (c *Cases) JoinedLately(x *Case) int { return x.JoinedAfter(c.At - min(c.At, c.day)) }
