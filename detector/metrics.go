@@ -239,9 +239,9 @@ func collectConfirmed(out emitter, c *cases.Cases) {
 // severities are those of alerts, by the level of a case.
 var severities = map[signs.Level]string{signs.Likely: "critical", signs.Maybe: "warning", signs.Unclear: "warning"}
 
-// collectAlarms shows to which cases a person is called: the surest botnets, then the oldest
-// cases, so that a flood of new ones ends no alert. A case that was judged says 0, for the
-// alert rules believe what was said last while nothing is said.
+// collectAlarms shows to which cases a person is called: all likely botnets, and of the
+// others the surest, then the oldest, so that a flood of new ones ends no alert. A case that
+// was judged says 0, for the alert rules believe what was said last while nothing is said.
 func collectAlarms(out emitter, c *cases.Cases) {
 	calls := map[signs.Level][]*cases.Case{}
 	for i := range c.All() {
@@ -254,7 +254,10 @@ func collectAlarms(out emitter, c *cases.Cases) {
 	for _, level := range signs.Levels {
 		for _, x := range calls[level] {
 			hosts := map[string]float64{}
-			if shown++; shown <= maxCaseSeries {
+			if level != signs.Likely {
+				shown++
+			}
+			if shown <= maxCaseSeries {
 				hosts[severities[level]] = float64(x.Hosts)
 			}
 			for _, severity := range []string{"critical", "warning"} {

@@ -2,12 +2,14 @@ package detector
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // scrape returns the series of a metric of cases by the values of their labels, each followed
@@ -62,4 +64,27 @@ func TestNewHostsEndWithVerdict(t *testing.T) {
 	f("", map[string]float64{"1 ": 0})
 	c.Step(2+48, nil, nil)
 	f("", nil)
+}
+
+// Every likely botnet has an alarm, and takes the place of none of the 100 warnings.
+func TestManyAlarms(t *testing.T) {
+	var groups []cases.Group
+	var bots []flow.Host
+	for i := range 240 {
+		if groups = append(groups, hostsFrom(4*i, 4)); i >= 120 {
+			bots = append(bots, groups[i].Members[0].Host)
+		}
+	}
+	c := cases.New(24)
+	c.Step(1, groups, bots)
+	c.Step(2, groups, bots)
+	got := map[string]int{}
+	for labels, hosts := range scrape(t, "case_alarm_hosts", collectAlarms, c) {
+		if hosts > 0 {
+			got[strings.Fields(labels)[1]]++
+		}
+	}
+	if want := map[string]int{"critical": 120, "warning": 100}; !maps.Equal(got, want) {
+		t.Errorf("got alarms %v, want %v", got, want)
+	}
 }
