@@ -39,7 +39,11 @@ func happened(e *epoch.Epoch, before, after *cases.Cases) (events []event) {
 		if x.Open() && old.Surest != "" && x.Surest != old.Surest {
 			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: suspected, Reason: string(x.Surest)})
 		}
-		if n := x.JoinedAfter(before.At); n > 0 && x.Verdict.Is == cases.Botnet && old.Verdict.Is == cases.Botnet {
+		told := before.At
+		if old.Verdict.Is != cases.Botnet {
+			told = max(told, x.Verdict.Since) // who was there at the verdict is not new
+		}
+		if n := x.JoinedAfter(told); n > 0 && x.Verdict.Is == cases.Botnet {
 			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: joined, Reason: fmt.Sprintf("%d joined the confirmed botnet", n)})
 		}
 		alarmed := x.Alarm.Level != "" && x.Alarm.Level != signs.Harmless

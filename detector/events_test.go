@@ -88,6 +88,7 @@ func TestHappened(t *testing.T) {
 	f(one, two, "growing")
 	f(none, two, "appeared")
 
+	unjudged := two.Copy()
 	if err := two.Judge(1, wire.Verdict{Case: 1, Is: cases.Botnet}); err != nil {
 		t.Fatal(err)
 	}
@@ -95,6 +96,8 @@ func TestHappened(t *testing.T) {
 	three.Step(103, []cases.Group{members(21)}, nil)
 	f(two, three, "new hosts")
 	f(three, three)
+	f(unjudged, three, "botnet", "new hosts") // an epoch takes the verdict, then its groups
+	f(one, two, "botnet", "growing")          // who was there at the verdict is not new
 }
 
 // hostsFrom returns an overlay of n hosts with consecutive names.

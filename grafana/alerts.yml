@@ -293,4 +293,6 @@ groups:
           link: '{{ or $labels.console (printf "http://%s" $labels.instance) }}/case?number={{ $labels.case }}'
           runbook: >-
             The key holder names them: `flowhound reveal --case {{ $labels.case }} --since 24h`.
+            On the first day after the verdict that names more than are counted here: also
+            those that joined before the verdict.
             The alert ends when no host has joined for a day, or with another verdict.
