@@ -27,8 +27,26 @@ func TestMails(t *testing.T) {
 	peer.Need(t, "prometheus-alertmanager")
 	d := &day{scrapes: newScrapes(t, nil)}
 	d.live()
-	post := d.replay()
+	// Prometheus and Alertmanager go by the machine's clock: if it stalls for a second, they
+	// miss most of an hour. Then the same day is played again, slower. Wrong metrics, rules or
+	// routes fail at every pace.
+	var err error
+	for _, minute := range []time.Duration{25 * time.Millisecond, 50 * time.Millisecond, 75 * time.Millisecond} {
+		t.Run(minute.String()+" a minute", func(t *testing.T) { // its programs end with it
+			d.t = t
+			if err = d.checkMails(d.replay(minute)); err != nil {
+				t.Log(err)
+			}
+		})
+		if err == nil {
+			return
+		}
+	}
+	t.Errorf("wrong at every pace, at the slowest: %v", err)
+}
 
+// checkMails says how what came in the day differs from what should.
+func (d *day) checkMails(post *post) error {
 	strange := "Case " + d.strange + ": 100 hosts exchange little data on TCP 6881 with many partners each: this may be the control traffic of a botnet"
 	wanted := []string{
 		strange,
@@ -39,26 +57,27 @@ func TestMails(t *testing.T) {
 		strange, // nobody judged it for a day
 	}
 	for deadline := time.Now().Add(20 * time.Second); len(post.received().mails) < len(wanted) && time.Now().Before(deadline); {
-		time.Sleep(minute)
+		time.Sleep(post.minute)
 	}
 	got := post.received()
 	var subjects []string
 	for _, m := range got.mails {
-		t.Log(m.at, m.subject)
+		d.t.Log(m.at, m.subject)
 		subjects = append(subjects, m.subject)
 	}
 	if !slices.Equal(subjects, wanted) {
-		t.Fatalf("got mails %q, want %q", subjects, wanted)
+		return fmt.Errorf("got mails %q, want %q", subjects, wanted)
 	}
 	const sign = "For a botnet: its hosts exchange little data.\n"
 	if begin := fmt.Sprintf("%s\nhttp://%s/case?number=%s\n\n%s", wanted[1], d.address, d.botnet, sign); !strings.HasPrefix(got.mails[1].text, begin) {
-		t.Errorf("got mail\n%s\nwant it to begin with\n%s", got.mails[1].text, begin)
+		return fmt.Errorf("got mail\n%s\nwant it to begin with\n%s", got.mails[1].text, begin)
 	}
 	// Who is told of an end hears of none but by a verdict.
 	ended := []string{"resolved FlowHoundDown", "resolved FlowHoundNewBotnet " + d.botnet}
 	if !slices.Equal(got.ended, ended) {
-		t.Errorf("ended: got %q, want %q", got.ended, ended)
+		return fmt.Errorf("ended: got %q, want %q", got.ended, ended)
 	}
+	return nil
 }
 
 // day is what a Prometheus sees of an appliance in a day.
@@ -118,22 +137,20 @@ func (d *day) pass(times int, traffic ...[]flow.Record) {
 	}
 }
 
-// minute is how long one takes when the day is played to a Prometheus.
-const minute = 25 * time.Millisecond
-
-// replay plays the day to a Prometheus, and returns what its Alertmanager sends.
-func (d *day) replay() *post {
-	post := startPost(d.t)
+// replay plays the day to a Prometheus, and returns what its Alertmanager sends. A minute of
+// the day takes as long as is given.
+func (d *day) replay(minute time.Duration) *post {
+	post := startPost(d.t, minute)
 	config := d.configure(post)
 	am := peer.FreeTCP(d.t)
 	start(d.t, "alertmanager", exec.Command(peer.Need(d.t, "prometheus-alertmanager"), "--config.file="+config, "--storage.path="+d.t.TempDir(),
 		"--web.listen-address="+am, "--cluster.listen-address="), "http://"+am+"/-/ready")
 	rules := filepath.Join(d.t.TempDir(), "alerts.yml")
-	if err := os.WriteFile(rules, []byte(faster(d.rules)), 0o600); err != nil {
+	if err := os.WriteFile(rules, []byte(faster(d.rules, minute)), 0o600); err != nil {
 		d.t.Fatal(err)
 	}
 	d.address = d.serve(post)
-	runPrometheus(d.t, map[string]string{"15s": "125ms", "alerts.yml": rules, "# alerting:": "alerting:", "127.0.0.1:9093": am,
+	runPrometheus(d.t, map[string]string{"15s": (5 * minute).String(), "alerts.yml": rules, "# alerting:": "alerting:", "127.0.0.1:9093": am,
 		"127.0.0.1:8470": d.address}, "--rules.alert.resend-delay=2s")
 	time.Sleep(time.Duration(d.minute-firstMinute) * minute)
 	return post
@@ -159,7 +176,7 @@ func (d *day) configure(post *post) (file string) {
 		text = strings.Replace(text, old, now, 1)
 	}
 	file = filepath.Join(d.t.TempDir(), "alertmanager.yml")
-	if err := os.WriteFile(file, []byte(faster(text)), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(faster(text, post.minute)), 0o600); err != nil {
 		d.t.Fatal(err)
 	}
 	return file
@@ -168,7 +185,7 @@ func (d *day) configure(post *post) (file string) {
 var duration = regexp.MustCompile(`(\[|for: |_wait: |_interval: )(\d+)([smhd])\b`)
 
 // faster makes the durations in a configuration as much shorter as the day is.
-func faster(text string) string {
+func faster(text string, minute time.Duration) string {
 	return duration.ReplaceAllStringFunc(text, func(found string) string {
 		parts := duration.FindStringSubmatch(found)
 		n, _ := strconv.Atoi(parts[2])

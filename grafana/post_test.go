@@ -35,14 +35,15 @@ type message struct {
 type post struct {
 	smtp, http string
 	begin      func() time.Time // of the day: when it is asked for first
+	minute     time.Duration    // how long one of the day takes
 
 	mu  sync.Mutex // guards what follows
 	all received
 }
 
-func startPost(t *testing.T) *post {
+func startPost(t *testing.T, minute time.Duration) *post {
 	t.Helper()
-	p := &post{begin: sync.OnceValue(time.Now)}
+	p := &post{begin: sync.OnceValue(time.Now), minute: minute}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +101,7 @@ func (p *post) serveMail(c net.Conn) {
 			text, _ := io.ReadAll(part)
 			_, _ = io.Copy(io.Discard, m.Body)
 			subject, _ := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
-			minutes := int(time.Since(p.begin()) / minute)
+			minutes := int(time.Since(p.begin()) / p.minute)
 			p.mu.Lock()
 			p.all.mails = append(p.all.mails, message{fmt.Sprintf("%02d:%02d", minutes/60, minutes%60), subject, string(text)})
 			p.mu.Unlock()
@@ -126,7 +127,7 @@ func (p *post) serveHook(_ http.ResponseWriter, r *http.Request) {
 // serve serves what the only appliance told at each minute of the day, and returns the address.
 func (s *scrapes) serve(p *post) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		at := firstMinute + 1 + int(time.Since(p.begin())/minute)
+		at := firstMinute + 1 + int(time.Since(p.begin())/p.minute)
 		now, text := float64(time.Now().UnixMilli())/1000, &strings.Builder{}
 		for series, values := range s.series {
 			if at >= len(values) || math.IsNaN(values[at]) {
