@@ -46,8 +46,8 @@ them (XARF 4, xarf.org): with its own last contact, the protocol, and its port i
 call it, which tells customers apart who share an address. Where hosts call at the same
 interval, only those that call are reported: their server is no infected customer, and is
 named as their command server. With exabgp or gobgp it prints a command for each host
-that announces it as a route to discard (RFC 7999); of a fan only for its caller. A case
-whose hosts call nearly the same servers gets neither reports nor routes.`,
+that announces it as a route to discard (RFC 7999); of a fan only for its caller. Where
+hosts call nearly the same servers, these servers get neither a report nor a route.`,
 		Example: `  flowhound reveal --case 7 --reason "ticket 2026-117"
   flowhound reveal --case 7 --reason "ticket 2026-117" --output xarf --reporter "Example ISP <abuse@isp.example>"
   flowhound reveal --case 7 --reason "ticket 2026-117" --since 24h
@@ -175,7 +175,9 @@ func (r *revealCall) wanted() (_ []api.CaseMember, err error) {
 	case r.of.State == cases.Harmless:
 		return nil, fmt.Errorf("case %d is harmless: --output %s is for bots", r.of.Number, r.output)
 	case sharesServers(r.of):
-		return nil, fmt.Errorf("case %d has servers that its hosts call, which may be innocent, and --output %s cannot tell them from bots: see own_port in --output csv", r.of.Number, r.output)
+		// The servers may be innocent. Only of a host whose contacts are in the window it is known that nobody calls it.
+		callers := slices.DeleteFunc(slices.Clone(r.of.Members), func(m api.CaseMember) bool { return m.OwnPort != 0 || m.Partners == 0 })
+		return toReport(r.of, callers, r.joined)
 	case r.output == xarf:
 		return toReport(r.of, ever, r.joined)
 	case signs.KindOf(r.of.Kind).Role == signs.Caller:
@@ -187,7 +189,7 @@ func (r *revealCall) wanted() (_ []api.CaseMember, err error) {
 // sharesServers reports whether a case has hosts that call nearly the same servers of ordinary
 // services. It goes by the words of that sign, which saved requests have too.
 func sharesServers(c *api.CaseDetails) bool {
-	return slices.ContainsFunc(c.Signs, func(s signs.Sign) bool { return strings.Contains(s.Text, "call nearly the same") })
+	return slices.ContainsFunc(c.Signs, func(s signs.Sign) bool { return strings.Contains(s.Text, signs.SameServers) })
 }
 
 func (r *revealCall) print(w io.Writer, hosts []revealedHost) error {

@@ -247,13 +247,20 @@ func TestInnocentServers(t *testing.T) {
 		}
 	}, 4)
 	c.Summary = signs.Judge(signs.Facts{Group: signs.Group{Kind: signs.Overlay, Hosts: 7}, Pairs: 12, Ordinary: 12, Clients: 3, Servers: 4}).Summary
-	overlay := revealing(t, c, func(int, *api.CaseMember) {}, 7)
+	overlay := revealing(t, c, func(i int, m *api.CaseMember) {
+		if m.Partners = 3; i > 0 {
+			m.OwnPort = 443
+		}
+		if i == 6 { // nothing is known of it
+			m.Contact = api.Contact{}
+		}
+	}, 7)
 	for _, output := range []string{"xarf", "gobgp", "exabgp"} {
 		if out, said := fan("--output", output); strings.Count(out, "\n") != 1 || !strings.Contains(out, "192.0.2.1/32") && !strings.Contains(out, `"192.0.2.1"`) {
 			t.Errorf("fan, %s: got %q, %q, want the caller alone", output, out, said)
 		}
-		if out, said := overlay("--output", output); strings.Contains(out, "192.0.2.") || !strings.Contains(said, "may be innocent") {
-			t.Errorf("same servers, %s: got %.80q, %q, want a refusal", output, out, said)
+		if out, said := overlay("--output", output); strings.Count(out, "\n") != 1 || !strings.Contains(out, "192.0.2.1/32") && !strings.Contains(out, `"192.0.2.1"`) {
+			t.Errorf("same servers, %s: got %.80q, %q, want the host alone that nobody calls", output, out, said)
 		}
 	}
 	if out, said := overlay("--output", "csv"); strings.Count(out, "192.0.2.") != 7 {
