@@ -12,7 +12,6 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // event is what happened to a case, and how the case stands after that epoch.
@@ -46,9 +45,8 @@ func happened(e *epoch.Epoch, before, after *cases.Cases) (events []event) {
 		if n := x.JoinedAfter(told); n > 0 && x.Verdict.Is == cases.Botnet {
 			news = append(slices.Clip(news), cases.Event{Slice: after.At, What: joined, Reason: fmt.Sprintf("%d joined the confirmed botnet", n)})
 		}
-		alarmed := x.Alarm.Level != "" && x.Alarm.Level != signs.Harmless
 		for _, h := range news {
-			events = append(events, event{api.NewCaseEvent(e, h), api.NewCase(e, x), alarmed})
+			events = append(events, event{api.NewCaseEvent(e, h), api.NewCase(e, x), x.Alarm.Raised()})
 		}
 	}
 	return events

@@ -48,7 +48,7 @@ func listCases(l *api.Cases) cli.Listing {
 	short := cli.Listing{Columns: []string{"case", "how sure", "state", "since", "what"}, Sentences: true}
 	for _, c := range l.Cases {
 		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive})
-		if c.State != cases.Open || c.Level != signs.Harmless {
+		if !c.Folded() {
 			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, withSigns(c.Case)})
 		}
 	}
@@ -77,7 +77,7 @@ func withSigns(c api.Case) string {
 
 // lookFirst names the next step, if a case needs a look.
 func lookFirst(l *api.Cases) string {
-	if len(l.Cases) == 0 || l.Cases[0].State != cases.Open || l.Cases[0].Level == signs.Harmless {
+	if len(l.Cases) == 0 || l.Cases[0].State != cases.Open || l.Cases[0].Folded() {
 		return ""
 	}
 	return fmt.Sprintf("flowhound case %d has the ports and hosts of the first one.\n\n", l.Cases[0].Number)
@@ -91,7 +91,7 @@ func probablyHarmless(l *api.Cases) string {
 		return ""
 	}
 	text := folded(len(f.Cases), "case", f.Hosts, f.Looks) + "\n"
-	if i := slices.IndexFunc(l.Cases, func(c api.ListedCase) bool { return slices.Contains(f.Cases, c.Number) }); i >= 0 {
+	if i := slices.IndexFunc(l.Cases, func(c api.ListedCase) bool { return c.Folded() }); i >= 0 {
 		c := l.Cases[i]
 		if k := slices.IndexFunc(c.Signs, func(s signs.Sign) bool { return !s.For }); k >= 0 {
 			text += cli.Wrap(fmt.Sprintf("  case %d, for one: %s", c.Number, c.Signs[k].Text), 4, 4) + "\n"

@@ -28,7 +28,7 @@ type Cases struct {
 	Cases     []ListedCase `json:"cases"` // open ones first, the surest botnet first, then the highest gain
 }
 
-// Folded are the open cases that are probably harmless. Nobody has to look at each.
+// Folded are the open cases that are probably harmless, and raise no alarm. Nobody has to look at each.
 type Folded struct {
 	Cases []uint32      `json:"cases"`      // their numbers, ascending
 	Hosts int           `json:"hosts"`      // of those that are there now
@@ -48,6 +48,14 @@ type ListedCase struct {
 	Centre string `json:"centre,omitempty"`
 	// LastActive is the end of the newest slice in which its hosts had contact with each other.
 	LastActive time.Time `json:"last_active"`
+	// Alarm says that it is open and calls a person. So does one that looks harmless, for a day
+	// after it did not, or after it took in a case that did not.
+	Alarm bool `json:"alarm,omitempty"`
+}
+
+// Folded reports whether the case is among the [Folded] ones.
+func (c *ListedCase) Folded() bool {
+	return c.State == cases.Open && c.Level == signs.Harmless && !c.Alarm
 }
 
 // Active reports whether a case is in the newest epoch, and its hosts had contact in the last
@@ -153,7 +161,7 @@ func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {
 	order, folded := bySigns(known.All(), known.At)
 	answer := Cases{Epoch: recent[0], Open: known.CountOpen(), Total: len(known.All()), LeftOut: known.LeftOut, Folded: folded, Confirmed: []ListedCase{}, Cases: []ListedCase{}}
 	listed := func(x *cases.Case) ListedCase {
-		return ListedCase{NewCase(e, x), first(listedPorts, Ports(&x.Group)), known.Hourly(x), known.JoinedLately(x), centre(x), e.End(x.LastActive())}
+		return ListedCase{NewCase(e, x), first(listedPorts, Ports(&x.Group)), known.Hourly(x), known.JoinedLately(x), centre(x), e.End(x.LastActive()), x.Open() && x.Alarm.Raised()}
 	}
 	for _, x := range order {
 		if known.Confirmed(x) {
@@ -181,7 +189,7 @@ func bySigns(all []cases.Case, now flow.Slice) (order []*cases.Case, folded Fold
 	for i := range all {
 		x := &all[i]
 		list[i] = judged{x, x.Open(), x.Judge()}
-		if j := list[i]; j.open && j.points.Level == signs.Harmless {
+		if j := list[i]; j.open && j.points.Level == signs.Harmless && !x.Alarm.Raised() {
 			folded.Cases = append(folded.Cases, x.Number)
 			if x.Seen == now {
 				folded.Hosts += x.Hosts

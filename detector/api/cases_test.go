@@ -53,7 +53,12 @@ func TestHarmlessHosts(t *testing.T) {
 	c.Step(2, []cases.Group{swarm(0, 30), swarm(30, 30), swarm(60, 30)}, nil)
 	if _, folded := bySigns(c.All(), c.At); len(folded.Cases) < 3 || folded.Hosts != 90 {
 		t.Errorf("got %+v, want 90 hosts in three cases or more", folded)
-
+	}
+	// One that took in a botnet is not among those that are judged unseen.
+	last := &c.Known[len(c.Known)-1]
+	last.Alarm.Level = "likely a botnet"
+	if _, folded := bySigns(c.All(), c.At); slices.Contains(folded.Cases, last.Number) || folded.Hosts != 60 {
+		t.Errorf("got %+v, want it without case %d, which raises an alarm", folded, last.Number)
 	}
 }
 

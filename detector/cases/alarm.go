@@ -13,6 +13,9 @@ type Alarm struct {
 	Last  flow.Slice // when the case had that level last
 }
 
+// Raised reports whether there is something to call a person to.
+func (a Alarm) Raised() bool { return a.Level != "" && a.Level != signs.Harmless }
+
 // take takes what the newest ranking says, and the one before it.
 func (a *Alarm) take(s, day flow.Slice, now, before signs.Level) {
 	if now.Surer(before) {

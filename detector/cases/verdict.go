@@ -157,7 +157,7 @@ func (x *Case) takeIn(s flow.Slice, other *Case) {
 	switch {
 	case other.Verdict.Is == Botnet:
 		level, what = signs.Likely, "a botnet"
-	case other.Verdict.Is != Open || level == "" || level == signs.Harmless:
+	case other.Verdict.Is != Open || !other.Alarm.Raised():
 		return
 	}
 	if x.Verdict.Is == Harmless || x.Verdict.Is == Later {

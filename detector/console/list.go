@@ -39,7 +39,7 @@ func newList(r *http.Request, h http.Handler) *list {
 	}
 	for i := range l.Cases.Cases {
 		c := &l.Cases.Cases[i]
-		calm := c.State == cases.Open && c.Level == signs.Harmless
+		calm := c.Folded()
 		if calm {
 			l.calm = append(l.calm, c)
 		}
