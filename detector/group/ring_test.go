@@ -197,7 +197,8 @@ func TestBadMessages(t *testing.T) {
 	f(0, "hosts of member 0: shard", func(b []byte) []byte { b[4+totalsSize+4]--; return b })
 	f(1, "links of member 0: cut short", cut)
 	f(1, "links of member 0: cut short", long)
-	f(1, "links of member 0: host 134217727 of", func(b []byte) []byte { copy(b[4:], "\xff\xff\xff\xff"); return b })
+	f(1, "links of member 0: host 134217727 of", func(b []byte) []byte { copy(b[4:], appendNumber(nil, uint32(graph.Out.At(1<<27-1)))); return b })
+	f(1, "links of member 0: layer 7 of 7", func(b []byte) []byte { copy(b[4:], "\xff\xff\xff\xff"); return b })
 	f(2, "member 0", cut)
 }
 
