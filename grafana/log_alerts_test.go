@@ -1,6 +1,7 @@
 package grafana_test
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net/http"
@@ -66,7 +67,10 @@ func TestLogDamaged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b[len(b)/2] ^= 1
+	// A subject is under the server's checksum. The length of a message's headers is not: with that
+	// changed, only the detector notices, and skips the one message.
+	half := b[len(b)/2:]
+	half[bytes.Index(half, []byte("flowhound."))] ^= 1
 	if err := os.WriteFile(file, b, 0o600); err != nil {
 		t.Fatal(err)
 	}
