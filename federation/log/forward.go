@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/again"
 )
@@ -296,17 +298,16 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 	return nil
 }
 
-// forReaders returns a flush in the form that the remote log's detectors read. If a log that
-// is up does not tell, as that of release ec259b1 tells no collector, it is the former one,
-// which all of them read.
+// forReaders returns a flush in the form that the remote log's detectors read. If the log does not
+// permit the question, as that of release ec259b1 does not, it is the former one, which all of them
+// read. A log that is down, or has no leader, is asked again.
 func (f *Forwarder) forReaders(ctx context.Context, remote *Log, flush []wire.Message) []wire.Message {
 	if f.ask.Due() {
 		_ = f.persist(ctx, func() error { // only ctx ends it, and then nothing is appended
 			ctx, cancel := context.WithTimeout(ctx, answerReaders)
 			defer cancel()
-			reconnects := remote.conn.Stats().Reconnects
 			newest, err := remote.Last(ctx, wire.CloseKey)
-			if f.former = err != nil || wire.FormerRing(newest); remote.conn.IsConnected() && remote.conn.Stats().Reconnects == reconnects {
+			if f.former = err != nil || wire.FormerRing(newest); errors.Is(remote.conn.LastError(), nats.ErrPermissionViolation) {
 				return nil
 			}
 			return err
