@@ -80,7 +80,7 @@ func lookFirst(l *api.Cases) string {
 	if len(l.Cases) == 0 || l.Cases[0].State != cases.Open || l.Cases[0].Folded() {
 		return ""
 	}
-	return fmt.Sprintf("flowhound case %d has the ports and hosts of the first one.\n\n", l.Cases[0].Number)
+	return fmt.Sprintf("  flowhound case %d            # its ports and hosts\n  flowhound judge %[1]d botnet    # if it is one\n\n", l.Cases[0].Number)
 }
 
 // probablyHarmless stands for the cases that nobody has to look at: why one of them is taken for
