@@ -27,6 +27,6 @@ func newRoot() *cobra.Command {
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.AddCommand(newTrafficCommand(), newRankCommand(), newMembersCommand(), newGrowthCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
-		newAccuracyCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand())
+		newAccuracyCommand(), newEdgeCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand())
 	return root
 }

@@ -27,7 +27,7 @@ var floors = [][]string{
 	4: {"testbench/round", "collector", "detector", "detector/console", "league"},
 	5: {"cmd/flowhound/app"},
 	6: {"cmd/internal/cli", "testbench"},
-	7: {"cmd/flowhound", "testbench/load", "testbench/scale", "testbench/accuracy", "testbench/field", "testbench/ring", "systemd", "grafana"},
+	7: {"cmd/flowhound", "testbench/load", "testbench/scale", "testbench/accuracy", "testbench/field", "testbench/edge", "testbench/ring", "systemd", "grafana"},
 	8: {"cmd/testbench"},
 }
 

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/flowhound/flowhound/testbench/edge"
+)
+
+func newEdgeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "edge",
+		Short: "measure detection and cost under the Internet's background scanning",
+		Long: `Plays a day at an ISP's edge in simulated time: a P2P botnet among web traffic,
+background scanning and a few customers who scan. NetFlow v9 packets go through the
+collector's steps, the log's format and the graph; one epoch ranks the end. Nothing
+is sent. The rows are:
+
+  quiet        no scanning: what growth is measured against
+  prefixes     scanning, with collector.customers set
+  split        the same, each direction through a collector of its own
+  no-prefixes  scanning, without collector.customers
+
+The default takes some minutes, and the last row some GB of memory. With fewer hours
+the botnet's calls all happen in these, and everything else keeps its rate.`,
+		Example: "  testbench edge\n  testbench edge --rows quiet,prefixes --subscribers 16384 --sampling 1000",
+	}
+	c := edge.DefaultConfig()
+	var rows []string
+	for _, s := range c.Setups {
+		rows = append(rows, string(s))
+	}
+	f := cmd.Flags()
+	f.StringSliceVar(&rows, "rows", rows, "`names` of the rows to measure")
+	f.IntVar(&c.Subscribers, "subscribers", c.Subscribers, "`number` of subscribers, each with a public address")
+	f.IntVar(&c.Hours, "hours", c.Hours, "`number` of hours to play")
+	f.IntVar(&c.Sampling, "sampling", c.Sampling, "the routers see one packet in this `number`")
+	f.Float64Var(&c.Probes, "probes", c.Probes, "`number` of probes per address and day")
+	f.IntVar(&c.Scanning, "scanning-customers", c.Scanning, "`number` of customers who scan")
+	f.Float64Var(&c.ScanRate, "scan-rate", c.ScanRate, "`number` of probes per second of each of these")
+	f.Float64Var(&c.Web, "web", c.Web, "`number` of web connections per subscriber and day; 2000 go to some 400 servers")
+	f.Float64Var(&c.Share, "bots", c.Share, "`share` of the hosts that are bots")
+	f.StringVar((*string)(&c.Botnet), "botnet", string(c.Botnet), "`overlay` of the bots")
+	f.Uint64Var(&c.Seed, "seed", c.Seed, "`number` that the day is drawn from")
+	return measures(cmd, func(ctx context.Context) (figures, error) {
+		c.Setups, c.Progress = nil, cmd.ErrOrStderr()
+		for _, name := range rows {
+			c.Setups = append(c.Setups, edge.Setup(name))
+		}
+		return edge.Measure(ctx, c)
+	})
+}

@@ -1,0 +1,223 @@
+package edge
+
+import (
+	"context"
+	"net/netip"
+	"runtime"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/traffic"
+)
+
+const (
+	beginMS    = 20_000 * traffic.DayMS // a midnight
+	generation = 1
+
+	// What the graph counts for a host and a pair, and its half of an appliance with 8 GB.
+	hostBytes, pairBytes = 165, 105
+	graphMemory          = 4e9
+)
+
+// store is a log that keeps nothing but applies its batches to a graph.
+type store struct {
+	graph    *graph.Graph
+	bytes    uint64
+	contacts []flow.Contact
+}
+
+// Append implements the collector's log. Collectors take turns.
+func (s *store) Append(_ context.Context, last uint64, messages ...wire.Message) (_ uint64, err error) {
+	for _, m := range messages {
+		if shard, ok := m.Shard(); ok {
+			if s.contacts, err = wire.ReadBatch(m.Payload, shard, s.contacts[:0]); err != nil {
+				panic("BUG: a batch of the collector: " + err.Error())
+			}
+			s.graph.Apply(generation, s.contacts)
+			s.bytes += uint64(len(m.Payload))
+		}
+	}
+	return last + 1, nil
+}
+
+// Last implements the collector's log.
+func (*store) Last(context.Context, string) (wire.Entry, error) { return wire.Entry{}, nil }
+
+// cpu returns the CPU seconds that the process has used.
+func cpu() float64 {
+	var u unix.Rusage
+	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
+		panic("BUG: getrusage: " + err.Error())
+	}
+	return float64(u.Utime.Nano()+u.Stime.Nano()) / 1e9
+}
+
+// play plays the day of one setup and ranks its end.
+func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, error) {
+	runtime.GC() // the graph of the setup before
+	row := Row{Setup: s}
+	names, err := pseudonym.NewPermuter([pseudonym.KeySize]byte{1}, [pseudonym.KeySize]byte{2}, generation, pseudonym.DefaultIPv6Prefix)
+	if err != nil {
+		return row, err
+	}
+	log := &store{graph: graph.New(graph.DefaultConfig())}
+	last, err := row.ingest(ctx, c, n, names, log)
+	if err != nil {
+		return row, err
+	}
+	stats := log.graph.Stats()
+	row.Hosts, row.Pairs, row.LogBytes = stats.Hosts, stats.Pairs, log.bytes
+	row.GraphBytes = hostBytes*stats.Hosts + pairBytes*stats.Pairs
+	if c.Hours == 24 && row.GraphBytes > 0 {
+		row.Fit = int(graphMemory * float64(c.Subscribers) / float64(row.GraphBytes))
+	}
+	begun := cpu()
+	w := epoch.Window{Slice: last, Usual: func(flow.Host) bool { return true }}
+	w.View, w.Chains = log.graph.FreezeChains()
+	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+	if err != nil {
+		return row, err
+	}
+	row.EpochSeconds = cpu() - begun
+	scanning := c.ScanningCustomers(n)
+	if s != Quiet && len(scanning) > 0 {
+		row.follow(w.View, names, n.Addr(scanning[0]))
+	}
+	return row, row.judge(e, names, n, scanning)
+}
+
+// ingest takes the day's records into the log, and returns the last slice.
+func (row *Row) ingest(ctx context.Context, c Config, n *traffic.Network, names *pseudonym.Permuter, log *store) (last flow.Slice, err error) {
+	edge, prefixes, collectors := c.Edge, n.Prefixes(), make([]*pipeline, 1)
+	switch row.Setup {
+	case Quiet:
+		edge = edge.WithoutScanning()
+	case Split:
+		collectors = make([]*pipeline, 2)
+	case NoPrefixes:
+		prefixes = nil
+	case Prefixes:
+	}
+	for i := range collectors {
+		if collectors[i], err = startPipeline(ctx, c, prefixes, names, log); err != nil {
+			return 0, err
+		}
+		defer collectors[i].stop()
+	}
+	subscribers := n.Prefixes()[0]
+	for nowMS, records := range edge.Steps(n, traffic.Span{FromMS: beginMS, ToMS: beginMS + int64(c.Hours)*time.Hour.Milliseconds()}) {
+		for i := range records {
+			via := collectors[0]
+			if row.Setup == Split && subscribers.Contains(records[i].Src.NetIP()) {
+				via = collectors[1]
+			}
+			if err := via.router.Add(&records[i], nowMS, via.receive); err != nil {
+				return 0, err
+			}
+		}
+		row.Records += uint64(len(records))
+		begun := cpu()
+		for _, p := range collectors {
+			if err := p.flush(ctx, nowMS); err != nil {
+				return 0, err
+			}
+		}
+		if now := flow.SliceOf(nowMS, sliceMS); now != last {
+			log.graph.Expire(log.graph.Oldest()) // as after each slice: it holds the graph to its bounds
+			last = now
+		}
+		row.IngestSeconds += cpu() - begun
+	}
+	return last, nil
+}
+
+// follow notes what the graph has of a scanning customer.
+func (row *Row) follow(v *graph.View, names *pseudonym.Permuter, customer netip.Addr) {
+	x, ok := v.Find(names.Host(flow.AddrFrom(customer)))
+	if !ok {
+		return
+	}
+	row.ScannerPairs = int(v.Degree(x))
+	if c2, ok := v.Find(names.Host(flow.AddrFrom(traffic.DeadC2()))); ok {
+		_, row.C2Kept = v.Link(x, c2)
+	}
+}
+
+// truth is what the generator knows of a host.
+type truth struct{ customer, bot, shares, scans bool }
+
+func truths(n *traffic.Network, scanning []uint32) map[netip.Addr]truth {
+	hosts := make([]truth, n.Config.Hosts)
+	for _, b := range n.Bots {
+		hosts[b].bot = true
+	}
+	for _, s := range scanning {
+		hosts[s].scans = true
+	}
+	for _, c := range n.Calls {
+		if c.Kind == traffic.Share {
+			hosts[c.Client].shares, hosts[c.Server].shares = true, true
+		}
+	}
+	all := map[netip.Addr]truth{}
+	for h, t := range hosts {
+		if t.customer = n.Subscriber(uint32(h)); t != (truth{}) {
+			all[n.Addr(uint32(h))] = t
+		}
+	}
+	return all
+}
+
+// judge compares the epoch's groups with the truth. A group is one of scan victims if it has an
+// outside scanner or the target of a customer's scan, and most of its hosts are neither bots nor
+// file sharers nor scanning customers.
+func (row *Row) judge(e *epoch.Epoch, names *pseudonym.Permuter, n *traffic.Network, scanning []uint32) error {
+	known := truths(n, scanning)
+	found, accused := map[netip.Addr]bool{}, map[netip.Addr]bool{}
+	for i, g := range e.Groups {
+		var hosts []netip.Addr
+		bots, explained, scan := 0, 0, false
+		for _, m := range g.Members {
+			a, err := names.Reveal(m.Pseudonym)
+			if err != nil {
+				return err
+			}
+			t := known[a]
+			if t.bot {
+				bots++
+			}
+			if t.bot || t.shares || t.scans {
+				explained++
+			}
+			hosts, scan = append(hosts, a), scan || traffic.OutsideScanner(a) || traffic.ScanTarget(a)
+		}
+		if scan && 2*explained < len(hosts) {
+			row.VictimCases++
+		}
+		if signs.Judge(e.Facts[i]).Level == signs.Harmless {
+			continue
+		}
+		for _, a := range hosts {
+			switch t := known[a]; {
+			case t.customer && t.bot && 2*bots > len(hosts):
+				found[a] = true
+			case t.customer && !t.bot && !t.scans:
+				accused[a] = true
+			}
+		}
+	}
+	for _, t := range known {
+		if t.customer && t.bot {
+			row.Infected++
+		}
+	}
+	row.Found, row.Benign = len(found), len(accused)
+	return nil
+}
