@@ -62,6 +62,7 @@ var (
 	descLeftOut    = desc("suspects_left_out", "Hosts that stood out in the last epoch beyond the alarm budget.")
 	descOpenCases  = desc("open_cases", "Cases that a person should look at: groups of hosts that are linked with each other more than chance explains, or call at the same interval.")
 	descCaseHosts  = desc("case_hosts", "Hosts of each open case, of 100 at most: the surest botnets, then the newest.", "case", "kind")
+	descCustomers  = desc("case_customers", "Customers among the hosts of each open case, of the same 100; absent without customer prefixes.", "case", "kind")
 	descCaseGain   = desc("case_gain", "Gain of each open case, of the same 100: how unlikely it is by chance.", "case", "kind")
 	descCaseInfo   = desc("case_info", "How sure it is that an open case is a botnet, and what its hosts do: 1 for each of the same cases.", "case", "kind", "level", "says")
 	descCaseSign   = desc("case_sign", "What speaks for and against a botnet: 1 for each sign of the same cases, unless they are probably harmless.", "case", "speaks", "sign")
@@ -205,6 +206,9 @@ func collectCases(out emitter, c *cases.Cases) {
 	for _, x := range open[:min(maxCaseSeries, len(open))] {
 		number := numberOf(x.Case)
 		out.gauge(descCaseHosts, float64(x.Hosts), number, x.Kind)
+		if n := x.Case.Customers; n != nil {
+			out.gauge(descCustomers, float64(*n), number, x.Kind)
+		}
 		out.gauge(descCaseGain, x.Gain, number, x.Kind)
 		if x.Surest == "" {
 			continue // an earlier release saw it last, and knew no signs: it would be news

@@ -1,13 +1,16 @@
 package detector
 
 import (
+	"encoding/json"
 	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -64,6 +67,34 @@ func TestNewHostsEndWithVerdict(t *testing.T) {
 	f("", map[string]float64{"1 ": 0})
 	c.Step(2+48, nil, nil)
 	f("", nil)
+}
+
+// A case has a series of customers, also of 0, only if they were counted. Its events and its
+// JSON say the same.
+func TestCaseCustomers(t *testing.T) {
+	groups := []cases.Group{hostsFrom(0, 10), hostsFrom(20, 10), hostsFrom(40, 10)}
+	for i, n := range []int{9, 0} {
+		groups[i].Hosts = 10
+		groups[i].SetCustomers(n)
+	}
+	c := cases.New(24)
+	c.Step(1, groups, nil)
+	kind := groups[0].Kind
+	if got, want := scrape(t, "case_customers", collectCases, c), map[string]float64{"1 " + kind + " ": 9, "2 " + kind + " ": 0}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	e := &epoch.Epoch{Window: epoch.Window{End: func(flow.Slice) time.Time { return time.Unix(0, 0) }}}
+	events := happened(e, cases.New(24), c)
+	for i, want := range [][2]string{
+		{"10 hosts (9 customers, 1 outside host), 0 of", `"customers":9,"outside_hosts":1`},
+		{"10 hosts (0 customers, 10 outside hosts), 0 of", `"customers":0,"outside_hosts":10`},
+		{"10 hosts, 0 of", `"pair_bytes":0,"file_sharing"`},
+	} {
+		line, err := json.Marshal(newRecord(events[i]))
+		if err != nil || !strings.Contains(string(line), want[0]) || !strings.Contains(string(line), want[1]) {
+			t.Errorf("case %d: got %s, %v, want %q", i+1, line, err, want)
+		}
+	}
 }
 
 // Every likely botnet has an alarm, and takes the place of none of the 100 warnings.

@@ -273,6 +273,11 @@ groups:
             Case {{ $labels.case }}: {{ $value }}
             {{ with printf `flowhound_detector_case_info{job=%q, instance=%q, case=%q}` $labels.job $labels.instance $labels.case -}}
             {{ with printf `%s or last_over_time(%s[1d])` . . | query }}{{ first . | label "says" }}{{ else }}hosts{{ end }}{{ end }}
+            {{- with printf `{job=%q, instance=%q, case=%q}` $labels.job $labels.instance $labels.case -}}
+            {{ with printf `flowhound_detector_case_customers%s or (last_over_time(flowhound_detector_case_customers%[1]s[1d]) unless on () flowhound_detector_case_hosts%[1]s)` . | query -}}
+            {{ $customers := first . | value }}{{ $outside := printf `vector(%f - %f)` $value $customers | query | first | value }}
+            ({{ $customers }} customer{{ if ne $customers 1.0 }}s{{ end }}, {{ $outside }} outside host{{ if ne $outside 1.0 }}s{{ end }})
+            {{- end }}{{ end }}
           signs: |-
             {{ with printf `flowhound_detector_case_sign{job=%q, instance=%q, case=%q` $labels.job $labels.instance $labels.case -}}
             {{ range printf `%s, speaks="for"}` . | query | sortByLabel "sign" }}For a botnet: {{ .Labels.sign }}.

@@ -128,6 +128,45 @@ tests:
         eval_time: 4h
         exp_samples: []
 
+  - name: a case with customers, while FlowHound does not answer, and once the prefixes are removed
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_detector_case_alarm_hosts{job="flowhound", instance="a:8470", case="2", severity="warning"}', values: '573x19 _x20 573x20'}
+      - {series: 'flowhound_detector_case_hosts{job="flowhound", instance="a:8470", case="2", kind="star"}', values: '573x19 _x20 573x20'}
+      - {series: 'flowhound_detector_case_customers{job="flowhound", instance="a:8470", case="2", kind="star"}', values: '62x9 572x9'}
+    alert_rule_test:
+      - alertname: FlowHoundNewBotnet
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flowhound, instance: "a:8470", case: "2"}
+            exp_annotations:
+              summary: "Case 2: 573 hosts (62 customers, 511 outside hosts)"
+              signs: ""
+              link: http://a:8470/case?number=2
+              runbook: &case-runbook >-
+                `flowhound case 2`, or the link, says how sure that is and why, and
+                lists the hosts. Check one or two against the signs, then say there or with
+                `flowhound judge` what it is: that ends the alert. The key holder reveals the
+                subscribers. What was there before FlowHound is new on its first day.
+      - alertname: FlowHoundNewBotnet
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flowhound, instance: "a:8470", case: "2"}
+            exp_annotations:
+              summary: "Case 2: 573 hosts (572 customers, 1 outside host)"
+              signs: ""
+              link: http://a:8470/case?number=2
+              runbook: *case-runbook
+      - alertname: FlowHoundNewBotnet
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flowhound, instance: "a:8470", case: "2"}
+            exp_annotations:
+              summary: "Case 2: 573 hosts"
+              signs: ""
+              link: http://a:8470/case?number=2
+              runbook: *case-runbook
+
   - name: a byte of the log that the disk changed, until the window has passed
     interval: 1m
     input_series:

@@ -44,10 +44,11 @@ hosts are a case:
 const gainText = "GAIN says how sure it is that a case is no accident, not that it is harmful."
 
 func listCases(l *api.Cases) cli.Listing {
-	list := cli.Listing{Columns: []string{"case", "state", "kind", "hosts", "seeds", "gain", "life", "since", "seen", "level", "says", "centre", "last_active"}}
+	list := cli.Listing{Columns: []string{"case", "state", "kind", "hosts", "seeds", "gain", "life", "since", "seen", "level", "says", "centre", "last_active", "customers", "outside_hosts"}}
 	short := cli.Listing{Columns: []string{"case", "how sure", "state", "since", "what"}, Sentences: true}
 	for _, c := range l.Cases {
-		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive})
+		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive,
+			ifCounted(c.Customers), ifCounted(c.OutsideHosts)})
 		if !c.Folded() {
 			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, withSigns(c.Case)})
 		}
@@ -67,6 +68,9 @@ func listCases(l *api.Cases) cli.Listing {
 // withSigns returns the sentence about a case and, while it waits for a verdict, a line for each sign.
 func withSigns(c api.Case) string {
 	text := c.Says
+	if breakdown := c.Breakdown(); breakdown != "" {
+		text += "\n" + breakdown
+	}
 	if c.State == cases.Open {
 		for _, s := range c.Signs {
 			text += "\n" + signed(s)
@@ -113,7 +117,7 @@ func confirmed(l *api.Cases) (text string) {
 			active = "active now"
 		}
 		text += fmt.Sprintf("case %d is a confirmed botnet: %s, ", c.Number, active) +
-			signs.English.Sprintf("%d hosts, %d new since yesterday\n", c.Hosts, c.JoinedLately)
+			signs.English.Sprintf("%s, %d new since yesterday\n", cmp.Or(c.Breakdown(), signs.English.Sprintf("%d hosts", c.Hosts)), c.JoinedLately)
 	}
 	if text != "" {
 		text += "\n"
@@ -245,7 +249,7 @@ func headline(c api.Case) string {
 func listCase(c *api.CaseDetails) cli.Listing {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n\n", headline(c.Case))
-	say(&b, "how sure", c.Summary)
+	sayLevel(&b, "how sure", c.Summary)
 	fmt.Fprintln(&b, "\nthe numbers, which say that the group is no accident, not that it is harmful:")
 	for _, e := range c.Evidence {
 		fmt.Fprintf(&b, "  %s\n", e)
@@ -279,9 +283,9 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		fmt.Fprintf(&b, ", and %d that left in the last week", len(c.Former))
 	}
 	fmt.Fprintln(&b, ":")
-	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role", "partners", "first_contact", "last_contact"}}
+	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role", "partners", "first_contact", "last_contact", "customer"}}
 	for _, m := range slices.Concat(c.Members, c.Former) {
-		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role, unlessZero(m.Partners), m.FirstContact, m.LastContact})
+		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role, unlessZero(m.Partners), m.FirstContact, m.LastContact, customerCell(c, m)})
 	}
 	list.Short = shortMembers(c, list.Intro)
 	return list
@@ -298,7 +302,33 @@ func shortMembers(c *api.CaseDetails, intro string) *cli.Listing {
 	for _, m := range slices.Concat(c.Members, c.Former) {
 		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, cell(m), m.LastContact})
 	}
+	if c.Customers != nil {
+		all, kept := slices.Concat(c.Members, c.Former), len(list.Columns)
+		if slices.ContainsFunc(all, func(m api.CaseMember) bool { return !m.Until.IsZero() }) {
+			kept-- // three times leave no room for another column
+		}
+		list.Columns = append(list.Columns[:kept], "customer")
+		for i, m := range all {
+			list.Rows[i] = append(list.Rows[i][:kept], m.Customer)
+		}
+	}
 	return list
+}
+
+// customerCell says whether a member is a customer. The cell is empty if that is not known.
+func customerCell(c *api.CaseDetails, m api.CaseMember) any {
+	if c.Customers == nil && !m.Customer {
+		return nil
+	}
+	return m.Customer
+}
+
+// ifCounted returns a count as a cell of a listing, which is empty if there is none.
+func ifCounted(n *int) any {
+	if n == nil {
+		return nil
+	}
+	return *n
 }
 
 // unlessZero returns a number as a cell of a listing, which is empty for 0: not known.

@@ -31,10 +31,53 @@ func TestCaseMembers(t *testing.T) {
 			t.Errorf("%s: got %q, %v, want %q", kind, table.String(), err, want)
 		}
 	}
-	const want = "pseudonym,since,until,role,partners,first_contact,last_contact\r\na,,,server,30,1970-01-01T00:00:00Z,1970-01-01T00:05:00Z\r\nb,,,,,,\r\n"
+	const want = "pseudonym,since,until,role,partners,first_contact,last_contact,customer\r\na,,,server,30,1970-01-01T00:00:00Z,1970-01-01T00:05:00Z,\r\nb,,,,,,,\r\n"
 	var got strings.Builder
 	if err := listCase(&c).Print(&got, cli.CSV); err != nil || got.String() != want {
 		t.Errorf("got %q, %v, want %q", got.String(), err, want)
+	}
+}
+
+// Lists, the page of a case and the groups of detect count customers only if the detector did.
+func TestCaseCustomers(t *testing.T) {
+	at := time.Unix(300, 0)
+	c := api.CaseDetails{Members: []api.CaseMember{{Pseudonym: "a", Customer: true}, {Pseudonym: strings.Repeat("b", 31), Since: at, Contact: api.Contact{LastContact: at}}}}
+	c.Number, c.Hosts, c.State, c.Level = 7, 573, "open", "unclear"
+	f := func(want ...string) string {
+		t.Helper()
+		listed := []api.ListedCase{{Case: c.Case}}
+		var b strings.Builder
+		for _, list := range []cli.Listing{listCases(&api.Cases{Total: 1, Cases: listed, Confirmed: listed}), listCase(&c)} {
+			for _, format := range []cli.Format{cli.Table, cli.CSV} {
+				if err := list.Print(&b, format); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		say(&b, "group 1", c.Summary)
+		for _, text := range want {
+			if !strings.Contains(b.String(), text) {
+				t.Errorf("want %q in\n%s", text, b.String())
+			}
+		}
+		return b.String()
+	}
+	if got := f("573 hosts, 0 of them known bots", "group 1: unclear", "05:00Z,\r\n"); strings.Contains(got, "outside host") || strings.Contains(got, "CUSTOMER") {
+		t.Errorf("without counts: got\n%s", got)
+	}
+	c.SetCustomers(62)
+	const both = "62 customers, 511 outside hosts"
+	f("  "+both+"\n", both+", 0 new since yesterday", "last_active,customers,outside_hosts\r\n", ",62,511\r\n",
+		"573 hosts ("+both+"), 0 of them known bots", "how sure: unclear", "CUSTOMER\n", " yes\n", ",true\r\n", ",false\r\n", "group 1 ("+both+"): unclear")
+	c.Members[1].Until = at
+	var table strings.Builder
+	if err := listCase(&c).Print(&table, cli.Table); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.SplitSeq(table.String(), "\n") {
+		if len(line) > 100 {
+			t.Errorf("%d columns: %s", len(line), line)
+		}
 	}
 }
 

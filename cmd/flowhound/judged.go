@@ -12,6 +12,14 @@ import (
 
 // say writes how sure it is that a group is a botnet: first the sentence, then the signs.
 func say(b *strings.Builder, what string, s signs.Summary) {
+	if breakdown := s.Breakdown(); breakdown != "" {
+		what += " (" + breakdown + ")"
+	}
+	sayLevel(b, what, s)
+}
+
+// sayLevel is say without the numbers of customers and outside hosts.
+func sayLevel(b *strings.Builder, what string, s signs.Summary) {
 	fmt.Fprintf(b, "%s: %s\n%s\n", what, s.Level, cli.Wrap("  "+s.Says, 2, 2))
 	for _, sign := range s.Signs {
 		fmt.Fprintln(b, cli.Wrap("  "+signed(sign), 4, 4))

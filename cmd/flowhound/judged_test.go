@@ -70,7 +70,7 @@ func TestListCases(t *testing.T) {
 	if text := listCases(&list).Short.Outro; strings.Contains(text, "file-sharing") {
 		t.Errorf("ordinary use is to be judged as file sharing:\n%s", text)
 	}
-	if text := programs.String(); strings.Count(text, "they do something") != 5 || !strings.HasPrefix(text, "case,state,kind,hosts,seeds,gain,life,since,seen,level,says,centre,last_active\r\n") {
+	if text := programs.String(); strings.Count(text, "they do something") != 5 || !strings.HasPrefix(text, "case,state,kind,hosts,seeds,gain,life,since,seen,level,says,centre,last_active,customers,outside_hosts\r\n") {
 		t.Errorf("programs see\n%s", text)
 	}
 }

@@ -140,12 +140,18 @@ type CaseMember struct {
 	Role      string    `json:"role,omitempty"` // see [cases.Case.Role]
 	// WasServer says that the others called it as their server before, and do not now.
 	WasServer bool `json:"was_server,omitempty"`
+	// Customer says that it is within the customer prefixes; false if none are known.
+	Customer bool `json:"customer,omitempty"`
 	Contact
 }
 
 // Size says how many hosts a case has, how many of them are known bots, and who lists these.
 func (c *Case) Size() string {
-	return signs.English.Sprintf("%d hosts, %d of them known bots%s", c.Hosts, c.Seeds, epoch.ListedBy(c.Feeds))
+	breakdown := c.Breakdown()
+	if breakdown != "" {
+		breakdown = " (" + breakdown + ")"
+	}
+	return signs.English.Sprintf("%d hosts%s, %d of them known bots%s", c.Hosts, breakdown, c.Seeds, epoch.ListedBy(c.Feeds))
 }
 
 func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {

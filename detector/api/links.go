@@ -46,7 +46,7 @@ func (a *API) getCaseLinks(w http.ResponseWriter, r *http.Request) error {
 }
 
 func newCaseMember(e *epoch.Epoch, x *cases.Case, m cases.Member) CaseMember {
-	c := CaseMember{Pseudonym: m.Host.Pseudonym.Text(m.Generation), Since: e.End(m.Since), Role: x.Role(m), WasServer: x.WasServer(m)}
+	c := CaseMember{Pseudonym: m.Host.Pseudonym.Text(m.Generation), Since: e.End(m.Since), Role: x.Role(m), WasServer: x.WasServer(m), Customer: m.Customer}
 	if m.Last > 0 {
 		c.Until = e.End(m.Last)
 	}

@@ -44,6 +44,7 @@ type Pairs [][2]uint32
 type Member struct {
 	Host       flow.Host
 	Generation flow.Generation
+	Customer   bool       // it is within the customer prefixes; false if none are known
 	Since      flow.Slice // when it joined; a case knows it, a group does not
 	Last       flow.Slice // of a host that left: when it was there last
 	Contact    flow.Slice // when it had contact with the others last, as far as an epoch told
@@ -101,6 +102,16 @@ func (g *Group) comparable(other *Group) int {
 	n, found := find(g.Members, other.Members[len(other.Members)-1].Host)
 	if found {
 		n++
+	}
+	return n
+}
+
+// customers returns how many of the hosts are customers.
+func (ms Members) customers() (n int) {
+	for _, m := range ms {
+		if m.Customer {
+			n++
+		}
 	}
 	return n
 }

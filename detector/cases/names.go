@@ -85,6 +85,9 @@ func (ns names) rename(g Group) Group {
 	}
 	slices.SortFunc(pairs, comparePairs)
 	g.Hosts -= len(named) - len(members)
+	if g.Customers != nil {
+		g.SetCustomers(*g.Customers - named.customers() + members.customers())
+	}
 	g.Centre = ns.host(flow.Host{Pseudonym: g.Centre}).Pseudonym
 	g.Members, g.Pairs = members, slices.Compact(pairs)
 	return g

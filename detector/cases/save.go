@@ -16,6 +16,7 @@ func (c *Cases) Save() []byte {
 	s.Known = slices.Clone(s.Known)
 	for i := range s.Known {
 		s.Known[i].packContacts()
+		s.Known[i].packCustomers()
 	}
 	b, err := json.Marshal(s)
 	if err != nil {
@@ -38,6 +39,7 @@ func (c *Cases) Restore(b []byte) error {
 		}
 		before = x.Number
 		x.unpackContacts()
+		x.unpackCustomers()
 	}
 	if !s.Servers.canonical() {
 		return errors.New("cases: the servers of the first week are out of order")
@@ -102,6 +104,34 @@ func (x *Case) unpackField(field func(*Member) *flow.Slice, b []byte) {
 			*field(&list[i]), b = min(x.Seen, flow.Slice(binary.LittleEndian.Uint32(b))), b[4:]
 		}
 	}
+}
+
+// packCustomers sets CustomerBits, if any host is a customer.
+func (x *Case) packCustomers() {
+	place := 0
+	for _, list := range [][]Member{x.Members, x.Former} {
+		for _, m := range list {
+			if m.Customer {
+				if x.CustomerBits == nil {
+					x.CustomerBits = make([]byte, (len(x.Members)+len(x.Former)+7)/8)
+				}
+				x.CustomerBits[place/8] |= 1 << (place % 8)
+			}
+			place++
+		}
+	}
+}
+
+// unpackCustomers takes over what packCustomers wrote.
+func (x *Case) unpackCustomers() {
+	place := 0
+	for _, list := range [][]Member{x.Members, x.Former} {
+		for i := range list {
+			list[i].Customer = place/8 < len(x.CustomerBits) && x.CustomerBits[place/8]>>(place%8)&1 != 0
+			place++
+		}
+	}
+	x.CustomerBits = nil
 }
 
 // memberBytes is the size of a packed host: pseudonym, shard, generation, since.

@@ -44,6 +44,8 @@ func TestSigns(t *testing.T) {
 		return func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(v) }
 	}
 	list, details := someCases(4), star()
+	details.SetCustomers(5)
+	details.Members[1].Customer = true
 	list.Cases[0].Case = details.Case
 	for i := range list.Cases[1:] {
 		c := &list.Cases[i+1]
@@ -86,6 +88,7 @@ func TestSigns(t *testing.T) {
 	b.Await("document.querySelector('#case-1')")
 	has("1 case to look at")
 	has("5 hosts call one server on TCP 8443 every 5 minutes")
+	has("5 customers, 1 outside host")
 	has("3 cases with ")
 	if b.Eval("document.querySelector('main').innerText.includes('they exchange much data')") == true {
 		t.Error("harmless cases are not folded")
@@ -114,6 +117,8 @@ func TestSigns(t *testing.T) {
 	has("likely a botnet")
 	has("This is the server that the others call: " + details.Members[0].Pseudonym)
 	has(details.Members[0].Pseudonym + " server\t5\t1970-01-01 00:00 UTC\t1970-01-01 00:05 UTC")
+	has("5 customers, 1 outside host")
+	has(details.Members[1].Pseudonym + " customer\t")
 	has("hardly anybody else calls the server")
 	if b.Eval("document.querySelector('main').innerText.includes('94,432')") == true {
 		t.Error("the gain is there before anybody asked")

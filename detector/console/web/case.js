@@ -22,11 +22,15 @@ const known = (value, say) => value ? say(value) : "unknown";
 // members lists hosts with their contacts, and with the time when they joined, or left.
 const members = (hosts, title, when) => table(`Who ${title.toLowerCase()} last comes first`,
   [["Host", "name wide"], ["Partners", "n wide"], ["First contact", "wide"], ["Last contact", "wide"], [title, "wide"]],
-  hosts.map((m) => [[host(m.pseudonym), m.role ? ` ${m.role}` : null],
+  hosts.map((m) => [[host(m.pseudonym), m.role ? ` ${m.role}` : null, m.customer ? " customer" : null],
     known(m.partners, count), known(m.first_contact, minute), known(m.last_contact, minute), minute(m[when])]));
 
 // centre names the host that all others of a case are linked with, which is the first if there is one.
 const centre = (c) => c.members[0]?.role ? el("p", {}, el("strong", {}, `This is ${about(c).centre}: `), host(c.members[0].pseudonym, "centre")) : null;
+
+// breakdown counts customers and outside hosts, if customer prefixes are known.
+const breakdown = (c) => c.customers === undefined ? null
+  : el("p", {}, el("strong", {}, `${plural(c.customers, "customer")}, ${plural(c.outside_hosts, "outside host")}`));
 
 const facts = (c) => [help("Life", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
   c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "known bot")), listed(c.feeds)] : ["no ", help("Known bots", "known bots")], ` · ${services(c.ports)}`];
@@ -37,6 +41,7 @@ function draw([c, links]) {
   show(byId("main"),
     el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, level(c)), judgeButton(c)),
     el("p", { class: "says" }, c.says),
+    breakdown(c),
     c.verdict && c.state !== "open" ? el("p", {}, "Judged: ", told(c.verdict)) : null,
     centre(c),
     el("p", { class: "muted" }, facts(c)),
