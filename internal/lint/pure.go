@@ -11,6 +11,7 @@ import (
 // pure are the algorithm packages and codecs: values in, values out. What one
 // may import beyond the pure list stands beside its name.
 var pure = map[string][]string{
+	"internal/cover":    nil,
 	"internal/flow":     nil,
 	"internal/parallel": nil,
 	"internal/huge":     {"unsafe", "golang.org/x/sys/unix"}, // advice on pages changes no value
