@@ -207,7 +207,9 @@ sequence numbers, SAMPLING 1 in N, templates, FORKS (two senders under one addre
 spoofing or NAT), by how many seconds their CLOCK is ahead, how many seconds ago
 they were last SEEN. PROBLEM says why nothing comes of what somebody sends, that a
 configured exporter is silent, or what else needs a look.
-An exporter that the configuration does not name shows as its address.`,
+An exporter that the configuration does not name shows as its address.
+Below the table it says how many probes were dropped and how well collector.customers
+fits the traffic, or what is lost while that is empty.`,
 		Args: cobra.NoArgs,
 	}
 	ask := addServerFlag(cmd)
@@ -224,6 +226,7 @@ An exporter that the configuration does not name shows as its address.`,
 			if len(*all) == 0 && elsewhere != "" {
 				list.Outro = "no export packet has arrived at this machine; " + elsewhere + "\n"
 			}
+			list.Outro += s.Roles.Collector.paragraph()
 			return list
 		})
 		if err != nil && elsewhere != "" { // a detector alone
@@ -287,8 +290,11 @@ type standing struct {
 	Reason  string   `json:"reason"`
 	Notices []string `json:"notices"`
 	Roles   struct {
-		Collector struct{ Name string }
-		Detector  struct{ Collectors []api.Collector }
+		Collector struct {
+			Name string
+			customerStatus
+		}
+		Detector struct{ Collectors []api.Collector }
 	} `json:"roles"`
 }
 

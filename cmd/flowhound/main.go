@@ -61,7 +61,7 @@ Start here:
 	add("appliance", newRunCommand(), newCollectorCommand(), newDetectorCommand(), newInviteCommand(), newDemoCommand(), newCheckCommand())
 	add("ask", newCasesCommand(), newCaseCommand(), newJudgeCommand(), newSuspectsCommand(), newExplainCommand(), newExportersCommand(), newMembersCommand(), newExportCommand())
 	add("files", newDecodeCommand(), newRankCommand(), newDetectCommand())
-	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newLeagueCommand())
+	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newCustomersCommand(), newLeagueCommand())
 	root.AddCommand(newVersionCommand(), newManCommand())
 	return root
 }
