@@ -22,14 +22,40 @@ const row = (e) => [
   e.sampling ? `1:${e.sampling}` : "", clock(e),
 ];
 
-function draw(all) {
+// From this share of records with no customer at either end the prefixes need a look, as in
+// flowhound exporters.
+const manyWithoutCustomer = 0.2;
+
+const code = (text) => el("code", {}, text);
+
+// customers says what is lost without collector.customers, or how well its prefixes fit.
+function customers({ prefixes, probes, share }) {
+  if (prefixes == null) return null;
+  const propose = [" For the key holder, ", code("flowhound customers"), " proposes prefixes from the traffic."];
+  return [el("h2", {}, "Customers"), prefixes === 0
+    ? el("p", { class: "blind" }, code("collector.customers"), " is empty: inbound probes fill the graph and the log and shorten the window, ",
+      "and cases cannot tell customers from outside hosts.", propose)
+    : el("p", {}, `Prefixes: ${count(prefixes)}. Probes dropped: ${count(probes)}. Records with no customer at either end: ${percent(share)}.`),
+  share >= manyWithoutCustomer
+    ? el("p", { class: "blind" }, "That share is high: ", code("collector.customers"), " is wrong or incomplete, or the routers export transit traffic.", propose)
+    : null];
+}
+
+async function read() {
+  const [all, status] = await Promise.all([get("api/v1/exporters"), get("api/v1/status")]);
+  const c = status.roles?.collector ?? {};
+  return { all, prefixes: c.customer_prefixes, probes: c.probes_dropped, share: c.no_customer_share };
+}
+
+function draw({ all, ...fit }) {
   const look = all.filter((e) => e.problem || e.advice);
   const fine = all.filter((e) => !look.includes(e));
   show(byId("main"),
     el("h1", {}, look.length ? `${count(look.length)} of ${plural(all.length, "router")} to look at`
       : all.length > 1 ? `All ${count(all.length)} routers are heard` : all.length ? "The router is heard" : "No router is heard yet"),
     all.length ? table("Exporters, those that need a look first", columns, [...look, ...fine].map(row))
-      : el("p", {}, "No export packet has arrived. Point a router's NetFlow, IPFIX or sFlow at this machine."));
+      : el("p", {}, "No export packet has arrived. Point a router's NetFlow, IPFIX or sFlow at this machine."),
+    customers(fit));
 }
 
-watch(() => get("api/v1/exporters"), draw);
+watch(read, draw);
