@@ -1,7 +1,7 @@
 # FlowHound's configuration, /etc/flowhound/flowhound.yaml. Every line here is
 # a default or an example: `flowhound check` prints all keys with their meaning,
-# `flowhound check FILE` validates this file. After a change of exporters or
-# seeds: systemctl reload flowhound. After any other: systemctl restart flowhound.
+# `flowhound check FILE` validates this file. After a change of exporters,
+# customers or seeds: systemctl reload flowhound. After any other: systemctl restart flowhound.
 
 http:
   # Whoever reaches this port reads every pseudonym and can set seeds.
@@ -12,6 +12,11 @@ collector:
   exporters: []
   #  - {name: edge-ams1, from: [192.0.2.1]}
   #  - {name: edge-fra1, from: [192.0.2.2, 2001:db8::2], sampling: {default: 100}}
+
+  # Your subscribers' prefixes. Without them inbound probes fill the graph and the
+  # log, and cases cannot tell customers from outside hosts. `flowhound customers`
+  # proposes them from the traffic.
+  # customers: [198.51.100.0/24, 100.64.0.0/10, 2001:db8::/32]
 
   # Known bots: files with an address or a network on each line, by their names.
   # seeds:
