@@ -79,6 +79,12 @@ func addFileLinks(cmd *cobra.Command, links *cover.Links, files []string) (damag
 	if g.ids != nil {
 		return nil, fmt.Errorf("customers: %s is an edge list, which has no addresses", files[0])
 	}
+	addGraphLinks(links, g)
+	return damaged, nil
+}
+
+// addGraphLinks adds the links of a graph whose hosts keep their addresses.
+func addGraphLinks(links *cover.Links, g *loadedGraph) {
 	address := func(x graph.Vertex) netip.Addr { return flow.Addr(g.view.Host(x).Pseudonym).NetIP() }
 	for x := range graph.Vertex(g.view.Len()) {
 		for y := range g.view.Out(x) {
@@ -86,7 +92,6 @@ func addFileLinks(cmd *cobra.Command, links *cover.Links, files []string) (damag
 			links.Add(address(x), address(y), l.Answered)
 		}
 	}
-	return damaged, nil
 }
 
 // addWindowLinks adds the links of the running appliance, and notes that in the audit file.
