@@ -27,6 +27,11 @@ type Status struct {
 	// LogFailing is for how many seconds the log has not answered, 0 when it
 	// does.
 	LogFailing float64 `json:"log_failing_seconds"`
+	// CustomerPrefixes is the number of prefixes in force. With them, Probes flow records
+	// were dropped, and NoCustomer is the share of recent ones with no customer at either end.
+	CustomerPrefixes int     `json:"customer_prefixes"`
+	Probes           uint64  `json:"probes_dropped"`
+	NoCustomer       float64 `json:"no_customer_share"`
 }
 
 // Status returns the state of the collector.
@@ -37,8 +42,13 @@ func (c *Collector) Status() Status {
 	if !stats.FailingSince.IsZero() {
 		s.LogFailing = time.Since(stats.FailingSince).Seconds()
 	}
+	s.CustomerPrefixes = c.flusher.edge.Load().Prefixes()
 	if !c.running.Load() {
 		return s
+	}
+	s.NoCustomer = c.noCustomer.of(c.probeCounts)
+	for _, n := range c.probeCounts().Dropped {
+		s.Probes += n
 	}
 	s.Seeds, s.Generation, s.Workers = c.known.Len(), c.permuter.Generation(), len(c.flusher.workers)
 	for _, w := range c.flusher.workers {

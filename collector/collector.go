@@ -2,7 +2,7 @@
 // which hosts talked. This folder has the wiring, the configuration and the API;
 // each step of the way has a package of its own:
 //
-//	input → decode → nat → filter → contact → pseudonym → publish
+//	input → decode → nat → probe → filter → contact → pseudonym → publish
 //
 // No plain address leaves it.
 package collector
@@ -24,6 +24,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/kafka"
 	"github.com/flowhound/flowhound/collector/input/tcp"
 	"github.com/flowhound/flowhound/collector/nat"
+	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
@@ -63,6 +64,7 @@ type Collector struct {
 	seedsProblem atomic.Pointer[string]
 	metrics      *metrics
 	failed       chan error
+	noCustomer   recentShare
 
 	// Set by Start.
 	permuter  *pseudonym.Permuter // each user has a clone
@@ -111,7 +113,8 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,
-		full: make(chan struct{}, 1), asked: make(chan func(bool))}
+		full: make(chan struct{}, 1), asked: make(chan func(bool)), probes: probe.NewContacts(rand.Uint64())}
+	c.useCustomers(cfg)
 	if err := deps.Registerer.Register(c.metrics); err != nil {
 		return nil, fmt.Errorf("collector: register metrics: %w", err)
 	}
@@ -138,8 +141,8 @@ func (c *Collector) fail(err error) {
 // Failed yields the error that ended the collector on its own, once.
 func (c *Collector) Failed() <-chan error { return c.failed }
 
-// Reload takes over exporters, seeds, what is harmless and the certificates of
-// sessions from cfg; everything else needs a restart. After an error the old
+// Reload takes over exporters, customers, seeds, what is harmless and the certificates
+// of sessions from cfg; everything else needs a restart. After an error the old
 // exporters stay in force.
 func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
@@ -167,6 +170,8 @@ func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 		return err
 	}
 	c.exporters.Use(list)
+	c.useCustomers(cfg)
+	c.noCustomer.restart(c.probeCounts)
 	for _, w := range c.flusher.workers {
 		w.decoder.SetSampling(list.Sampling)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/kafka"
 	"github.com/flowhound/flowhound/collector/input/tcp"
 	"github.com/flowhound/flowhound/collector/input/udp"
+	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/repeat"
 )
 
@@ -20,6 +21,7 @@ func newMetrics(c *Collector) *metrics {
 	m.inputs()
 	m.decoding()
 	m.records()
+	m.probes()
 	m.contacts()
 	m.perExporter()
 	return m
@@ -128,6 +130,18 @@ func (m *metrics) records() {
 	}, "reason")
 	m.add(counter, "records_late_total", "Flow records that came after the end of their slice and count into a later one.",
 		func(r *reading) float64 { return sum(r.tables, func(t *contact.Counts) uint64 { return t.Late }) })
+}
+
+func (m *metrics) probes() {
+	m.labelled(counter, "probes_dropped_total", "Flow records dropped as probes or replies to probes, by reason; thinned are those of customers who scan.", func(r *reading, set setter) {
+		for why, n := range r.probes.Dropped {
+			set(float64(n), probe.Reason(why).String())
+		}
+	}, "reason")
+	m.add(counter, "records_without_customer_total", "Flow records with no customer at either end, while customers are known: transit traffic, or a missing prefix.",
+		func(r *reading) float64 { return float64(r.probes.NoCustomer) })
+	m.add(gauge, "customer_prefixes", "Prefixes in collector.customers.",
+		func(r *reading) float64 { return float64(r.status.CustomerPrefixes) })
 }
 
 func (m *metrics) contacts() {

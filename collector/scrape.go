@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/kafka"
 	"github.com/flowhound/flowhound/collector/input/tcp"
 	"github.com/flowhound/flowhound/collector/input/udp"
+	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
 )
@@ -43,6 +44,7 @@ type reading struct {
 	kafka     kafka.Stats
 	publish   publish.Stats
 	status    Status
+	probes    probe.Counts
 	contacts  uint64 // taken from the tables, one for each pair of hosts
 	merged    uint64 // flushes that the tables kept
 	waiting   int    // contacts, in flushes and in tables
@@ -70,7 +72,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 
 // read reads all counts. Those of inputs and workers are zero before they run.
 func (c *Collector) read() *reading {
-	r := &reading{status: c.Status(), exporters: c.exportersByName()}
+	r := &reading{status: c.Status(), probes: c.probeCounts(), exporters: c.exportersByName()}
 	_, r.publish = c.publisher.State()
 	r.waiting = r.publish.QueuedContacts
 	c.flusher.mu.Lock()

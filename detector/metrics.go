@@ -126,6 +126,7 @@ func (m *metrics) collectState(out emitter, s *status) {
 	out.counter(descSkipped, s.Ingest.Unreadable, "unreadable")
 	out.counter(descSkipped, s.Ingest.OtherKeys, "other_keys")
 	out.counter(descDrops, s.Ingest.Unheld, "waiting")
+	out.counter(descDrops, s.Graph.Probes, "probe")
 	for r := range graph.Reasons {
 		out.counter(descDrops, s.Graph.Drops[r], r.String())
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/internal/config"
 )
 
 // dateOrders are the values of --dates.
@@ -68,6 +69,7 @@ the hosts.`,
   nfdump -R /var/cache/nfdump -o csv | flowhound detect -
   flowhound detect capture20110818-2.binetflow --output json | jq .labels
   flowhound detect conn.log --output html > groups.html
+  flowhound detect conn.log --customers 100.64.0.0/10,2001:db8::/32
   flowhound detect conn.log --families known.txt
   flowhound detect --edges links.txt --top 20`,
 	}
@@ -75,6 +77,7 @@ the hosts.`,
 	top := cmd.Flags().Int("top", 0, "print only the first `N` hosts, or groups in the table; 0 means all")
 	families := cmd.Flags().String("families", "", "`file` of known members of families, \"address family\" on each line: says who else behaves like them")
 	dates := cmd.Flags().String("dates", "", "of dates such as 01/02/2024: `day-first|month-first`")
+	customers := cmd.Flags().StringSlice("customers", nil, "your subscribers' `prefixes`, separated by commas: drops inbound probes, as collector.customers does")
 	output := cli.AddOutputFlag(cmd, cli.CSV, html)
 	cmd.Flags().Float64("threshold", 0, "")
 	_ = cmd.Flags().MarkDeprecated("threshold", "groups need no threshold, and it has no effect") // it is there
@@ -84,11 +87,20 @@ the hosts.`,
 		if f.dates, known = dateOrders[*dates]; !known {
 			return fmt.Errorf("--dates %q: want day-first or month-first", *dates)
 		}
+		for _, text := range *customers {
+			var p config.Prefix
+			if err := p.UnmarshalText([]byte(strings.TrimSpace(text))); err != nil {
+				return fmt.Errorf("--customers: %w", err)
+			}
+			f.customers = append(f.customers, p.Prefix)
+		}
 		switch {
 		case *top < 0:
 			return fmt.Errorf("--top %d: want 0 or more", *top)
 		case edges == (len(files) > 0):
 			return errors.New("detect: want files, or --edges FILE")
+		case edges && len(f.customers) > 0:
+			return errNoAddresses
 		case edges && *families != "":
 			return errors.New("--families: an edge list does not tell how hosts behave")
 		}

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gaissmai/bart"
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
@@ -31,6 +30,7 @@ type flowGraph struct {
 	open   *contact.Connections
 	table  *contact.Table
 	graph  *graph.Graph
+	probes *fileProbes
 
 	kept     []flow.Record
 	slices   []flow.Slice
@@ -48,8 +48,9 @@ const wholeFile = 200 * 365 * 24 * time.Hour
 // that are further apart count as calls: many files are sampled, or cut from longer ones.
 const longestSilence = 4 * time.Minute
 
-func newFlowGraph() *flowGraph {
+func newFlowGraph(probes *fileProbes) *flowGraph {
 	return &flowGraph{
+		probes: probes,
 		filter: filter.New(filter.Config{Slice: wholeFile, Host: hostOf}),
 		open:   contact.NewConnections(1<<18, longestSilence, [2]uint64{}),
 		table:  contact.New(contact.Config{IPv4: 1 << 18, IPv6: 1 << 15}),
@@ -90,6 +91,7 @@ type records struct {
 
 // take takes the flow records of a file.
 func (g *flowGraph) take(b *records) {
+	g.probes.dropRecords(b)
 	g.open.Mark(b.list)
 	g.kept = append(g.kept[:0], b.list...) // the filter changes them, and wants whole addresses
 	for i := range b.list {
@@ -127,7 +129,7 @@ func (g *flowGraph) collect(records []flow.Record) {
 
 // flush moves the contacts into the graph.
 func (g *flowGraph) flush() {
-	g.contacts = g.table.Drain(g.contacts[:0], addresses{})
+	g.contacts = g.probes.drain(g.table, g.contacts[:0])
 	for i := range g.contacts {
 		g.contacts[i].Bits |= flow.BitContinues // no call: g.chains has those
 	}
@@ -173,29 +175,28 @@ func (g *flowGraph) read(f *flowfile.File, progress *cli.Progress, w io.Writer) 
 }
 
 // freeze returns the graph of all that was read.
-func (g *flowGraph) freeze(seeds []netip.Prefix) *loadedGraph {
+func (g *flowGraph) freeze() *loadedGraph {
 	g.flush()
+	g.graph.Expire(0) // ends the slice
+	g.files = append(g.files, g.probes.summary()...)
 	loaded := &loadedGraph{view: g.graph.Freeze(), files: g.files}
 	if g.from > 0 {
 		loaded.from, loaded.to = time.UnixMilli(g.from), time.UnixMilli(g.to)
 	}
-	known := new(bart.Lite)
-	for _, p := range seeds {
-		if p.Addr().Is6() {
-			p = netip.PrefixFrom(p.Addr(), min(p.Bits(), 64)) // as hostOf
-		}
-		known.Insert(p)
-	}
 	for x := range graph.Vertex(loaded.view.Len()) {
-		if len(seeds) > 0 && known.Contains(flow.Addr(loaded.view.Host(x).Pseudonym).NetIP()) {
+		if a := flow.Addr(loaded.view.Host(x).Pseudonym); g.probes.lists(&a) {
 			loaded.seeds = append(loaded.seeds, x)
 		}
 	}
 	for _, p := range g.chains.Pairs() {
 		client, known := loaded.find(p.Client)
 		server, too := loaded.find(p.Server)
-		if known && too {
-			loaded.chains = append(loaded.chains, graph.Chain{Caller: client, Server: server, Port: p.Port, Proto: p.Proto, State: p.State})
+		if !known || !too {
+			continue
+		}
+		if _, linked := loaded.view.Peer(client, server); linked { // or it was a probe
+			inbound := loaded.view.Has(server, graph.Customer) && !loaded.view.Has(client, graph.Customer)
+			loaded.chains = append(loaded.chains, graph.Chain{Caller: client, Server: server, Port: p.Port, Proto: p.Proto, Inbound: inbound, State: p.State})
 		}
 	}
 	for a := range g.bots {
@@ -210,7 +211,8 @@ func (g *flowGraph) freeze(seeds []netip.Prefix) *loadedGraph {
 // up to there, and does not keep the others from being read; damaged says so. Hosts are
 // compared with known members, if there are any.
 func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members members) (g *loadedGraph, damaged, err error) {
-	flows := newFlowGraph()
+	known, unread := seeds.ReadFile(f.seeds) // those of an edge list are no addresses
+	flows := newFlowGraph(newFileProbes(f.customers, known))
 	for _, path := range paths {
 		in, err := openInput(cmd, path)
 		if err != nil {
@@ -224,6 +226,9 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 			file.SetDates(f.dates)
 		}
 		if err == nil && len(paths) == 1 && members == nil && edgelist.Is(file.Begin()) {
+			if len(f.customers) > 0 {
+				return nil, nil, errNoAddresses
+			}
 			g, err := f.loadEdges(cmd, file.Unpacked(), path)
 			return g, nil, err
 		}
@@ -232,11 +237,10 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		}
 		damaged = errors.Join(damaged, err)
 	}
-	known, err := seeds.ReadFile(f.seeds)
-	if err != nil {
-		return nil, nil, err
+	if unread != nil {
+		return nil, nil, unread
 	}
-	g = flows.freeze(known)
+	g = flows.freeze()
 	if len(known) > 0 && len(g.seeds) == 0 {
 		return nil, nil, fmt.Errorf("%s: none of its %d seeds is in the files", f.seeds, len(known))
 	}

@@ -62,7 +62,7 @@ func (w twin) add(r flow.Record, s flow.Slice) {
 	if refusal {
 		r.TCPFlags &^= 0x10
 	}
-	c.took[from] = c.took[from] || !refusal && (r.Packets > 0 || r.Bytes > 0)
+	c.took[from] = c.took[from] || !refusal && !r.ICMPError() && (r.Packets > 0 || r.Bytes > 0)
 	c.begins = c.begins || !r.Continues
 	c.flags |= r.TCPFlags
 }

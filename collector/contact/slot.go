@@ -66,7 +66,7 @@ func (s *slot[K]) add(r *flow.Record, from uint8, baseMS int64, familiar uint32)
 	}
 	s.first, s.last = min(s.first, first), max(s.last, last)
 	flags, marks := r.TCPFlags, uint32(sent|took|begins)
-	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues {
+	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues || isICMP(r.Proto) {
 		flags, marks = special(r)
 	}
 	flows := s.flows[from] | marks
@@ -139,7 +139,7 @@ func special(r *flow.Record) (flags uint8, marks uint32) {
 		flags &^= flow.TCPAck
 		marks &^= took
 	}
-	if r.Packets|r.Bytes == 0 {
+	if r.Packets|r.Bytes == 0 || r.ICMPError() {
 		marks &^= took
 	}
 	if r.Continues {

@@ -46,11 +46,14 @@ const (
 type Table struct {
 	known   atomic.Int64 // blocks
 	refused atomic.Uint64
+	// inside has a bit for each class of addresses that has had a customer: spares most a look.
+	inside [1 << 16 / 64]atomic.Uint64
 
 	mu     sync.RWMutex // guards all below
 	pools  map[pool]sets
 	nets   [1 << 16 / 64]uint64 // a bit for each /16 that has pools: spares most addresses a look
 	sweptS uint32
+	behind map[flow.Addr]struct{} // the customers of the blocks, and some former ones
 }
 
 // pool names the ports of an IPv4 address and a protocol.
@@ -88,7 +91,7 @@ type block struct {
 }
 
 // New returns an empty table.
-func New() *Table { return &Table{pools: make(map[pool]sets)} }
+func New() *Table { return &Table{pools: make(map[pool]sets), behind: make(map[flow.Addr]struct{})} }
 
 // Len returns the number of blocks, those of TCP and UDP apart, and of the past too
 // where nobody else got them.
@@ -148,6 +151,7 @@ func (t *Table) allocate(p pool, step int, b block) {
 	}
 	s[set] = slices.Replace(s[set], from, to, b)
 	t.pools[p] = s
+	t.noteCustomer(&b.customer)
 	t.nets[p.addr>>22] |= 1 << (p.addr >> 16 & 63)
 	t.known.Add(int64(s.len() - before))
 }

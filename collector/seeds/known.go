@@ -31,11 +31,12 @@ type Known struct {
 	listed   []wire.Seed                // hosts whose own address is listed
 	networks *bart.Table[[]string]      // the names of the feeds that list each
 	seen     map[wire.Seed]netip.Prefix // hosts in them, and the network of each
+	all      *bart.Lite                 // every listed address and network
 }
 
 // NewKnown returns no bots, for which nothing is written.
 func NewKnown(log publish.Log, collector string) *Known {
-	return &Known{log: log, collector: collector, networks: new(bart.Table[[]string]), seen: map[wire.Seed]netip.Prefix{}}
+	return &Known{log: log, collector: collector, all: new(bart.Lite), networks: new(bart.Table[[]string]), seen: map[wire.Seed]netip.Prefix{}}
 }
 
 // Use makes what the lists have the seeds of the collector.
@@ -72,8 +73,10 @@ func (k *Known) use(lists Lists, p *pseudonym.Permuter) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.used, k.listed, k.networks = true, nil, new(bart.Table[[]string])
+	k.all = new(bart.Lite)
 	for name, list := range lists {
 		for _, x := range list {
+			k.all.Insert(netip.PrefixFrom(x.Addr(), min(x.Bits(), p.IPv6Prefix())).Masked())
 			if hostBits(x, p.IPv6Prefix()) == 0 {
 				k.listed = append(k.listed, wire.Seed{Host: p.Host(flow.AddrFrom(x.Addr())), Generation: p.Generation(), Feed: name})
 				continue
@@ -128,7 +131,7 @@ func (k *Known) Len() int {
 func (k *Known) Watch(p *pseudonym.Permuter) (w *Watch, done func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	w = &Watch{Permuter: p, networks: k.networks, some: k.networks.Size() > 0, seen: map[wire.Seed]netip.Prefix{}}
+	w = &Watch{Permuter: p, all: k.all, networks: k.networks, some: k.networks.Size() > 0, seen: map[wire.Seed]netip.Prefix{}}
 	return w, func() { k.note(w) }
 }
 
@@ -151,10 +154,14 @@ func (k *Known) note(w *Watch) {
 // Watch names hosts, and notes those in listed networks.
 type Watch struct {
 	*pseudonym.Permuter
+	all      *bart.Lite
 	networks *bart.Table[[]string]
 	some     bool
 	seen     map[wire.Seed]netip.Prefix
 }
+
+// Lists reports whether a feed lists a host.
+func (w *Watch) Lists(a *flow.Addr) bool { return w.all.Contains(a.NetIP()) }
 
 // Name sets h to the host of a.
 func (w *Watch) Name(h *flow.Host, a *flow.Addr) {

@@ -26,6 +26,6 @@ var searches = []func(*Epoch) error{(*Epoch).addLinked, (*Epoch).addClocks, (*Ep
 
 // addLinked adds the groups that links alone show, whatever they are for: overlay and seeded.
 func (e *Epoch) addLinked() (err error) {
-	e.Result, err = group.Together(group.Input{View: e.View, Seeds: e.Seeds}, &e.ring)
+	e.Result, err = group.Together(group.Input{View: e.withoutProbes(), Seeds: e.Seeds}, &e.ring)
 	return err
 }

@@ -32,6 +32,10 @@ func (g *Graph) applyGroup(gen flow.Generation, contacts []flow.Contact, batch [
 			g.stats.Drops[reason]++
 			continue
 		}
+		if c.Unsolicited() && !g.solicited(c) {
+			g.await(gen, c)
+			continue
+		}
 		batch = append(batch, g.orient(c))
 	}
 	g.stats.Contacts += uint64(len(batch))
@@ -132,6 +136,7 @@ func (g *Graph) notePort(p *pair, l *lookup) {
 			newest = max(newest, wide(g.oldest, p.seen[dir]))
 		}
 	}
+	p.noteEnds(l, newest)
 	known := p.port|uint16(p.proto) != 0
 	if goesOn(c) && known {
 		if c.Slice > newest { // the service is of an older slice

@@ -140,6 +140,7 @@ type Chain struct {
 	Caller, Server Vertex
 	Port           uint16 // of the server
 	Proto          uint8
+	Inbound        bool // an outside host calls a customer
 	chain.State
 }
 
@@ -178,9 +179,11 @@ func (cs *pacedChains) add(s int, state chain.State, p *pair, lo, hi Vertex) {
 		return
 	}
 	c := Chain{Caller: lo, Server: hi, Port: p.port, Proto: p.proto, State: state}
+	customers := p.ends & customerBits // the caller in the lower bit
 	if p.bits&loServesBit != 0 {
-		c.Caller, c.Server = hi, lo
+		c.Caller, c.Server, customers = hi, lo, reversed(customers)
 	}
+	c.Inbound = customers == 2
 	cs.all[cs.next[s]] = c
 	cs.next[s]++
 }

@@ -21,6 +21,7 @@ import (
 func (g *Graph) Expire(oldest flow.Slice) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.settle()
 	g.takeCalls()
 	g.expire(oldest, &g.stats.Expired)
 	for g.taken() > 1 && g.oldest < g.newest {

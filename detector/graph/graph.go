@@ -20,12 +20,13 @@ import (
 type Graph struct {
 	cfg Config // constant
 
-	mu     sync.RWMutex // guards everything below
-	owned  flow.ShardSet
-	hosts  [flow.Shards]hosts
-	pairs  [flow.Shards]pairs
-	due    map[flow.Slice][]ref // the pairs to look at when a slice expires
-	capped map[ref]*cappedSource
+	mu      sync.RWMutex // guards everything below
+	owned   flow.ShardSet
+	hosts   [flow.Shards]hosts
+	pairs   [flow.Shards]pairs
+	due     map[flow.Slice][]ref // the pairs to look at when a slice expires
+	capped  map[ref]*cappedSource
+	waiting []waiting // see unsolicited.go
 	// oldest is the oldest slice kept, newest the newest seen. Until the
 	// first contact or Expire, started is false and both are 0.
 	oldest, newest flow.Slice

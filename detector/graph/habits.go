@@ -14,6 +14,8 @@ const (
 	Scans
 	// Mails is to have sent mail to 100 servers.
 	Mails
+	// Customer is to be one of the operator's customers, as a collector says.
+	Customer
 	habits
 )
 

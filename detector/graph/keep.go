@@ -14,9 +14,10 @@ func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 	rows := Rows{Start: []uint32{0}}
 	for s := range flow.Shards {
 		for x := v.bounds[s]; x < v.bounds[s+1]; x++ {
-			for _, p := range v.Of(x) {
+			for i, p := range v.Of(x) {
 				if dirs := keep(x, p) & p & peerDirs; dirs != 0 {
 					rows.Peers = append(rows.Peers, p&^peerDirs|dirs)
+					kept.marks = append(kept.marks, v.Marks(x, i))
 					kept.links += int(dirs >> forward & 1)
 				}
 			}

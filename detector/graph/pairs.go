@@ -20,6 +20,7 @@ type pair struct {
 	port     uint16
 	proto    uint8
 	bits     uint8
+	ends     uint8 // see ends.go
 }
 
 // Bits of pair.bits. The live bit of a direction is 1 << its number.

@@ -178,6 +178,10 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 	}
 	p.lo, p.hi, p.bits, p.due, p.port, p.proto = lo, hi, saved.Live, uint16(saved.Due), saved.Port, saved.Proto
 	p.pack(uint64(saved.Flows), saved.Bytes)
+	if saved.Customers&^customerBits != 0 || saved.Refused&^saved.Live != 0 {
+		return fmt.Errorf("customer bits %#x, refusal bits %#x: out of range", saved.Customers, saved.Refused)
+	}
+	p.ends = saved.Customers | saved.Refused<<refusedShift
 	if saved.Answered {
 		p.bits |= answeredBit
 	}

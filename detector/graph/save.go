@@ -25,19 +25,21 @@ type SavedHost struct {
 // SavedPair is a pair of hosts Lo < Hi as a [Saver] gives it out. It belongs to the
 // shard of Lo.
 type SavedPair struct {
-	Lo, Hi   uint32 // numbers within their shards
-	Bytes    uint64
-	Flows    uint32
-	Seen     [2]flow.Slice // newest slice by direction; 0 if not live
-	Due      flow.Slice    // at most the least of Seen
-	Port     uint16
-	Proto    uint8
-	HiShard  flow.Shard
-	Live     uint8 // bit 0: Lo → Hi is live, bit 1: Hi → Lo
-	Answered bool
-	LoServes bool        // Port is that of Lo
-	Slices   uint8       // in which it called, up to 2; then it has a chain from the next one on
-	Chain    chain.State // zero if it has none
+	Lo, Hi    uint32 // numbers within their shards
+	Bytes     uint64
+	Flows     uint32
+	Seen      [2]flow.Slice // newest slice by direction; 0 if not live
+	Due       flow.Slice    // at most the least of Seen
+	Port      uint16
+	Proto     uint8
+	HiShard   flow.Shard
+	Live      uint8 // bit 0: Lo → Hi is live, bit 1: Hi → Lo
+	Answered  bool
+	LoServes  bool        // Port is that of Lo
+	Customers uint8       // bit 0: Lo is a customer, bit 1: Hi is
+	Refused   uint8       // those of Live that carried nothing but TCP resets or ICMP errors
+	Slices    uint8       // in which it called, up to 2; then it has a chain from the next one on
+	Chain     chain.State // zero if it has none
 }
 
 // Saver gives out the state of a graph or of one of its shards. The graph can be read
@@ -139,6 +141,7 @@ func (s *Saver) pair(saved *SavedPair, shard flow.Shard, p *pair) {
 	saved.HiShard, saved.Hi = p.hi.shard(), s.number[p.hi.shard()].of(p.hi.local())
 	saved.Live, saved.Answered, saved.LoServes = p.bits&liveBits, p.bits&answeredBit != 0, p.bits&loServesBit != 0
 	saved.Slices, saved.Chain = p.slices(), s.g.pairs[shard].chains.state(p.chain)
+	saved.Customers, saved.Refused = p.ends&customerBits, p.refused()
 	saved.Flows, saved.Bytes = p.unpack()
 	saved.Due, saved.Port, saved.Proto = wide(s.g.oldest, p.due), p.port, p.proto
 	for dir := forward; dir <= backward; dir++ {

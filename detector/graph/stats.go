@@ -38,6 +38,7 @@ type Stats struct {
 	Bytes    uint64 // memory of the store, without views
 	Contacts uint64 // contacts applied
 	Expired  uint64 // directed links forgotten because the window moved on
+	Probes   uint64 // contacts from outside that the customer did not answer
 	Drops    [Reasons]uint64
 }
 

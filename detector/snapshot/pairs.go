@@ -44,6 +44,8 @@ const (
 const (
 	bitLoServes = 1 << 2
 	bitChain    = 1 << 3 // the chain follows
+	// From version 4 on, two bits each.
+	customersShift, refusedShift = 4, 6
 )
 
 // A pair's volume is its bytes and, above their 40 bits, its flows without the
@@ -106,7 +108,7 @@ func putPair(b *[pairRoom]byte, p *graph.SavedPair, oldest flow.Slice, width int
 }
 
 func appendCalls(b []byte, p *graph.SavedPair) []byte {
-	known := p.Slices | flag(p.LoServes, bitLoServes)
+	known := p.Slices | flag(p.LoServes, bitLoServes) | p.Customers<<customersShift | p.Refused<<refusedShift
 	if p.Chain == (chain.State{}) {
 		return append(b, known)
 	}
@@ -115,15 +117,16 @@ func appendCalls(b []byte, p *graph.SavedPair) []byte {
 }
 
 // parseCalls reads what appendCalls wrote, and returns the rest.
-func parseCalls(p *graph.SavedPair, b []byte) (rest []byte, err error) {
+func parseCalls(p *graph.SavedPair, b []byte, version uint16) (rest []byte, err error) {
 	if len(b) == 0 {
 		return b, errShort
 	}
 	known := b[0]
-	if known >= 2*bitChain {
+	if version < 4 && known >= 2*bitChain {
 		return b, fmt.Errorf("pair with call bits %#x", known)
 	}
 	p.LoServes, p.Slices = known&bitLoServes != 0, known&3
+	p.Customers, p.Refused = known>>customersShift&3, known>>refusedShift
 	if b = b[1:]; known&bitChain == 0 {
 		return b, nil
 	}
@@ -171,7 +174,7 @@ func parsePairs(to []graph.SavedPair, b []byte, oldest flow.Slice, version uint1
 		if version == 2 {
 			continue
 		}
-		if b, err = parseCalls(&to[i], b); err != nil {
+		if b, err = parseCalls(&to[i], b, version); err != nil {
 			return to, err
 		}
 	}

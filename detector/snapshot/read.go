@@ -91,7 +91,7 @@ func (r *reader) begin() error {
 	if string(b[:len(magic)]) != magic {
 		return fmt.Errorf("%w: it begins with %q", ErrNotSnapshot, b[:len(magic)])
 	}
-	if r.version = binary.LittleEndian.Uint16(b[len(magic):]); r.version != Version && r.version != Version-1 {
+	if r.version = binary.LittleEndian.Uint16(b[len(magic):]); r.version < oldestVersion || r.version > Version {
 		return fmt.Errorf("%w: %d, want %d", ErrVersion, r.version, Version)
 	}
 	return nil

@@ -61,12 +61,14 @@ func SliceOf(unixMS, lengthMS int64) Slice {
 
 // Bits of [Contact.Bits].
 const (
-	BitOut       = 1 << iota // local sent to remote: the link local → remote
-	BitIn                    // remote sent to local: the link remote → local
-	BitAnswered              // evidence that the called side answered
-	BitStranger              // only exporters that are not known yet told of it
-	BitServes                // Port is local's; without it, remote's
-	BitContinues             // all of it belongs to TCP connections that earlier contacts told of
+	BitOut            = 1 << iota // local sent to remote: the link local → remote
+	BitIn                         // remote sent to local: the link remote → local
+	BitAnswered                   // evidence that the called side answered
+	BitStranger                   // only exporters that are not known yet told of it
+	BitServes                     // Port is local's; without it, remote's
+	BitContinues                  // all of it belongs to TCP connections that earlier contacts told of
+	BitCustomer                   // local is one of the operator's customers
+	BitRemoteCustomer             // remote is one
 )
 
 // Counters are what one direction of a contact carried in one flush window.
@@ -99,7 +101,8 @@ func (c Contact) Flip() Contact {
 
 // FlipBits returns the bits of a contact as the other end sees them.
 func FlipBits(bits uint8) uint8 {
-	return (bits&^(BitOut|BitIn) | bits&BitOut<<1 | bits&BitIn>>1) ^ BitServes
+	const local, remote = BitOut | BitCustomer, BitIn | BitRemoteCustomer
+	return (bits&^(local|remote) | bits&local<<1 | bits&remote>>1) ^ BitServes
 }
 
 // pseudonymText is the alphabet of printed pseudonyms: lower-case base32

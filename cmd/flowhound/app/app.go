@@ -154,7 +154,7 @@ func needRestart(before, after Config) (paths []string) {
 		old[f.Path] = f.Default
 	}
 	for _, f := range config.Fields(after) {
-		if f.Path == "collector.seeds" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
+		if f.Path == "collector.seeds" || f.Path == "collector.customers" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
 			continue
 		}
 		if old[f.Path] != f.Default {

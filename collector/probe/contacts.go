@@ -1,0 +1,125 @@
+package probe
+
+import (
+	"github.com/flowhound/flowhound/collector/contact"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Contacts marks the customers in the contacts of a flush, drops the unsolicited ones, and thins
+// the connections of customers who scan. It is not safe for concurrent use.
+//
+// An unsolicited contact is a probe only if its answer would have been seen. So the filter measures
+// how many connections show both directions here. If few do, as with asymmetric routing, these
+// contacts go into the log, and the detector drops those that no collector saw an answer to.
+type Contacts struct {
+	customers *Customers
+	listed    func(*flow.Addr) bool
+	thinner   thinner
+	doubtful  []doubtful // of this flush
+	// Contacts across the edge with both directions, and with one direction of a TCP connection
+	// that carried data. Older flushes count less.
+	twoWay, oneWay float64
+	counts         Counts
+}
+
+// doubtful is an unsolicited contact that waits for the end of its flush.
+type doubtful struct {
+	flow.Contact
+	local, remote flow.Addr
+}
+
+// NewContacts returns a filter. The seed keys its hashes.
+func NewContacts(seed uint64) *Contacts { return &Contacts{thinner: thinner{seed: seed}} }
+
+// Counts returns what it has counted until now.
+func (f *Contacts) Counts() Counts { return f.counts }
+
+// Begin begins a flush, and returns what [contact.Table.DrainSome] is to ask: nil while no customer
+// is known. Connections to listed hosts are never thinned.
+func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) contact.Keep {
+	if !customers.Known() {
+		return nil
+	}
+	f.customers, f.listed = customers, listed
+	f.thinner.prepare()
+	return f.keep
+}
+
+// End ends a flush: it appends the unsolicited contacts that may be no probes to dst.
+func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
+	for i := range f.doubtful {
+		d := &f.doubtful[i]
+		customer, outside := &d.local, &d.remote
+		if d.Bits&flow.BitCustomer == 0 {
+			customer, outside = outside, customer
+		}
+		if (f.symmetric() || d.Proto == icmp || d.Proto == icmp6) && !f.thinner.awaits(customer, outside) {
+			f.drop(&d.Contact, Unsolicited)
+			continue
+		}
+		hosts.Name(&d.Local, &d.local)
+		hosts.Name(&d.Remote, &d.remote)
+		dst = append(dst, d.Contact)
+	}
+	const fade = 0.9
+	f.doubtful, f.twoWay, f.oneWay = nil, fade*f.twoWay, fade*f.oneWay
+	return dst
+}
+
+// symmetric reports whether this collector sees both directions of most connections. Some always
+// seem one-way: their records arrive in two flushes.
+func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 }
+
+func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
+	const both = flow.BitOut | flow.BitIn
+	isLocal, isRemote := f.customers.Has(local), f.customers.Has(remote)
+	if isLocal {
+		c.Bits |= flow.BitCustomer
+	}
+	if isRemote {
+		c.Bits |= flow.BitRemoteCustomer
+	}
+	switch {
+	case isLocal == isRemote:
+	case c.Unsolicited():
+		f.doubtful = append(f.doubtful, doubtful{*c, *local, *remote})
+		return false
+	case c.Bits&both == both:
+		f.twoWay++
+	case c.Proto == tcp && c.Flags&flow.TCPPsh != 0:
+		f.oneWay++
+	}
+	from, to, sent, isCustomer := local, remote, &c.Out, isLocal
+	if c.Bits&flow.BitOut == 0 || c.Bits&both == both && c.Bits&flow.BitServes != 0 {
+		from, to, sent, isCustomer = remote, local, &c.In, isRemote
+	}
+	if isCustomer && !f.thinner.keeps(from, to, c, f.attemptOf(c, sent)) && !f.listed(to) {
+		f.drop(c, Thinned)
+		return false
+	}
+	return true
+}
+
+// contentBytes is the mean packet size from which a flow carries content, and is no probe.
+const contentBytes = 600
+
+// attemptOf says what a contact is that a customer began. For TCP the customer's own flags tell,
+// so that one direction is enough.
+func (f *Contacts) attemptOf(c *flow.Contact, sent *flow.Counters) attempt {
+	flagged := c.Proto == tcp && c.Flags != 0
+	switch {
+	case flagged && c.Flags&flow.TCPAck == 0:
+		return unanswered
+	case flagged && c.Flags&flow.TCPSyn != 0 && c.Flags&(flow.TCPFin|flow.TCPRst) != 0 && max(c.Out.Bytes, c.In.Bytes) <= briefBytes:
+		return brief
+	case flagged || c.Bits&flow.BitAnswered != 0 || sent.Bytes > contentBytes*sent.Packets:
+		return ordinary
+	case f.symmetric():
+		return unanswered
+	}
+	return unknown
+}
+
+func (f *Contacts) drop(c *flow.Contact, why Reason) {
+	f.counts.Dropped[why] += uint64(c.Out.Flows) + uint64(c.In.Flows)
+}

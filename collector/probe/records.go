@@ -1,0 +1,104 @@
+package probe
+
+import "github.com/flowhound/flowhound/internal/flow"
+
+// Records drops the flow records that are probes or replies to them. One record is enough to tell:
+// each direction of a real TCP connection has an ACK and data, whichever collector sees it. It is
+// not safe for concurrent use.
+type Records struct {
+	scanners scanners
+	counts   Counts
+}
+
+// NewRecords returns a filter. The seed keys its hashes, so that nobody can choose addresses that
+// collide.
+func NewRecords(seed uint64) *Records { return &Records{scanners: scanners{seed: seed}} }
+
+// Counts returns what it has counted until now.
+func (f *Records) Counts() Counts { return f.counts }
+
+// Apply moves the records that are kept to the front and returns them. It moves the ends of the
+// spans accordingly. While no customer is known it keeps all.
+func (f *Records) Apply(customers *Customers, records []flow.Record, spans []flow.Span, nowMS int64) []flow.Record {
+	if !customers.Known() {
+		return records
+	}
+	f.scanners.setTime(nowMS)
+	f.counts.Checked += uint64(len(records))
+	n, at := 0, 0
+	for i := range spans {
+		for ; at < spans[i].End; at++ {
+			if why := f.judge(customers, &records[at]); why != kept {
+				f.counts.Dropped[why]++
+				continue
+			}
+			if n != at {
+				records[n] = records[at]
+			}
+			n++
+		}
+		spans[i].End = n
+	}
+	return records[:n]
+}
+
+// judge returns why a record is dropped, or kept. Only records that cross the edge can be.
+func (f *Records) judge(customers *Customers, r *flow.Record) Reason {
+	outbound, inbound := customers.Has(&r.Src), customers.Has(&r.Dst)
+	switch {
+	case outbound == inbound:
+		if !inbound {
+			f.counts.NoCustomer++
+		}
+	case r.Proto == tcp:
+		return f.judgeTCP(r, inbound)
+	case r.Proto == icmp || r.Proto == icmp6:
+		return judgeICMP(r, inbound)
+	}
+	return kept
+}
+
+// headerBytes is the size of a TCP packet without data at most: IPv6 with the usual options.
+const headerBytes = 80
+
+func (f *Records) judgeTCP(r *flow.Record, inbound bool) Reason {
+	flags, outside, customer := r.TCPFlags, &r.Dst, &r.Src
+	if inbound {
+		outside, customer = customer, outside
+	}
+	bare := flags&(flow.TCPPsh|flow.TCPFin) == 0 && r.Bytes <= headerBytes*r.Packets
+	switch {
+	case bare && flags&(flow.TCPSyn|flow.TCPRst) == flow.TCPRst:
+		if !inbound { // the probe itself may pass another collector
+			f.scanners.note(outside, customer)
+		}
+		return Reset
+	case flags&flow.TCPSyn == 0 || r.Bytes > briefBytes*uint64(max(1, r.Sampling)):
+		return kept
+	}
+	_, fromServer := r.Service()
+	switch {
+	case bare && fromServer:
+		return SYNACK
+	case fromServer == inbound: // the customer opened the connection
+		return kept
+	case bare:
+		f.scanners.note(outside, customer)
+		return SYN
+	case f.scanners.has(outside):
+		return Banner
+	}
+	return kept
+}
+
+// judgeICMP keeps a customer's requests, and the echo replies that may answer them. Type 0 is also
+// what an exporter without ICMP types gives, so that many such packets of a customer stay.
+func judgeICMP(r *flow.Record, inbound bool) Reason {
+	const echoReply, echoReply6 = 0, 129
+	t := r.ICMPType()
+	reply := t == echoReply || t == echoReply6
+	if r.ICMPError() || inbound && !reply || !inbound && reply && r.Packets <= flow.ProbePackets*uint64(max(1, r.Sampling)) {
+		return ICMP
+	}
+	return kept
+}

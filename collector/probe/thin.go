@@ -1,0 +1,127 @@
+package probe
+
+import "github.com/flowhound/flowhound/internal/flow"
+
+// attempt is what became of a connection that a customer opened.
+type attempt uint8
+
+const (
+	ordinary   attempt = iota // answered, and more than brief: never thinned
+	brief                     // answered and soon closed, as a login attempt is
+	unknown                   // this collector would not have seen an answer
+	unanswered                // no answer, or a refusal
+)
+
+// How many targets of one customer and class of ports are kept. The counts halve each hour.
+const (
+	freeTargets = 256  // all of the first so many; graph.Scans asks for 100
+	freeUnknown = 4096 // the same where answers are not seen: a bot's list of peers fits
+	// Beyond them target number n stays with probability sampleTargets/n, so that a scan costs
+	// the logarithm of its size.
+	sampleTargets = 16
+	// A scanner tries a target once, but a bot retries its C2 server. So freeRetried targets more
+	// stay, each from its call number retries on.
+	freeRetried = 128
+	retries     = 3
+)
+
+const (
+	classes    = 64     // of ports: a scan of one port leaves the others alone, one of all is bounded
+	budgetBits = 18     // 4 MB
+	targetBits = 20     // 8 MB
+	tickMS     = 20_000 // calls within one tick are one
+	hourTicks  = hourMS / tickMS
+)
+
+// thinner decides which connections of customers stay, in two tables of fixed size. What a table
+// has no room for errs towards keeping.
+type thinner struct {
+	seed    uint64
+	budgets []budget
+	targets []target
+}
+
+// budget counts the unanswered targets of one customer in one class of ports.
+type budget struct {
+	tag, tried    uint32
+	hour          uint32
+	retried, port uint16 // port of the newest one
+}
+
+// target is a host that a customer tried.
+type target struct {
+	tag   uint32
+	tick  uint16 // of the newest call
+	calls uint8  // since the customer scans, up to retries
+	kept  bool
+}
+
+func (t *thinner) prepare() {
+	if t.budgets == nil {
+		t.budgets, t.targets = make([]budget, 1<<budgetBits), make([]target, 1<<targetBits)
+	}
+}
+
+// keeps reports whether a contact from a customer to another host stays.
+func (t *thinner) keeps(from, to *flow.Addr, c *flow.Contact, a attempt) bool {
+	if a == ordinary {
+		return true
+	}
+	free := uint32(freeTargets)
+	if a == unknown {
+		free = freeUnknown
+	}
+	b := t.budget(from, c, a != brief)
+	if b == nil || a == brief && (b.tried <= free || b.port != c.Port) {
+		return true
+	}
+	slot, tag := t.slot(from, to)
+	x, tick := *slot, uint16(c.LastMS/tickMS)
+	switch {
+	case x.tag != tag:
+		b.tried, b.port = b.tried+1, c.Port
+		// By the target alone: bots that share peers keep the same ones.
+		x = target{tag: tag, calls: 1, kept: b.tried <= free || hashHost(to, t.seed)>>32*uint64(b.tried) < sampleTargets<<32}
+	case x.tick != tick && b.tried > free:
+		x.calls = min(x.calls+1, retries)
+	}
+	if c.LastMS-c.FirstMS >= (retries-1)*tickMS && c.Out.Flows+c.In.Flows >= retries { // many flushes in one, as of a file
+		x.calls = retries
+	}
+	if !x.kept && (b.tried <= free || x.calls == retries && b.retried < freeRetried) {
+		x.kept = true
+		b.retried++
+	}
+	if x.tick = tick; slot.tag == tag || slot.calls < 2 || tick-slot.tick > hourTicks { // a scan displaces no retried target
+		*slot = x
+	}
+	return x.kept
+}
+
+// budget returns a customer's budget for the port of a contact, or nil if there is none and none is
+// to be made, or if another busy customer has its place.
+func (t *thinner) budget(customer *flow.Addr, c *flow.Contact, create bool) *budget {
+	h := mix(hashHost(customer, t.seed), mix(uint64(c.Port), uint64(c.Proto))%classes)
+	b, hour := &t.budgets[h>>(64-budgetBits)], uint32(c.LastMS/hourMS)
+	if hour > b.hour {
+		b.tried, b.retried, b.hour = b.tried>>(hour-b.hour), b.retried>>(hour-b.hour), hour
+	}
+	if b.tag != uint32(h) {
+		if !create || b.tried > freeTargets/4 {
+			return nil
+		}
+		*b = budget{tag: uint32(h), hour: hour}
+	}
+	return b
+}
+
+func (t *thinner) slot(customer, other *flow.Addr) (*target, uint32) {
+	h := mix(hashHost(customer, t.seed), hashHost(other, t.seed))
+	return &t.targets[h>>(64-targetBits)], uint32(h) | 1
+}
+
+// awaits reports whether a customer sent to a host lately without an answer, and that was kept.
+func (t *thinner) awaits(customer, outside *flow.Addr) bool {
+	x, tag := t.slot(customer, outside)
+	return x.tag == tag && x.kept
+}

@@ -1,0 +1,75 @@
+package graph
+
+import "slices"
+
+// Marks say what in the links between a row's host and a peer looks like a port scan.
+type Marks uint8
+
+// Bits of Marks. The lower two are directions, as in a [Peer].
+const (
+	refusesOut Marks = 1 << iota // the host sent nothing but TCP resets or ICMP errors
+	refusesIn                    // the peer did
+	briefOut                     // the host called, and little was said
+	briefIn                      // the peer did
+)
+
+// briefBytes is what a flow of a banner grab or a failed login carries at most, on average.
+const briefBytes = 2048
+
+// marksShift is where marks are beside a peer in a row (see inRow), between the row's vertex and
+// servesShift.
+const marksShift = servesShift - 4
+
+// marks returns the marks of a pair as lo sees them. UDP on unassigned ports is never brief: that is
+// how peers of an overlay talk.
+func (p *pair) marks() Marks {
+	const udp = 17
+	m := Marks(p.refused())
+	flows, bytes := p.unpack()
+	switch {
+	case flows == 0 || bytes > briefBytes*uint64(flows) || p.proto == udp && LayerOf(udp, p.port) == Open:
+		return m
+	case p.bits&loServesBit != 0:
+		return m | briefIn
+	}
+	return m | briefOut
+}
+
+// Reversed returns the marks as the peer sees them.
+func (m Marks) Reversed() Marks {
+	const out = refusesOut | briefOut
+	return m&out<<1 | m>>1&out
+}
+
+// Marks returns the marks of the peer at place i in the row of x.
+func (v *View) Marks(x Vertex, i int) Marks {
+	if v.marks == nil {
+		return 0
+	}
+	return v.marks[int(v.Start[x])+i]
+}
+
+// takeMarks takes the marks out of peers that were dealt to rows, and returns those that had some.
+func takeMarks(dealt []uint64) (marked []uint64) {
+	const mask = 15 << marksShift
+	for i, d := range dealt {
+		if d&mask != 0 {
+			marked = append(marked, d&^(1<<servesShift))
+			dealt[i] = d &^ mask
+		}
+	}
+	return marked
+}
+
+// mark enters what takeMarks returned, once the rows are filled. Row hi, which another goroutine
+// fills, begins at place end.
+func (r *Rows) mark(marks []Marks, marked []uint64, hi Vertex, end uint32) {
+	for _, d := range marked {
+		x, rowEnd := Vertex(d>>32)&(maxVertices-1), end
+		if x+1 < hi {
+			rowEnd = r.Start[x+1]
+		}
+		i, _ := slices.BinarySearch(r.Peers[r.Start[x]:rowEnd], Peer(d))
+		marks[int(r.Start[x])+i] = Marks(d >> marksShift)
+	}
+}

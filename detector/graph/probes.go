@@ -1,0 +1,98 @@
+package graph
+
+import "github.com/flowhound/flowhound/internal/huge"
+
+// Probing says how much of what a host does is probing.
+type Probing uint8
+
+// Degrees of probing.
+const (
+	// Prober is a host with failedEach unanswered links or more for each other link. Its
+	// unanswered links are probes.
+	Prober Probing = iota + 1
+	// Scanner is a prober with 100 unanswered links or more. The brief connections that it opens
+	// are probes too: it has found an open port.
+	Scanner
+)
+
+// failedEach lies between overlays and scans: up to three of four peers of a real overlay are
+// dead, and more than nine of ten targets of a scan. Peers are also called by others.
+const failedEach = 8
+
+// active returns the directions in which a host did more than refuse.
+func active(p Peer, m Marks) Peer { return p & peerDirs &^ Peer(m) }
+
+// Probing returns how much an owned host probes, 0 if it does not, or if the view was made from
+// links.
+func (v *View) Probing(x Vertex) Probing {
+	if v.marks == nil {
+		return 0
+	}
+	failed, others := 0, 0
+	for i, p := range v.Of(x) {
+		switch m := v.Marks(x, i); {
+		case active(p, m) == Out, p&peerDirs == Out:
+			failed++
+		case p.Layer() != Ping: // whoever answers a ping has no part in anything
+			others++
+		}
+	}
+	switch {
+	case failed == 0 || failed < failedEach*others:
+		return 0
+	case failed < many:
+		return Prober
+	}
+	return Scanner
+}
+
+// WithoutProbes returns the view with the same vertices, but without probes, and without the
+// directions that carried nothing but refusals. probing has each vertex's [View.Probing], that of
+// foreign ones as their owners tell it.
+func (v *View) WithoutProbes(probing []Probing) *View {
+	const step = 1 << 12
+	each := func(f func(x Vertex)) {
+		inParallel((v.Len()+step-1)/step, func(i int) {
+			for x := i * step; x < min(v.Len(), (i+1)*step); x++ {
+				f(Vertex(x))
+			}
+		})
+	}
+	if v.marks == nil {
+		return v
+	}
+	rest := *v
+	rest.Start, rest.marks, rest.links = make([]uint32, v.Len()+1), nil, 0
+	each(func(x Vertex) {
+		for i, p := range v.Of(x) {
+			if remains(p, v.Marks(x, i), probing[x], probing[p.Vertex()]) != 0 {
+				rest.Start[x+1]++
+			}
+		}
+	})
+	for x := range v.Len() {
+		rest.Start[x+1] += rest.Start[x]
+	}
+	rest.Peers = huge.Make[Peer](int(rest.Start[v.Len()]))
+	each(func(x Vertex) {
+		row := rest.Of(x)[:0]
+		for i, p := range v.Of(x) {
+			if dirs := remains(p, v.Marks(x, i), probing[x], probing[p.Vertex()]); dirs != 0 {
+				row = append(row, p&^peerDirs|dirs)
+			}
+		}
+	})
+	for _, p := range rest.Peers {
+		rest.links += int(p >> forward & 1)
+	}
+	return &rest
+}
+
+// remains returns the directions between a host and its peer that are neither probes nor refusals.
+func remains(p Peer, m Marks, host, peer Probing) Peer {
+	dirs := active(p, m)
+	if dirs == Out && host != 0 || dirs == In && peer != 0 || m&briefOut != 0 && host == Scanner || m&briefIn != 0 && peer == Scanner {
+		return 0
+	}
+	return dirs
+}

@@ -1,0 +1,51 @@
+package graph
+
+import "github.com/flowhound/flowhound/internal/flow"
+
+// A collector that sees one direction only cannot tell a probe from a reply, and logs both. Such
+// contacts wait for the end of their slice, and count only if the customer has sent to that host.
+
+// maxWaiting bounds the contacts that wait: 110 MB. Beyond it they count as probes.
+const maxWaiting = 1 << 20
+
+// waiting is an unsolicited contact with the generation of its pseudonyms.
+type waiting struct {
+	flow.Contact
+	gen flow.Generation
+}
+
+// solicited reports whether the customer of an unsolicited contact has sent to the other host.
+func (g *Graph) solicited(c *flow.Contact) bool {
+	l := g.orient(c)
+	if g.locate(&l); !l.known {
+		return false
+	}
+	ps := &g.pairs[l.lo.Shard]
+	local, ok := ps.find(l.hash, l.refLo, l.refHi)
+	return ok && ps.entries[local].bits&^ps.entries[local].refused()&reversed(l.bits) != 0
+}
+
+// await lets a contact wait for the end of the slice.
+func (g *Graph) await(gen flow.Generation, c *flow.Contact) {
+	if len(g.waiting) == maxWaiting {
+		g.stats.Probes++
+		return
+	}
+	g.waiting = append(g.waiting, waiting{*c, gen})
+}
+
+// settle applies the waiting contacts whose customers have sent since, and drops the others.
+func (g *Graph) settle() {
+	var batch [1]lookup
+	for _, w := range g.waiting {
+		if !g.solicited(&w.Contact) {
+			g.stats.Probes++
+			continue
+		}
+		if !g.owned[w.Local.Shard] { // it was given away meanwhile
+			w.Contact = w.Flip()
+		}
+		g.applyGroup(w.gen, []flow.Contact{w.Contact}, batch[:0])
+	}
+	g.waiting = nil
+}
