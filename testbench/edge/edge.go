@@ -164,7 +164,8 @@ func (r *Result) WriteTable(w io.Writer) error {
 		return err
 	}
 	c := r.Config
-	_, err := fmt.Fprintf(w, "\n%d subscribers, %d h, sampling 1:%d, %.0f probes per address and day, %d customers who send %.0f probes a second.\n"+
+	_, err := fmt.Fprintf(w, "\n%d subscribers, %d h, sampling 1:%d, %.0f probes per address and day, scanning customers: %d, at %.0f probes a second.\n"+
+		"Two collectors write a row each for a connection, so their log is about twice as large without scanning too.\n"+
 		"Records per CPU second count collector and graph, without sockets, disk and epochs.\n%s\n",
 		c.Subscribers, c.Hours, max(1, c.Sampling), c.Probes, c.Scanning, c.ScanRate, r.Machine)
 	return err

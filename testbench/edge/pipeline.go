@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/input/udp"
+	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -32,6 +33,9 @@ type pipeline struct {
 	lengths []int
 
 	decoder   *decode.Decoder
+	customers *probe.Customers
+	early     *probe.Records
+	late      *probe.Contacts
 	filter    *filter.Filter
 	open      *contact.Connections
 	table     *contact.Table
@@ -52,6 +56,9 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 	p := &pipeline{
 		router: router, names: names, ended: make(chan struct{}),
 		decoder:   decode.New(decode.Config{PartMS: flow.PartMS}),
+		customers: probe.NewCustomers(prefixes, pseudonym.DefaultIPv6Prefix, nil),
+		early:     probe.NewRecords(c.Seed),
+		late:      probe.NewContacts(c.Seed),
 		filter:    filter.New(filter.Config{Slice: sliceMS * time.Millisecond, Host: names.Cut}),
 		open:      contact.NewConnections(1<<19, 24*time.Hour, sizes.Seed),
 		table:     contact.New(sizes),
@@ -96,7 +103,9 @@ func (p *pipeline) flush(ctx context.Context, nowMS int64) error {
 	f, written := p.publisher.Take(), make(chan struct{})
 	f.Generation, f.AtMS, f.Records = generation, nowMS, p.table.Records()
 	f.Waiting = append(f.Waiting, func(bool) { close(written) })
-	f.Contacts = p.table.Drain(slices.Grow(f.Contacts, p.table.Len()), p.names)
+	keep := p.late.Begin(p.customers, func(*flow.Addr) bool { return false })
+	f.Contacts = p.table.DrainSome(slices.Grow(f.Contacts, p.table.Len()), p.names, keep)
+	f.Contacts = p.late.End(f.Contacts, p.names)
 	p.publisher.Push(f)
 	select {
 	case <-written:
@@ -108,6 +117,7 @@ func (p *pipeline) flush(ctx context.Context, nowMS int64) error {
 // add filters the decoded records and adds them to the table.
 func (p *pipeline) add(nowMS int64) {
 	spans := []flow.Span{{Exporter: routerAddr, End: len(p.records)}}
+	p.records = p.early.Apply(p.customers, p.records, spans, nowMS)
 	p.records, p.slices = p.filter.Apply(p.records, spans, p.slices[:0], nowMS)
 	p.open.Mark(p.records)
 	for done := 0; done < len(p.records); {

@@ -1,0 +1,51 @@
+package edge
+
+import (
+	"strings"
+	"testing"
+)
+
+// Background scanning hides no botnet and makes no case, and with prefixes it costs little.
+func TestScanningChangesLittle(t *testing.T) {
+	c := DefaultConfig()
+	c.Subscribers, c.Hours, c.Share, c.Scanning, c.ScanRate = 1024, 2, .03, 1, 10
+	r, err := Measure(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var table strings.Builder
+	if err := r.WriteTable(&table); err != nil {
+		t.Fatal(err)
+	}
+	t.Log("\n" + table.String())
+	quiet := r.Rows[0]
+	if quiet.Infected < 20 || 10*quiet.Found < 9*quiet.Infected {
+		t.Fatalf("without scanning: found %d of %d", quiet.Found, quiet.Infected)
+	}
+	for _, x := range r.Rows[1:] {
+		if x.Records < 2*quiet.Records {
+			t.Errorf("%s: %d records, %d without scanning: want twice as many", x.Setup, x.Records, quiet.Records)
+		}
+		if 100*x.Found < 95*quiet.Found || x.VictimCases > 0 || x.Benign > quiet.Benign || !x.C2Kept {
+			t.Errorf("%s: got %+v, want 95 %% of %d found, no victims, no more benign customers, the C2 link", x.Setup, x, quiet.Found)
+		}
+	}
+	if x := r.Rows[1]; 10*x.GraphBytes > 11*quiet.GraphBytes || 10*x.LogBytes > 11*quiet.LogBytes {
+		t.Errorf("graph %d and log %d bytes, want at most a tenth more than %d and %d", x.GraphBytes, x.LogBytes, quiet.GraphBytes, quiet.LogBytes)
+	}
+}
+
+func TestValidate(t *testing.T) {
+	f := func(want string, change func(*Config)) {
+		t.Helper()
+		c := DefaultConfig()
+		change(&c)
+		if _, err := Measure(t.Context(), c); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+	f("0 subscribers", func(c *Config) { c.Subscribers = 0 })
+	f("25 hours", func(c *Config) { c.Hours = 25 })
+	f(`row "loud"`, func(c *Config) { c.Setups = []Setup{"loud"} })
+	f("probes per address and day: -1", func(c *Config) { c.Probes = -1 })
+}
