@@ -1,8 +1,10 @@
 package graph
 
 import (
+	"cmp"
 	"container/heap"
 	"encoding/binary"
+	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -11,9 +13,11 @@ import (
 // priority numbers (a bottom-k sample): whatever the order in which a set of
 // links arrives, the same ones stay.
 
-// cappedSource orders the links of a source that has reached the cap. It is
-// dropped when one of them expires, and built anew when the cap is reached
-// again.
+// cappedSource orders the links of a source that has reached the cap. Building it
+// takes a pass over all pairs, so it is kept until the source is down to half of
+// the cap. It has every live link of the source, and is cleaned lazily: a link that
+// expired stays until it comes to the top or is swept, and is there twice if it
+// came back meanwhile.
 type cappedSource struct {
 	links []cappedLink // a heap, the greatest priority first
 }
@@ -62,7 +66,7 @@ func (g *Graph) admit(l *lookup, dirs uint8) uint8 {
 		if g.hostEntry(source).out < g.cfg.MaxOutDegree {
 			continue
 		}
-		if c := g.cap(source); priority(&from.Pseudonym, &to.Pseudonym) >= c.links[0].priority {
+		if priority(&from.Pseudonym, &to.Pseudonym) >= g.top(g.cap(source), source).priority {
 			dirs &^= 1 << dir
 			g.stats.Drops[DegreeCap]++
 		}
@@ -98,22 +102,57 @@ func (g *Graph) cappedLink(r ref, dir int) cappedLink {
 	}
 }
 
-// trim puts a link that admit let in above the cap among its source's ordered
-// links, and takes out those of greatest priority until the cap holds.
+// nearCap reports whether a source has enough links to keep their order.
+func (g *Graph) nearCap(source ref) bool { return g.hostEntry(source).out > g.cfg.MaxOutDegree/2 }
+
+// stale reports whether a link of a source is gone. Another pair may have its place.
+func (g *Graph) stale(l cappedLink, source ref) bool {
+	p, dir := g.pairEntry(l.pair), int(l.dir)
+	return !p.live(dir) || p.source(dir) != source || g.cappedLink(l.pair, dir) != l
+}
+
+// top returns the live link of greatest priority, and leaves it at the top of the heap.
+func (g *Graph) top(c *cappedSource, source ref) cappedLink {
+	for g.stale(c.links[0], source) {
+		heap.Pop(c)
+	}
+	return c.links[0]
+}
+
+// sweep leaves each live link once, in descending order, which is a heap.
+func (g *Graph) sweep(c *cappedSource, source ref) {
+	c.links = slices.DeleteFunc(c.links, func(l cappedLink) bool { return g.stale(l, source) })
+	slices.SortFunc(c.links, func(a, b cappedLink) int {
+		if a.priority != b.priority {
+			return cmp.Compare(b.priority, a.priority)
+		}
+		return cmp.Compare(a.pair, b.pair)
+	})
+	c.links = slices.Compact(c.links)
+}
+
+// trim puts a link that admit let in among its source's ordered links, if there
+// are any, and takes out those of greatest priority until the cap holds.
 func (g *Graph) trim(r ref, dir int) {
 	source := g.pairEntry(r).source(dir)
-	if g.hostEntry(source).out <= g.cfg.MaxOutDegree {
+	if !g.nearCap(source) {
 		return
 	}
 	c := g.capped[source]
 	if c == nil {
-		panic("BUG: a source above the degree cap has no ordered links")
+		if g.hostEntry(source).out > g.cfg.MaxOutDegree {
+			panic("BUG: a source above the degree cap has no ordered links")
+		}
+		return
 	}
 	heap.Push(c, g.cappedLink(r, dir))
 	for g.hostEntry(source).out > g.cfg.MaxOutDegree {
-		victim := heap.Pop(c).(cappedLink)
+		victim := g.top(c, source)
+		heap.Pop(c)
 		g.unlink(victim.pair, int(victim.dir))
 		g.stats.Drops[DegreeCap]++
 	}
-	g.capped[source] = c // unlink took it for stale
+	if live := int(g.hostEntry(source).out); c.Len() > live+live/2 {
+		g.sweep(c, source)
+	}
 }

@@ -103,7 +103,7 @@ func (g *Graph) unlink(r ref, dir int) {
 	p.bits &^= 1 << dir
 	g.hostEntry(source).out--
 	g.stats.Links--
-	if len(g.capped) > 0 {
+	if len(g.capped) > 0 && !g.nearCap(source) {
 		delete(g.capped, source)
 	}
 	if p.bits&liveBits == 0 {
