@@ -1,7 +1,9 @@
 package detector
 
 import (
+	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,7 +16,10 @@ func TestMaxLinks(t *testing.T) {
 	full, dir := scenario(12), t.TempDir()
 	d := boot(t, full, t.TempDir(), testConfig())
 	settled(t, d)
-	links := d.newest.Load().View.Links()
+	links, whole := d.newest.Load().View.Links(), d.Status()
+	if whole.WindowIncomplete || whole.WindowLimited || d.Notice() != "" {
+		t.Errorf("without a bound: got %+v, notice %q, want a complete window", whole, d.Notice())
+	}
 	stop(t, d)
 
 	cfg := testConfig()
@@ -31,6 +36,13 @@ func TestMaxLinks(t *testing.T) {
 	settled(t, d)
 	if got := d.newest.Load().View.Links(); got == 0 || got > int(cfg.MaxLinks) {
 		t.Errorf("got %d links, want at most %d of %d", got, cfg.MaxLinks, links)
+	}
+	short := d.Status()
+	if !short.WindowIncomplete || !short.WindowLimited || short.WindowHeldSeconds == 0 || short.WindowHeldSeconds >= whole.WindowHeldSeconds {
+		t.Errorf("got %+v, want a limited window of less than %v s", short, whole.WindowHeldSeconds)
+	}
+	if want := fmt.Sprintf("holds %v of the window of %v", time.Duration(short.WindowHeldSeconds)*time.Second, cfg.Window); !strings.Contains(d.Notice(), want) {
+		t.Errorf("got the notice %q, want %q in it", d.Notice(), want)
 	}
 	dropped := map[string]float64{}
 	families, err := registry.Gather()

@@ -37,7 +37,10 @@ var (
 	descSkipped       = desc("log_skipped_messages_total", "Messages of the log without effect, by reason: missing ones were dropped before they were read, cut ones are a part of a flush only, other_keys those of a collector with another key file.", "reason")
 	descDrops         = desc("contact_drops_total", "Contacts or directions of contacts not in the graph, by reason.", "reason")
 	descCollectors    = desc("collectors", "Collectors that a slice waits for, and those left out until they catch up, by state.", "state")
-	descIncomplete    = desc("window_incomplete", "Whether the window lacks contacts that the log no longer held: 1 or 0.")
+	descIncomplete    = desc("window_incomplete", "Whether the window lacks contacts that the log no longer held, or links that the graph had no room for: 1 or 0.")
+	descLimited       = desc("window_limited", "Whether the window lacks links that the graph evicted or refused for want of room: 1 or 0.")
+	descWindow        = desc("window_seconds", "Configured length of the window.")
+	descWindowHeld    = desc("window_held_seconds", "Time that the graph spans: less than the window after the first start, and while the oldest slices are evicted.")
 	descHosts         = desc("hosts", "Hosts with at least one link in the window.")
 	descLinks         = desc("links", "Directed links in the window.")
 	descGraphBytes    = desc("graph_bytes", "Memory of the graph's store.")
@@ -143,6 +146,13 @@ func (m *metrics) collectState(out emitter, s *status) {
 		incomplete = 1
 	}
 	out.gauge(descIncomplete, incomplete)
+	limited := 0.0
+	if s.WindowLimited {
+		limited = 1
+	}
+	out.gauge(descLimited, limited)
+	out.gauge(descWindow, m.d.cfg.Window.Seconds())
+	out.gauge(descWindowHeld, s.WindowHeld.Seconds())
 	out.gauge(descHosts, float64(s.Graph.Hosts))
 	out.gauge(descLinks, float64(s.Graph.Links))
 	out.gauge(descGraphBytes, float64(s.Graph.Bytes))

@@ -38,6 +38,8 @@ type status struct {
 	Renamed          map[wire.Name]wire.Name
 	Said             uint64 // changes with the three
 	WindowIncomplete bool
+	WindowLimited    bool
+	WindowHeld       time.Duration
 	Waits            bool // for a Close that gives it shards
 }
 
@@ -47,6 +49,7 @@ func (d *Detector) refresh() {
 	s := &status{
 		Following: true, Start: d.start, At: m.At, Lag: d.status.Load().Lag, Closed: m.Closed,
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
+		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		Verdicts:   m.Verdicts,
 		Rules:      m.Rules,
 		Renamed:    m.Renamed.Now,
@@ -116,9 +119,28 @@ func (d *Detector) Ready() error {
 }
 
 // Notice returns what an operator should know although the detector works, "" if
-// there is nothing: which collectors' clocks are wrong.
+// there is nothing: which collectors' clocks are wrong, and that the window does not fit
+// into the memory.
 func (d *Detector) Notice() string {
-	names := d.status.Load().WrongClocks
+	s := d.status.Load()
+	notices := []string{clockNotice(s.WrongClocks), s.windowNotice(d.cfg.Window)}
+	return strings.Join(slices.DeleteFunc(notices, func(n string) bool { return n == "" }), "; ")
+}
+
+// windowNotice says what the graph lacks of the window for want of memory, "" for nothing.
+func (s *status) windowNotice(window time.Duration) string {
+	const advice = "raise the memory or detector.max_links, add a detector, or shorten the window"
+	switch {
+	case !s.WindowLimited:
+		return ""
+	case s.WindowHeld < window:
+		return fmt.Sprintf("the graph ran out of room and holds %v of the window of %v: %s", s.WindowHeld, window, advice)
+	}
+	return fmt.Sprintf("the graph ran out of room and refused links within the window of %v: %s", window, advice)
+}
+
+// clockNotice names the collectors whose clocks are wrong, "" for none.
+func clockNotice(names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
@@ -133,6 +155,7 @@ func (d *Detector) Status() api.Status {
 		Damping: d.cfg.Damping, Closed: s.Closed,
 		Hosts: s.Graph.Hosts, Links: s.Graph.Links, Contacts: s.Ingest.Contacts, Late: s.Ingest.Late,
 		Missing: s.Ingest.Missing, WindowIncomplete: s.WindowIncomplete,
+		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(),
 		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: len(s.Seeds),
 	}
 	if err != nil {

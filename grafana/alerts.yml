@@ -205,7 +205,7 @@ groups:
             switched off for good counts until the window has passed.
 
       - alert: FlowHoundWindowIncomplete
-        expr: flowhound_detector_window_incomplete > 0
+        expr: flowhound_detector_window_incomplete > 0 unless flowhound_detector_window_limited > 0
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -213,6 +213,19 @@ groups:
           runbook: >-
             After a rebuild this passes with the window. If it stays, log.max_bytes
             is too small for the traffic of a window.
+
+      - alert: FlowHoundWindowShort
+        # A window that still fills after the first start is not limited.
+        expr: flowhound_detector_window_held_seconds and flowhound_detector_window_limited > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The graph at {{ $labels.instance }} ran out of room, and its window spans {{ $value | humanizeDuration }}.
+          runbook: >-
+            The oldest slices were evicted or new links refused, so that slow botnets may be
+            missed. Set collector.customers, raise the memory or detector.max_links, add a
+            detector, or shorten the window. The alert ends when what was lost would have
+            left the window.
 
       - alert: FlowHoundGraphCapped
         expr: >-

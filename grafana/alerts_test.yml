@@ -187,3 +187,25 @@ tests:
       - alertname: FlowHoundLogDamaged
         eval_time: 70m
         exp_alerts: []
+
+  - name: a window that is cut short, one that fills, and one that the log did not hold
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_detector_window_held_seconds{job="flowhound", instance="short"}', values: '21600x70 86400x10'}
+      - {series: 'flowhound_detector_window_limited{job="flowhound", instance="short"}', values: '1x70 0x10'}
+      - {series: 'flowhound_detector_window_incomplete{job="flowhound", instance="short"}', values: '1x70 0x10'}
+      - {series: 'flowhound_detector_window_held_seconds{job="flowhound", instance="young"}', values: '0+60x80'}
+      - {series: 'flowhound_detector_window_limited{job="flowhound", instance="young"}', values: '0x80'}
+      - {series: 'flowhound_detector_window_incomplete{job="flowhound", instance="young"}', values: '0x80'}
+      - {series: 'flowhound_detector_window_held_seconds{job="flowhound", instance="rebuilt"}', values: '3600+60x80'}
+      - {series: 'flowhound_detector_window_limited{job="flowhound", instance="rebuilt"}', values: '0x80'}
+      - {series: 'flowhound_detector_window_incomplete{job="flowhound", instance="rebuilt"}', values: '1x70 0x10'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="FlowHoundWindowShort", instance="short"}', value: 1}
+          - {labels: '{alertname="FlowHoundWindowIncomplete", instance="rebuilt"}', value: 1}
+      - expr: ALERTS
+        eval_time: 75m
+        exp_samples: []

@@ -29,6 +29,7 @@ const (
 type header struct {
 	Whole flow.Slice      // when the window is complete
 	Log   json.RawMessage // of the machine that reads the log
+	extent
 }
 
 // Recover loads the newest snapshot. If there is none, the state begins with nothing
@@ -83,7 +84,7 @@ func (s *State) load(path string, last uint64) error {
 	if p.Log.At > last {
 		return fmt.Errorf("its position %d is after the end of the log, %d", p.Log.At, last)
 	}
-	p.Graph.Expire(s.oldest(p.Log.Closed)) // it may have been written with more memory
+	s.expire(&p, p.Log.Closed) // it may have been written with more memory
 	s.Part, s.saved = p, p.Log.Closed
 	return nil
 }
@@ -98,7 +99,7 @@ func (s *State) read(r io.Reader) (p Part, err error) {
 	if err := json.Unmarshal(b, &h); err != nil {
 		return p, fmt.Errorf("header: %w", err)
 	}
-	p = Part{ingest.New(g.Owned(), s.cfg.Log, s), g, h.Whole}
+	p = Part{Log: ingest.New(g.Owned(), s.cfg.Log, s), Graph: g, whole: h.Whole, extent: h.extent}
 	return p, p.Log.Restore(h.Log)
 }
 
@@ -119,7 +120,7 @@ func (s *State) save(closed flow.Slice) error {
 
 // write writes a graph with what belongs to it of the machine that reads the log.
 func (s *State) write(w io.Writer, log []byte, g *graph.Saver) error {
-	h, err := json.Marshal(header{s.whole, log})
+	h, err := json.Marshal(header{s.whole, log, s.extent})
 	if err != nil {
 		panic("BUG: header of a snapshot does not encode: " + err.Error())
 	}

@@ -76,6 +76,7 @@ func (s *State) joinLater() {
 		s.Log.Join(p.Log)
 		s.Graph.Join(p.Graph)
 		s.whole = max(s.whole, p.whole)
+		s.joinExtent(&p)
 	}
 }
 

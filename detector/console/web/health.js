@@ -27,6 +27,10 @@ const log = (c, spool) => spool
 const graph = (d) => ["Graph", `${plural(d.links, "link")} of ${plural(d.hosts, "host")}${d.window_incomplete ? ", a part of the window is missing" : ""}`,
   d.lag ? `${plural(d.lag, "message")} behind` : "has read all of the log", d.lag > 1000 || d.window_incomplete];
 
+// A window that still fills after the first start is no fault.
+const held = (d) => ["Window", `holds ${span(d.window_held_seconds)} of ${span(d.window_seconds)}`,
+  d.window_limited ? "links were dropped for want of memory" : d.window_held_seconds < d.window_seconds ? "still filling" : "", d.window_limited];
+
 const ranking = (d) => {
   if (!d.epoch) return ["Ranking", "the first slice has not ended yet", `every ${span(d.slice_seconds)}`, false];
   const took = Object.values(d.epoch.seconds).reduce((a, b) => a + b, 0);
@@ -55,7 +59,7 @@ function draw([status, exporters, found, { members }]) {
     next > Date.now() ? el("p", { class: "muted" }, `What routers export now shows in the cases at about ${clock(next)}.`) : null,
     el("ol", { class: "path" }, [
       ...(c ? [routers(exporters), collector(c), log(c, status.spool)] : []),
-      ...(d ? [graph(d), ranking(d), cases(found)] : []),
+      ...(d ? [graph(d), held(d), ranking(d), cases(found)] : []),
     ].map(stage)),
     d ? collectors(d) : null, ring(members),
     el("p", { class: "muted" }, `Version ${status.version}. For programs: `,
