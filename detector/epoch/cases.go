@@ -41,7 +41,7 @@ func (e *Epoch) CaseGroups() (groups []cases.Group, seeds []flow.Host) {
 func caseMembers(hosts []group.Member) cases.Members {
 	list := make(cases.Members, len(hosts))
 	for i, m := range hosts {
-		list[i] = cases.Member{Host: m.Host, Generation: m.Generation}
+		list[i] = cases.Member{Host: m.Host, Generation: m.Generation, Customer: m.Customer}
 	}
 	return list
 }

@@ -1,0 +1,120 @@
+package epoch
+
+import (
+	"bytes"
+	"encoding/gob"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// A detector alone and each member of a ring of 3 find the same customers in the group of
+// hosts 970 to 999, also if some members own no customer.
+func TestCustomers(t *testing.T) {
+	host := func(x graph.Vertex) flow.Host {
+		return flow.Host{Pseudonym: flow.Pseudonym{byte(x), byte(x >> 8), 7: byte(x * 31)}, Shard: flow.Shard(x * 13)}
+	}
+	f := func(want string, is func(graph.Vertex) bool) {
+		t.Helper()
+		var contacts []flow.Contact
+		v, customers := network(), map[flow.Host]bool{}
+		for x := range graph.Vertex(v.Len()) {
+			customers[host(x)] = is(x)
+			for y := range v.Out(x) {
+				c := flow.Contact{Local: host(x), Remote: host(y), Slice: 9, Bits: flow.BitOut, Port: 7871, Proto: 17, Out: flow.Counters{Flows: 2, Packets: 10, Bytes: 900}}
+				if is(x) {
+					c.Bits |= flow.BitCustomer
+				}
+				if is(y) {
+					c.Bits |= flow.BitRemoteCustomer
+				}
+				contacts = append(contacts, c, c.Flip())
+			}
+		}
+		for _, nodes := range []int{1, 3} {
+			for _, e := range computeRing(t, nodes, contacts) {
+				groups, _ := e.CaseGroups()
+				if len(groups) == 0 || groups[0].Hosts != 30 {
+					t.Fatalf("member %d of %d: got %v, want a group of 30 hosts", e.Ring.Self, nodes, e.Facts)
+				}
+				if got := groups[0].Breakdown(); got != want {
+					t.Errorf("member %d of %d: got %q, want %q", e.Ring.Self, nodes, got, want)
+				}
+				for _, m := range groups[0].Members {
+					if m.Customer != customers[m.Host] {
+						t.Errorf("member %d of %d, %q: host %v: customer is %v", e.Ring.Self, nodes, want, m.Host, m.Customer)
+					}
+				}
+			}
+		}
+	}
+	f("12 customers, 18 outside hosts", func(x graph.Vertex) bool { return x >= 50 && x < 982 })
+	f("1 customer, 29 outside hosts", func(x graph.Vertex) bool { return x == 999 })
+	f("0 customers, 30 outside hosts", func(x graph.Vertex) bool { return x == 100 })
+	f("", func(graph.Vertex) bool { return false })
+}
+
+// computeRing returns the epoch of each member of a ring.
+func computeRing(t *testing.T, nodes int, contacts []flow.Contact) []*Epoch {
+	t.Helper()
+	owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
+	for s := range owners {
+		owners[s], owned[s%nodes][s] = byte(s%nodes), true
+	}
+	epochs, at, done := make([]*Epoch, nodes), newTable(nodes), make(chan error, nodes)
+	for self := range nodes {
+		go func() {
+			g := graph.Of(owned[self], graph.DefaultConfig())
+			g.Apply(1, contacts)
+			r := Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)}
+			var err error
+			epochs[self], err = Compute(Window{View: g.Freeze(), Ring: r}, DefaultConfig(), time.Now)
+			done <- err
+		}()
+	}
+	for range nodes {
+		if err := <-done; err != nil {
+			t.Fatal(err)
+		}
+	}
+	return epochs
+}
+
+// A member of the previous release reads the new payload. With its own payload, nothing is counted.
+func TestCustomersWithOlderMember(t *testing.T) {
+	type older struct {
+		Suspects      []Suspect
+		LeftOut, Most int
+	}
+	send := func(from, to any) {
+		t.Helper()
+		var b bytes.Buffer
+		if err := errors.Join(gob.NewEncoder(&b).Encode(from), gob.NewDecoder(&b).Decode(to)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	now := named{LeftOut: 2, Most: 5, Customers: &ownCustomers{Any: true, ByGroup: []placeSet{{1}}}}
+	var fromNow older
+	var fromOlder named
+	send(now, &fromNow)
+	send(older{LeftOut: 3, Most: 5}, &fromOlder)
+	if fromNow.LeftOut != 2 || fromNow.Most != 5 || fromOlder.LeftOut != 3 {
+		t.Errorf("got %+v and %+v", fromNow, fromOlder)
+	}
+	e, err := Compute(Window{View: network()}, DefaultConfig(), time.Now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := func(want string, all ...named) {
+		t.Helper()
+		if e.countCustomers(all); e.Facts[0].Breakdown() != want {
+			t.Errorf("%d members: got %q, want %q", len(all), e.Facts[0].Breakdown(), want)
+		}
+	}
+	f("", now, fromOlder)
+	f("1 customer, 29 outside hosts", now)
+}
