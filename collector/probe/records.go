@@ -73,7 +73,7 @@ func (f *Records) judgeTCP(r *flow.Record, inbound bool) Reason {
 			f.scanners.note(outside, customer)
 		}
 		return Reset
-	case flags&flow.TCPSyn == 0 || r.Bytes > briefBytes*uint64(max(1, r.Sampling)):
+	case flags&flow.TCPSyn == 0:
 		return kept
 	}
 	_, fromServer := r.Service()
@@ -85,7 +85,7 @@ func (f *Records) judgeTCP(r *flow.Record, inbound bool) Reason {
 	case bare:
 		f.scanners.note(outside, customer)
 		return SYN
-	case f.scanners.has(outside):
+	case r.Bytes <= briefBytes*uint64(max(1, r.Sampling)) && f.scanners.has(outside):
 		return Banner
 	}
 	return kept
