@@ -38,6 +38,7 @@ func TestApplyWhileFreezing(t *testing.T) {
 // A host's habits follow from its links: one with 1 MB on a high port, and 100 that it
 // called without an answer, or to send mail.
 func TestHabits(t *testing.T) {
+	customers := map[flow.Host]bool{}
 	rng := rand.New(rand.NewPCG(7, 1))
 	host := func(x int) flow.Host {
 		return flow.Host{Pseudonym: flow.Pseudonym{byte(x >> 8), byte(x)}, Shard: flow.Shard(x * 7)}
@@ -52,6 +53,9 @@ func TestHabits(t *testing.T) {
 			switch client % 4 {
 			case 0:
 				c.Bits = flow.BitOut
+			case 3:
+				c.Bits |= flow.BitCustomer
+				customers[c.Local] = true
 			case 1:
 				c.Port = []uint16{25, 465, 587}[rng.IntN(3)]
 			case 2:
@@ -80,7 +84,7 @@ func TestHabits(t *testing.T) {
 				mail++
 			}
 		}
-		for h, want := range [habits]bool{bulk, unanswered >= 100, mail >= 100} {
+		for h, want := range [habits]bool{bulk, unanswered >= 100, mail >= 100, customers[v.Host(x)]} {
 			if want {
 				have[h]++
 			}

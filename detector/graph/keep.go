@@ -17,7 +17,7 @@ func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 			for i, p := range v.Of(x) {
 				if dirs := keep(x, p) & p & peerDirs; dirs != 0 {
 					rows.Peers = append(rows.Peers, p&^peerDirs|dirs)
-					kept.marks = append(kept.marks, v.Marks(x, i))
+					kept.marks = append(kept.marks, v.marksOf(x, i))
 					kept.links += int(dirs >> forward & 1)
 				}
 			}

@@ -2,15 +2,15 @@ package graph
 
 import "slices"
 
-// Marks say what in the links between a row's host and a peer looks like a port scan.
-type Marks uint8
+// A mark says what in the links between a row's host and a peer looks like a port scan.
+type mark uint8
 
-// Bits of Marks. The lower two are directions, as in a [Peer].
+// Bits of a mark. The lower two are directions, as in a [Peer].
 const (
-	refusesOut Marks = 1 << iota // the host sent nothing but TCP resets or ICMP errors
-	refusesIn                    // the peer did
-	briefOut                     // the host called, and little was said
-	briefIn                      // the peer did
+	refusesOut mark = 1 << iota // the host sent nothing but TCP resets or ICMP errors
+	refusesIn                   // the peer did
+	briefOut                    // the host called, and little was said
+	briefIn                     // the peer did
 )
 
 // briefBytes is what a flow of a banner grab or a failed login carries at most, on average.
@@ -22,9 +22,9 @@ const marksShift = servesShift - 4
 
 // marks returns the marks of a pair as lo sees them. UDP on unassigned ports is never brief: that is
 // how peers of an overlay talk.
-func (p *pair) marks() Marks {
+func (p *pair) marks() mark {
 	const udp = 17
-	m := Marks(p.refused())
+	m := mark(p.refused())
 	flows, bytes := p.unpack()
 	switch {
 	case flows == 0 || bytes > briefBytes*uint64(flows) || p.proto == udp && LayerOf(udp, p.port) == Open:
@@ -35,14 +35,14 @@ func (p *pair) marks() Marks {
 	return m | briefOut
 }
 
-// Reversed returns the marks as the peer sees them.
-func (m Marks) Reversed() Marks {
+// reversed returns the marks as the peer sees them.
+func (m mark) reversed() mark {
 	const out = refusesOut | briefOut
 	return m&out<<1 | m>>1&out
 }
 
-// Marks returns the marks of the peer at place i in the row of x.
-func (v *View) Marks(x Vertex, i int) Marks {
+// marksOf returns the marks of the peer at place i in the row of x.
+func (v *View) marksOf(x Vertex, i int) mark {
 	if v.marks == nil {
 		return 0
 	}
@@ -61,15 +61,15 @@ func takeMarks(dealt []uint64) (marked []uint64) {
 	return marked
 }
 
-// mark enters what takeMarks returned, once the rows are filled. Row hi, which another goroutine
+// putMarks enters what takeMarks returned, once the rows are filled. Row hi, which another goroutine
 // fills, begins at place end.
-func (r *Rows) mark(marks []Marks, marked []uint64, hi Vertex, end uint32) {
+func (r *Rows) putMarks(marks []mark, marked []uint64, hi Vertex, end uint32) {
 	for _, d := range marked {
 		x, rowEnd := Vertex(d>>32)&(maxVertices-1), end
 		if x+1 < hi {
 			rowEnd = r.Start[x+1]
 		}
 		i, _ := slices.BinarySearch(r.Peers[r.Start[x]:rowEnd], Peer(d))
-		marks[int(r.Start[x])+i] = Marks(d >> marksShift)
+		marks[int(r.Start[x])+i] = mark(d >> marksShift)
 	}
 }

@@ -20,7 +20,7 @@ const (
 const failedEach = 8
 
 // active returns the directions in which a host did more than refuse.
-func active(p Peer, m Marks) Peer { return p & peerDirs &^ Peer(m) }
+func active(p Peer, m mark) Peer { return p & peerDirs &^ Peer(m) }
 
 // Probing returns how much an owned host probes, 0 if it does not, or if the view was made from
 // links.
@@ -30,7 +30,7 @@ func (v *View) Probing(x Vertex) Probing {
 	}
 	failed, others := 0, 0
 	for i, p := range v.Of(x) {
-		switch m := v.Marks(x, i); {
+		switch m := v.marksOf(x, i); {
 		case active(p, m) == Out, p&peerDirs == Out:
 			failed++
 		case p.Layer() != Ping: // whoever answers a ping has no part in anything
@@ -65,7 +65,7 @@ func (v *View) WithoutProbes(probing []Probing) *View {
 	rest.Start, rest.marks, rest.links = make([]uint32, v.Len()+1), nil, 0
 	each(func(x Vertex) {
 		for i, p := range v.Of(x) {
-			if remains(p, v.Marks(x, i), probing[x], probing[p.Vertex()]) != 0 {
+			if remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()]) != 0 {
 				rest.Start[x+1]++
 			}
 		}
@@ -77,7 +77,7 @@ func (v *View) WithoutProbes(probing []Probing) *View {
 	each(func(x Vertex) {
 		row := rest.Of(x)[:0]
 		for i, p := range v.Of(x) {
-			if dirs := remains(p, v.Marks(x, i), probing[x], probing[p.Vertex()]); dirs != 0 {
+			if dirs := remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()]); dirs != 0 {
 				row = append(row, p&^peerDirs|dirs)
 			}
 		}
@@ -89,7 +89,7 @@ func (v *View) WithoutProbes(probing []Probing) *View {
 }
 
 // remains returns the directions between a host and its peer that are neither probes nor refusals.
-func remains(p Peer, m Marks, host, peer Probing) Peer {
+func remains(p Peer, m mark, host, peer Probing) Peer {
 	dirs := active(p, m)
 	if dirs == Out && host != 0 || dirs == In && peer != 0 || m&briefOut != 0 && host == Scanner || m&briefIn != 0 && peer == Scanner {
 		return 0

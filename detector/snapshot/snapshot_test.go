@@ -27,7 +27,7 @@ func contacts(rng *rand.Rand, n, count int, first flow.Slice) (cs []flow.Contact
 	for range count {
 		cs = append(cs, flow.Contact{
 			Local: host(rng.IntN(n)), Remote: host(rng.IntN(n)), Slice: first + flow.Slice(rng.IntN(5)),
-			Bits: uint8(1 + rng.IntN(7)), Port: uint16(rng.Uint32()), Proto: 17, FirstMS: 300_000*int64(first) + rng.Int64N(1_500_000),
+			Bits: uint8(1+rng.IntN(7)) | uint8(rng.IntN(4))*flow.BitCustomer, In: flow.Counters{Flows: 1, Packets: 9}, Port: uint16(rng.Uint32()), Proto: 17, FirstMS: 300_000*int64(first) + rng.Int64N(1_500_000),
 			Out: flow.Counters{Flows: rng.Uint32(), Bytes: rng.Uint64N(1 << 41)},
 		})
 	}
@@ -55,8 +55,9 @@ func write(t testing.TB, header []byte, g *graph.Graph) []byte {
 func describe(g *graph.Graph) string {
 	var b strings.Builder
 	v := g.Freeze()
+	active := v.WithoutProbes(make([]graph.Probing, v.Len())) // shows who refused
 	for x := range graph.Vertex(v.Len()) {
-		fmt.Fprintln(&b, v.Host(x), v.Generation(x), slices.Collect(v.In(x)))
+		fmt.Fprintln(&b, v.Host(x), v.Generation(x), slices.Collect(v.In(x)), v.Has(x, graph.Customer), active.Of(x))
 		for y := range v.Out(x) {
 			l, _ := v.Link(x, y)
 			fmt.Fprintln(&b, y, l)

@@ -1,0 +1,117 @@
+package epoch
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Hosts of scannedEdge: customers, the first of them infected, then outside bots, then scanners.
+const edgeCustomers, edgeInfected, edgeBots, edgeScanners = 600, 30, 80, 400
+
+func edgeHost(x int) flow.Host {
+	return flow.Host{Pseudonym: flow.Pseudonym{byte(x * 131), byte(x), byte(x >> 8)}, Shard: flow.Shard(x * 13)}
+}
+
+// scannedEdge returns the contacts of an edge without a probe filter: a botnet, web traffic, and
+// scanners that are ignored, refused, or let in.
+func scannedEdge() (contacts []flow.Contact) {
+	const answered = flow.BitOut | flow.BitIn | flow.BitAnswered
+	rng := rand.New(rand.NewPCG(5, 5))
+	add := func(from, to int, bits, proto, flags uint8, port uint16, bytes uint64) {
+		c := flow.Contact{Local: edgeHost(from), Remote: edgeHost(to), Slice: 9, Bits: bits, Proto: proto, Flags: flags, Port: port, Out: flow.Counters{Flows: 1, Bytes: bytes}}
+		if bits&flow.BitIn != 0 {
+			c.In = c.Out
+		}
+		contacts = append(contacts, c, c.Flip())
+	}
+	for x := range edgeCustomers {
+		for range 20 {
+			add(x, 2000+rng.IntN(5000), answered, 6, flow.TCPSyn|flow.TCPAck, 443, 9000)
+			if x < edgeInfected {
+				add(x, edgeCustomers+rng.IntN(edgeBots), answered, 17, 0, 16464, 300)
+			}
+		}
+	}
+	for s := range edgeScanners {
+		scanner := edgeCustomers + edgeBots + s
+		for _, x := range rng.Perm(edgeCustomers)[:[]int{10, 400}[s%2]] {
+			switch {
+			case x%20 == 0 && s%2 == 1:
+				add(scanner, x, answered, 6, flow.TCPSyn|flow.TCPAck|flow.TCPPsh, 7547, 700)
+			case x%5 == 1:
+				add(scanner, x, flow.BitOut|flow.BitIn, 6, flow.TCPSyn|flow.TCPRst, 7547, 40)
+			default:
+				add(scanner, x, flow.BitOut, 6, flow.TCPSyn, 7547, 40)
+			}
+		}
+	}
+	return contacts
+}
+
+// Probes hide no botnet and make no group, alone or in a ring of three.
+func TestProbesHideNothing(t *testing.T) {
+	contacts := scannedEdge()
+	compute := func(owned flow.ShardSet, r Ring) *Epoch {
+		g := graph.Of(owned, graph.DefaultConfig())
+		g.Apply(1, contacts)
+		e, err := Compute(Window{View: g.Freeze(), Ring: r}, DefaultConfig(), time.Now)
+		if err != nil {
+			panic(err) // the other members would wait for ever
+		}
+		return e
+	}
+	alone := compute(flow.AllShards(), Ring{})
+	for x := range edgeCustomers + edgeBots + edgeScanners {
+		v, ok := alone.View.Find(edgeHost(x))
+		suspect, bot := ok && alone.Score(v) > 0, x >= edgeCustomers && x < edgeCustomers+edgeBots
+		if !bot && suspect != (x < edgeInfected) {
+			t.Errorf("host %d: suspect is %v", x, suspect)
+		}
+	}
+	const nodes = 3
+	owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
+	for s := range owners {
+		owners[s], owned[s%nodes][s] = byte(s%nodes), true
+	}
+	at, done := newTable(nodes), make(chan *Epoch)
+	for self := range nodes {
+		go func() {
+			done <- compute(owned[self], Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)})
+		}()
+	}
+	for range nodes {
+		e := <-done
+		if len(e.Groups) != 1 || len(alone.Groups) != 1 || e.Groups[0].Gain != alone.Groups[0].Gain {
+			t.Errorf("member %d has %d groups, a detector alone %d: want one with the same gain", e.Ring.Self, len(e.Groups), len(alone.Groups))
+		}
+	}
+}
+
+// A scanner that sweeps on a timer is no fan. A bot that retries a list of dead C2 servers is one.
+func TestSweepIsNoFan(t *testing.T) {
+	f := func(name string, targets int, bits uint8, want int) {
+		t.Helper()
+		g := graph.New(graph.DefaultConfig())
+		for s := range 24 {
+			for x := range targets {
+				at := int64(s)*3_600_000 + int64(x)*1000 + 1e12
+				g.Apply(1, []flow.Contact{{Local: edgeHost(0), Remote: edgeHost(1 + x), Slice: flow.Slice(100 + s), FirstMS: at, LastMS: at,
+					Bits: bits, Proto: 6, Flags: flow.TCPSyn, Port: 23, Out: flow.Counters{Flows: 1, Packets: 5, Bytes: 200}}})
+			}
+			g.Expire(0)
+		}
+		var w Window
+		w.View, w.Chains = g.FreezeChains()
+		if e, err := Compute(w, DefaultConfig(), time.Now); err != nil || len(e.Groups) != want {
+			t.Errorf("%s: got %d groups and error %v, want %d", name, len(e.Groups), err, want)
+		}
+	}
+	f("dead C2 servers", 30, flow.BitOut, 1)
+	f("a sweep", 300, flow.BitOut, 0)
+	f("an outside host at customers' open ports", 30, flow.BitOut|flow.BitIn|flow.BitAnswered|flow.BitRemoteCustomer, 0)
+}
