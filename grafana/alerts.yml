@@ -96,6 +96,20 @@ groups:
             without addresses: export source and destination address. Anything
             else for long: keep a capture (tcpdump -w) and try `flowhound decode`.
 
+      - alert: FlowHoundRecordsWithoutCustomer
+        # Nothing is counted while collector.customers is empty.
+        expr: >-
+          sum by (job, instance) (rate(flowhound_collector_records_without_customer_total[10m]))
+          / sum by (job, instance) (rate(flowhound_collector_records_total[10m])) > 0.2
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the flow records at {{ $labels.instance }} have no customer at either end."
+          runbook: >-
+            collector.customers is wrong or incomplete, or the routers export transit
+            traffic. Probes to a missing prefix fill the graph, and its subscribers count
+            as outside hosts. `flowhound customers` proposes prefixes to compare.
+
       - alert: FlowHoundUnknownExporter
         expr: sum by (job, instance) (rate(flowhound_collector_datagrams_dropped_total{reason="exporter"}[15m])) > 0
         for: 30m

@@ -31,6 +31,31 @@ func TestAlerts(t *testing.T) {
 	n.check()
 }
 
+// Prefixes that miss the subscribers raise an alert, and the right ones do not.
+func TestRecordsWithoutCustomer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs two appliances, about 10 s")
+	}
+	peer.Need(t, "promtool")
+	const config = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, customers: [%s]}\n"
+	s := newScrapes(t, map[string]*appliance{
+		"right": startAppliance(t, "run", fmt.Sprintf(config, "10.0.0.0/16")),
+		"wrong": startAppliance(t, "run", fmt.Sprintf(config, "10.1.0.0/16")),
+	})
+	for _, a := range s.targets {
+		a.await(t, "flowhound_collector_customer_prefixes", 0)
+	}
+	s.take(10)
+	for _, a := range s.targets {
+		newRouter(t, "127.0.0.1", a).export(clients(200))
+		a.await(t, "flowhound_detector_hosts", 0)
+	}
+	s.take(1)
+	s.goOn(70)
+	s.want(`group by (instance) (ALERTS{alertname="FlowHoundRecordsWithoutCustomer", alertstate="firing"})`, 1, `instance="wrong"`)
+	s.check()
+}
+
 // network is three appliances on one log: good is a whole one, pop collects for
 // it, and bad has whatever can go wrong within seconds.
 type network struct {

@@ -209,3 +209,20 @@ tests:
       - expr: ALERTS
         eval_time: 75m
         exp_samples: []
+
+  - name: records without a customer, above and below a fifth, and no records at all
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_records_total{job="flowhound", instance="a"}', values: '0+100x90'}
+      - {series: 'flowhound_collector_records_without_customer_total{job="flowhound", instance="a"}', values: '0+21x70 1470x20'}
+      - {series: 'flowhound_collector_records_total{job="flowhound", instance="b"}', values: '0+100x90'}
+      - {series: 'flowhound_collector_records_without_customer_total{job="flowhound", instance="b"}', values: '0+19x90'}
+      - {series: 'flowhound_collector_records_total{job="flowhound", instance="c"}', values: '0x90'}
+      - {series: 'flowhound_collector_records_without_customer_total{job="flowhound", instance="c"}', values: '0x90'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: [{labels: '{alertname="FlowHoundRecordsWithoutCustomer", instance="a"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 85m
+        exp_samples: []
