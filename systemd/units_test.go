@@ -194,13 +194,13 @@ func TestExampleConfiguration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := strings.NewReplacer("exporters: []", "exporters:", "  #  - {", "    - {", "  # seeds:", "  seeds:", "  #   honeypot:", "    honeypot:").Replace(string(data))
+	text := strings.NewReplacer("exporters: []", "exporters:", "  #  - {", "    - {", "  # customers:", "  customers:", "  # seeds:", "  seeds:", "  #   honeypot:", "    honeypot:").Replace(string(data))
 	file := filepath.Join(t.TempDir(), "f.yaml")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	out, err := exec.Command(bin, "check", file).CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "edge-fra1") || !strings.Contains(string(out), "honeypot: /etc/flowhound/honeypot.txt") {
+	if err != nil || !strings.Contains(string(out), "edge-fra1") || !strings.Contains(string(out), "100.64.0.0/10") || !strings.Contains(string(out), "honeypot: /etc/flowhound/honeypot.txt") {
 		t.Errorf("flowhound check of the examples: %v\n%s", err, out)
 	}
 }

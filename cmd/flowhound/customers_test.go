@@ -59,6 +59,13 @@ collector:
 	if !ok || out != want || !strings.Contains(said, "1 of 81 links have no addresses") {
 		t.Errorf("got\n%s%s, want\n%s", out, said, want)
 	}
+	pasted := filepath.Join(t.TempDir(), "flowhound.yaml")
+	if err := os.WriteFile(pasted, []byte(out), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, said, ok := typed(t, "", "check", pasted); !ok || !strings.Contains(out, "2001:db8:5::/48") {
+		t.Errorf("check of the proposal: got %s%s", out, said)
+	}
 	text, _ := os.ReadFile(audit)
 	if chain, err := pseudonym.VerifyAudit(audit); err != nil || chain.Lines != 1 || !strings.Contains(string(text), "80 links") || strings.Contains(string(text), "100.64") {
 		t.Errorf("audit file: got %s, %v, want one line without an address", text, err)
