@@ -112,14 +112,14 @@ func TestProposeForAScannedEdge(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, sampling := range []int{1, 100} {
-		edge, flows, links := traffic.DefaultEdge(), newFlowGraph(), cover.New()
+		edge, flows, links := traffic.DefaultEdge(), newFlowGraph(newFileProbes(nil, nil)), cover.New()
 		edge.Sampling = sampling
 		for _, list := range edge.Steps(n.AtEdge(), traffic.Span{FromMS: traffic.DayMS, ToMS: traffic.DayMS + 300_000}) {
 			if len(list) > 0 {
 				flows.take(&records{list: list, ends: []int{len(list)}})
 			}
 		}
-		addGraphLinks(links, flows.freeze(nil))
+		addGraphLinks(links, flows.freeze())
 		// The 1,000 subscribers have consecutive addresses.
 		if p := links.Propose(); len(p.Prefixes) != 1 || p.Prefixes[0].Prefix.String() != "100.64.0.0/22" || p.Covered != 1 {
 			t.Errorf("1:%d: got %+v, want all links covered by 100.64.0.0/22", sampling, p)
