@@ -56,8 +56,8 @@ func TestMaxLinks(t *testing.T) {
 			}
 		}
 	}
-	if len(dropped) != 10 || dropped["link_limit"] == 0 {
-		t.Errorf("got drops %v, want some as link_limit, of 10 reasons", dropped)
+	if len(dropped) != 11 || dropped["link_limit"] == 0 {
+		t.Errorf("got drops %v, want some as link_limit, of 11 reasons", dropped)
 	}
 	for reason, n := range dropped {
 		if reason != "link_limit" && reason != "self_link" && n > 0 {
