@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/again"
+	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -33,25 +34,29 @@ type Appliance struct {
 }
 
 // StartAppliance starts an appliance, which log tells about. Nobody waits five minutes for
-// a result here: it has slices and flushes of these lengths.
-func StartAppliance(ctx context.Context, log io.Writer, slice, flush time.Duration) (*Appliance, error) {
+// a result here: it has slices and flushes of these lengths. Customers are its
+// collector.customers.
+func StartAppliance(ctx context.Context, log io.Writer, slice, flush time.Duration, customers ...netip.Prefix) (*Appliance, error) {
 	dir, err := os.MkdirTemp("", "flowhound-demo-")
 	if err != nil {
 		return nil, err
 	}
 	a := &Appliance{slice: slice, StateDir: dir, end: func() error { return nil }}
-	if err := a.start(ctx, log, flush); err != nil {
+	if err := a.start(ctx, log, flush, customers); err != nil {
 		return nil, errors.Join(err, a.Stop())
 	}
 	return a, nil
 }
 
-func (a *Appliance) start(ctx context.Context, log io.Writer, flush time.Duration) (err error) {
+func (a *Appliance) start(ctx context.Context, log io.Writer, flush time.Duration, customers []netip.Prefix) (err error) {
 	cfg := app.DefaultConfig()
 	cfg.StateDir = a.StateDir
 	cfg.Slice, cfg.Window = a.slice, 10*time.Hour // some look around for long
 	cfg.Collector.Flush, cfg.Collector.Grace = flush, flush
 	cfg.HTTP.Listen, cfg.Collector.Listen = "127.0.0.1:0", []string{"127.0.0.1:0"}
+	for _, p := range customers {
+		cfg.Collector.Customers = append(cfg.Collector.Customers, config.Prefix{Prefix: p})
+	}
 	cfg.Logging.Level = app.Quiet
 	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging)}); err != nil {
 		return err

@@ -59,6 +59,11 @@ type DemoConfig struct {
 	Botnet botnet.Family // default Kademlia
 	Seed   uint64        // of the network, default 1
 	View   View          // default Full
+	// Around is the scanning and web traffic around the network. The default is a part of a real
+	// day's, which would take many minutes to send.
+	Around traffic.Edge
+	// NoPrefixes leaves collector.customers empty.
+	NoPrefixes bool
 	// Progress takes the progress bar, or lines if it is no terminal.
 	Progress io.Writer
 }
@@ -74,7 +79,8 @@ const (
 
 // DefaultDemoConfig returns the demonstration that `flowhound demo` shows.
 func DefaultDemoConfig() DemoConfig {
-	return DemoConfig{Hosts: 323_000, Share: .01, Botnet: botnet.Kademlia, Seed: 1, View: Full, Progress: io.Discard}
+	return DemoConfig{Hosts: 323_000, Share: .01, Botnet: botnet.Kademlia, Seed: 1, View: Full, Progress: io.Discard,
+		Around: traffic.Edge{Probes: 300, Scanning: 1, ScanRate: 1, Web: 100}}
 }
 
 // DemoResult is what a demonstration found.
@@ -89,6 +95,8 @@ type DemoResult struct {
 	TPR     float64 `json:"tpr"`     // share of the bots that are suspects
 	FPR     float64 `json:"fpr"`     // share of the other hosts that are suspects
 	Seconds float64 `json:"seconds"`
+	// Around is the scanning and web traffic that was sent too. Hosts and Links count without it.
+	Around traffic.Edge `json:"around"`
 	// EdgeShare is the share of the links between bots that an ISP's edge sees, in either view.
 	EdgeShare float64 `json:"edge_share"`
 	// Found says that nine of ten bots or more are suspects, and that the first
@@ -122,22 +130,25 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := StartAppliance(ctx, c.Progress, 5*time.Second, 500*time.Millisecond)
+	begun := time.Now()
+	n, err := traffic.Generate(network, c.Seed)
+	if err != nil {
+		return nil, err
+	}
+	customers := n.Prefixes()
+	if c.NoPrefixes {
+		customers = nil
+	}
+	a, err := StartAppliance(ctx, c.Progress, 5*time.Second, 500*time.Millisecond, customers...)
 	if err != nil {
 		return nil, err
 	}
 	_, _ = fmt.Fprintf(c.Progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.NetFlow, a.HTTPAddress())
-	d := &Demo{DemoResult{View: c.View}, a}
-	begun := time.Now()
-	n, err := traffic.Generate(network, c.Seed)
-	if err == nil {
-		d.EdgeShare = edgeShare(n)
-		if c.View == Edge {
-			n = edge(n)
-		}
-		err = d.play(ctx, c, n, a)
+	d := &Demo{DemoResult{View: c.View, Around: c.Around, EdgeShare: edgeShare(n)}, a}
+	if c.View == Edge {
+		n = n.AtEdge()
 	}
-	if err != nil {
+	if err := d.play(ctx, c, n, a); err != nil {
 		return nil, errors.Join(err, a.Stop())
 	}
 	d.judge(n, a)
@@ -145,16 +156,7 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	return d, nil
 }
 
-// edge returns the part of a network in which a subscriber is one of the two hosts.
-func edge(n *traffic.Network) *traffic.Network {
-	part := *n
-	part.Calls = slices.DeleteFunc(slices.Clone(n.Calls), func(c traffic.Call) bool {
-		return !n.Subscriber(c.Client) && !n.Subscriber(c.Server)
-	})
-	return &part
-}
-
-// edgeShare returns the share of the calls between bots that [edge] keeps.
+// edgeShare returns the share of the calls between bots that an edge sees.
 func edgeShare(n *traffic.Network) float64 {
 	bots := make([]bool, n.Config.Hosts)
 	for _, b := range n.Bots {
@@ -187,6 +189,9 @@ func (c DemoConfig) Validate() error {
 	if !(c.Share > 0 && c.Share <= 0.5) {
 		return fmt.Errorf("%v of the hosts as bots: want more than 0 and at most 0.5", c.Share)
 	}
+	if err := c.Around.Validate(); err != nil {
+		return err
+	}
 	_, err := c.network()
 	return err
 }
@@ -213,8 +218,14 @@ func (r *DemoResult) play(ctx context.Context, c DemoConfig, n *traffic.Network,
 	}
 	defer func() { _ = t.close() }() // everything was sent by then
 	missing := uint64(0)             // records that are taken for lost
-	bar := NewProgress(c.Progress, "sending NetFlow v5, v9 and IPFIX", uint64(n.NumRecords()), "flows")
-	err = t.send(ctx, n, func(sent uint64) error {
+	day, total := c.Around.Records(n, traffic.Span{ToMS: traffic.DayMS}), uint64(0)
+	for range day {
+		if total++; total%(1<<16) == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	bar := NewProgress(c.Progress, "sending NetFlow v5, v9 and IPFIX", total, "flows")
+	err = t.sendRecords(ctx, day, func(sent uint64) error {
 		bar.At(sent)
 		// Nothing for a while means that packets were lost: go on without.
 		want := sent - min(sent, demoAhead+missing)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/netip"
 	"time"
 
@@ -60,10 +61,15 @@ func (t *transmission) close() error {
 // send plays the network once in real time: a flow ends when it is sent. After
 // every batch of records it calls pause, which may wait for the receiver.
 func (t *transmission) send(ctx context.Context, n *traffic.Network, pause func(sent uint64) error) error {
-	const batch = 500
 	// Only the durations of the records are used.
 	span := traffic.Span{FromMS: 0, ToMS: int64(time.Hour / time.Millisecond)}
-	for r := range n.Records(span) {
+	return t.sendRecords(ctx, n.Records(span), pause)
+}
+
+// sendRecords is send for any records.
+func (t *transmission) sendRecords(ctx context.Context, records iter.Seq[flow.Record], pause func(sent uint64) error) error {
+	const batch = 500
+	for r := range records {
 		duration := r.EndMS - r.StartMS
 		r.EndMS = time.Now().UnixMilli()
 		r.StartMS = r.EndMS - duration

@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
 func newDemoCommand() *cobra.Command {
@@ -25,6 +26,9 @@ func newDemoCommand() *cobra.Command {
 temporary directory, hides a Kademlia botnet on 1 % of an ISP's hosts, sends the
 traffic to it as NetFlow v5, v9 and IPFIX packets over UDP, waits for the epoch and
 lists the cases as flowhound cases does, then the truth.
+
+The traffic has background scanning, a customer who scans, and web traffic, at a dose
+that takes under a minute to send. A real day is --probes 6600 --web 2000.
 
 Exit status 0 means found: at least 90 % of the bots are in cases, and the first case
 is theirs. File sharers make cases too, further down.`,
@@ -38,6 +42,9 @@ is theirs. File sharers make cases too, further down.`,
 	_ = cmd.RegisterFlagCompletionFunc("botnet", cobra.FixedCompletions(overlays(), cobra.ShellCompDirectiveNoFileComp))
 	cmd.Flags().Uint64Var(&c.Seed, "seed", c.Seed, "`number` that the network is drawn from")
 	cmd.Flags().StringVar((*string)(&c.View), "view", string(c.View), "`full|edge`: all traffic, or what an ISP's edge sees of it: only links that touch a subscriber")
+	cmd.Flags().Float64Var(&c.Around.Probes, "probes", c.Around.Probes, "`number` of probes from the Internet per subscriber address")
+	cmd.Flags().Float64Var(&c.Around.Web, "web", c.Around.Web, "`number` of further web connections per subscriber")
+	cmd.Flags().BoolVar(&c.NoPrefixes, "no-prefixes", false, "leave collector.customers empty, so that probes reach the graph")
 	keep := cmd.Flags().Bool("keep", false, "leave the appliance running, to look around in it, until Ctrl-C")
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
@@ -125,6 +132,8 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 		fmt.Fprintf(&b, "\n%s: %s\n%s\n", signs.Overlay, signs.KindOf(signs.Overlay).Is, gainText)
 	}
 	fmt.Fprintf(&b, "\n%d flow records in %d packets about %d hosts, in %.0f s\n", r.Flows, r.Packets, r.Hosts, r.Seconds)
+	fmt.Fprintf(&b, "among them %.0f probes and %.0f web connections per subscriber (a real day: %.0f and %.0f), and a customer who scans\n",
+		r.Around.Probes, r.Around.Web, traffic.DefaultEdge().Probes, traffic.DefaultEdge().Web)
 	if r.Lost > 0 {
 		fmt.Fprintf(&b, "%d flow records were lost on the way: the receiver's buffer was too small for this machine\n", r.Lost)
 	}

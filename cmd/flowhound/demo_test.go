@@ -55,7 +55,7 @@ func TestDemoTeaches(t *testing.T) {
 		t.Skip("an end-to-end test")
 	}
 	var out, said peer.Said
-	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000"}, nil, &out, &said)
+	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000", "--probes", "20", "--web", "5"}, nil, &out, &said)
 	want := regexp.MustCompile(`(?s)1  likely a botnet.*probably harmless: file sharing.*The truth is.*` +
 		`overlay: hosts that.*GAIN says.*the botnet was found.*edge alone sees 1?\d(\.\d)? % of them`)
 	if code != 0 || !want.MatchString(out.String()) {

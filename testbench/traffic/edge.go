@@ -116,6 +116,19 @@ func (e Edge) Steps(n *Network, s Span) iter.Seq2[int64, []flow.Record] {
 	}
 }
 
+// Records yields the records of [Edge.Steps] one by one.
+func (e Edge) Records(n *Network, s Span) iter.Seq[flow.Record] {
+	return func(yield func(flow.Record) bool) {
+		for _, records := range e.Steps(n, s) {
+			for i := range records {
+				if !yield(records[i]) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // tap is where one part of the traffic passes the router.
 type tap struct {
 	n        *Network
