@@ -132,7 +132,7 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 		fmt.Fprintf(&b, "\n%s: %s\n%s\n", signs.Overlay, signs.KindOf(signs.Overlay).Is, gainText)
 	}
 	fmt.Fprintf(&b, "\n%d flow records in %d packets about %d hosts, in %.0f s\n", r.Flows, r.Packets, r.Hosts, r.Seconds)
-	fmt.Fprintf(&b, "among them %.0f probes and %.0f web connections per subscriber (a real day: %.0f and %.0f), and a customer who scans\n",
+	fmt.Fprintf(&b, "with further hosts: %.0f probes and %.0f web connections per subscriber (a real day has %.0f and %.0f),\nand the targets of a customer who scans\n",
 		r.Around.Probes, r.Around.Web, traffic.DefaultEdge().Probes, traffic.DefaultEdge().Web)
 	if r.Lost > 0 {
 		fmt.Fprintf(&b, "%d flow records were lost on the way: the receiver's buffer was too small for this machine\n", r.Lost)
