@@ -19,7 +19,7 @@ var shots = flag.String("shots", "", "write screenshots of the console into this
 func TestConsole(t *testing.T) {
 	c := DefaultDemoConfig()
 	if *shots == "" {
-		c.Hosts = 30_000
+		c.Hosts, c.Around.Probes, c.Around.Web = 30_000, 20, 5
 	}
 	b := peer.Browse(t)
 	demo, err := RunDemo(t.Context(), c)
