@@ -16,10 +16,11 @@ func newCollectorCommand() *cobra.Command {
 		Use:   "collector",
 		Short: "measure the collector beside nfcapd, nfacctd and goflow2",
 		Long: `Measures what the collector does per second of CPU time, never of the wall.
-First comes what an ISP's ordinary traffic costs all the way into the log, by turns
-with each peer that is installed, at its fastest settings; then busy pairs of hosts,
-and then the collector's parts alone. Takes some minutes; everything happens on
-loopback and in a temporary directory.
+First comes what an Internet edge with background scanning costs all the way into
+the log, with collector.customers set, by turns with the peers that are installed, at
+their fastest settings; then an ISP's ordinary traffic without it, busy pairs of hosts,
+and the collector's parts alone. Takes some minutes; everything happens on loopback
+and in a temporary directory.
 
 As root the receive queues can be made as large as the measurement wants. In the
 source tree, make collectors installs the peers that are missing.`,

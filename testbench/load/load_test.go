@@ -52,7 +52,7 @@ func TestRun(t *testing.T) {
 	for _, n := range []string{"24", "5", "1"} {
 		positive("pipeline "+n, r.Pipeline[n])
 	}
-	for name, x := range map[string]Receiver{"ordinary": r.Ordinary[ownName], "busy": r.Busy[ownName]} {
+	for name, x := range map[string]Receiver{"edge": r.Edge[ownName], "ordinary": r.Ordinary[ownName], "busy": r.Busy[ownName]} {
 		positive(name, x.MFlows)
 		if x.Taken != x.Sent || x.Contacts == 0 || x.Contacts > x.Taken {
 			t.Errorf("%s: %d of %d flows taken, in %d contacts", name, x.Taken, x.Sent, x.Contacts)

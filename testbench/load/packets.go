@@ -76,6 +76,33 @@ func drawRecords(hosts, flows, n int) ([]flow.Record, error) {
 	return records, nil
 }
 
+// drawEdge draws n records of an Internet edge with so many subscribers that they take about a
+// minute, and shuffles them. Most are background scanning and web traffic.
+func drawEdge(n int) ([]flow.Record, error) {
+	const hostsPerRecord, mostHosts = 2, 1 << 22 // a subscriber, one host in 20, has 9 records a minute
+	c, err := traffic.Background("isp", min(max(minHosts, hostsPerRecord*n), mostHosts))
+	if err != nil {
+		return nil, err
+	}
+	network, err := traffic.Generate(c, 1)
+	if err != nil {
+		return nil, err
+	}
+	records := make([]flow.Record, 0, n)
+	for _, step := range traffic.DefaultEdge().Steps(network.AtEdge(), traffic.Span{ToMS: traffic.DayMS}) {
+		if records = append(records, step...); len(records) >= n {
+			break
+		}
+	}
+	for i := range records {
+		r := &records[i]
+		late := r.EndMS - r.EndMS%60_000
+		r.StartMS, r.EndMS = r.StartMS-late, r.EndMS-late
+	}
+	rand.New(rand.NewPCG(1, 0)).Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
+	return records[:n], nil
+}
+
 // encode makes packets of exactly perPacket records; records that do not fill
 // one are left out. Their times, relative to 0, are moved to end by nowMS.
 func encode(protocol exporter.Protocol, records []flow.Record, perPacket int, nowMS int64) (*packets, error) {

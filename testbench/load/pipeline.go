@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -15,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/again"
+	"github.com/flowhound/flowhound/internal/config"
 )
 
 // stopTime is how long a collector may take to write what it holds.
@@ -49,12 +51,17 @@ func (c *counted) Append(ctx context.Context, last uint64, messages ...wire.Mess
 	return seq, nil
 }
 
-// startCollector starts a collector with default settings and its files in a directory.
-func startCollector(ctx context.Context, dir string, log publish.Log, input collector.Input) (*collector.Collector, error) {
+// customers holds the generated subscribers, wherever [packets.renew] moves them.
+var customers = netip.MustParsePrefix("100.0.0.0/8")
+
+// startCollector starts a collector with default settings, the subscribers as its customers, and
+// its files in a directory.
+func startCollector(ctx context.Context, dir string, log publish.Log, input collector.Input, metrics prometheus.Registerer) (*collector.Collector, error) {
 	cfg := collector.DefaultConfig()
 	cfg.Keys.File, cfg.Templates.File = filepath.Join(dir, "keys"), filepath.Join(dir, "templates")
+	cfg.Customers = []config.Prefix{{Prefix: customers}}
 	c, err := collector.New(cfg, collector.Deps{Log: log, Input: input,
-		Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler)})
+		Registerer: metrics, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +105,7 @@ func (r *run) pipeline(p *packets, joined bool) (rate float64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	c, err := startCollector(r.ctx, dir, &nowhere{}, g)
+	c, err := startCollector(r.ctx, dir, &nowhere{}, g, prometheus.NewRegistry())
 	if err != nil {
 		return 0, err
 	}

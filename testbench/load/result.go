@@ -24,6 +24,9 @@ type Result struct {
 	// The same of packets that the kernel joined before it handed them over.
 	Joined map[string]float64 `json:"pipeline_joined_mflows_per_cpu_s"`
 
+	// Edge is what FlowHound and its fastest peer took of the traffic at an Internet edge, with
+	// background scanning. Probes that FlowHound drops count as taken.
+	Edge map[string]Receiver `json:"edge"`
 	// Ordinary and Busy are what each collector that is there took of an ISP's
 	// traffic, 24 v9 records a packet, by its name. Busy pairs of hosts have many
 	// records a contact; ordinary ones have few.
@@ -57,7 +60,8 @@ func (r Result) rows() []report.Row {
 		x.Value += fmt.Sprintf(", %.1f ns/flow", ns)
 		return x
 	}
-	rows := logRows("ordinary traffic", r.Ordinary, map[string]float64{"nfcapd": 1.3, "nfacctd": 10, "goflow2": 30})
+	rows := logRows("an Internet edge", r.Edge, map[string]float64{"nfcapd": 2})
+	rows = append(rows, logRows("ordinary traffic", r.Ordinary, map[string]float64{"nfcapd": 1.3, "nfacctd": 10, "goflow2": 30})...)
 	rows = append(rows, logRows("busy pairs of hosts", r.Busy, map[string]float64{"nfcapd": 1.8})...)
 	rows = append(rows,
 		decode("decode v9, 24 records a packet", r.DecodeV9, 40),
