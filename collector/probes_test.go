@@ -56,6 +56,7 @@ func TestReloadTakesCustomers(t *testing.T) {
 		if s := r.Status(); s.CustomerPrefixes != 1 || s.Probes != 2 || s.NoCustomer != 0.2 {
 			t.Errorf("got status %+v, want 1 prefix, 2 probes, and a fifth without a customer", s)
 		}
+		r.stop()
 		r.conserved()
 	})
 }
