@@ -138,7 +138,7 @@ func (m *metrics) probes() {
 			set(float64(n), probe.Reason(why).String())
 		}
 	}, "reason")
-	m.add(counter, "records_without_customer_total", "Flow records with no customer at either end, while customers are known: transit traffic, or a missing prefix.",
+	m.add(counter, "records_without_customer_total", "Flow records with no customer at either end, while collector.customers is set: transit traffic, or a missing prefix.",
 		func(r *reading) float64 { return float64(r.probes.NoCustomer) })
 	m.add(gauge, "customer_prefixes", "Prefixes in collector.customers.",
 		func(r *reading) float64 { return float64(r.status.CustomerPrefixes) })

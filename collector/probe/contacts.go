@@ -41,6 +41,9 @@ func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) con
 		return nil
 	}
 	f.customers, f.listed = customers, listed
+	if !customers.Listed() {
+		return func(local, remote *flow.Addr, c *flow.Contact) bool { f.mark(local, remote, c); return true }
+	}
 	f.thinner.prepare()
 	return f.keep
 }
@@ -70,15 +73,20 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 // seem one-way: their records arrive in two flushes.
 func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 }
 
-func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
-	const both = flow.BitOut | flow.BitIn
-	isLocal, isRemote := f.customers.Has(local), f.customers.Has(remote)
-	if isLocal {
+// mark sets the bits of a contact's customers, and reports which ends they are.
+func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isRemote bool) {
+	if isLocal = f.customers.Has(local); isLocal {
 		c.Bits |= flow.BitCustomer
 	}
-	if isRemote {
+	if isRemote = f.customers.Has(remote); isRemote {
 		c.Bits |= flow.BitRemoteCustomer
 	}
+	return isLocal, isRemote
+}
+
+func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
+	const both = flow.BitOut | flow.BitIn
+	isLocal, isRemote := f.mark(local, remote, c)
 	switch {
 	case isLocal == isRemote:
 	case c.Unsolicited():

@@ -57,8 +57,12 @@ func NewCustomers(prefixes []netip.Prefix, hostBits int, nat NAT) *Customers {
 // Prefixes returns the number of different prefixes.
 func (c *Customers) Prefixes() int { return c.prefixes.Size() }
 
+// Listed reports whether there are prefixes. Without them nothing is dropped: a host that is not
+// behind the NAT may be a customer too.
+func (c *Customers) Listed() bool { return c.Prefixes() > 0 }
+
 // Known reports whether anybody is a customer.
-func (c *Customers) Known() bool { return c.Prefixes() > 0 || c.nat != nil && c.nat.Len() > 0 }
+func (c *Customers) Known() bool { return c.Listed() || c.nat != nil && c.nat.Len() > 0 }
 
 // Has reports whether a host is a customer.
 func (c *Customers) Has(a *flow.Addr) bool {

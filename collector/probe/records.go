@@ -18,9 +18,9 @@ func NewRecords(seed uint64) *Records { return &Records{scanners: scanners{seed:
 func (f *Records) Counts() Counts { return f.counts }
 
 // Apply moves the records that are kept to the front and returns them. It moves the ends of the
-// spans accordingly. While no customer is known it keeps all.
+// spans accordingly. Without prefixes it keeps all.
 func (f *Records) Apply(customers *Customers, records []flow.Record, spans []flow.Span, nowMS int64) []flow.Record {
-	if !customers.Known() {
+	if !customers.Listed() {
 		return records
 	}
 	f.scanners.setTime(nowMS)
