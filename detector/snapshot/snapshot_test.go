@@ -118,6 +118,27 @@ func TestVersion2(t *testing.T) {
 	}
 }
 
+// A snapshot of release fcf0ef1 has its whole graph, in which nobody is a customer or refused.
+func TestVersion3(t *testing.T) {
+	b, err := os.ReadFile("testdata/version3.snapshot")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, g, err := Read(bytes.NewReader(b), graph.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := g.Freeze()
+	if active := v.WithoutProbes(make([]graph.Probing, v.Len())); v.Len() != 11 || active.Links() != 24 {
+		t.Errorf("got %d hosts and %d links, want 11 and 24", v.Len(), active.Links())
+	}
+	for x := range graph.Vertex(v.Len()) {
+		if v.Has(x, graph.Customer) {
+			t.Errorf("host %d is a customer", x)
+		}
+	}
+}
+
 // small returns a snapshot with blocks of every kind.
 func small(t testing.TB) []byte {
 	return write(t, []byte("positions"), makeGraph(rand.New(rand.NewPCG(1, 1)), flow.AllShards(), graph.DefaultConfig(), 12, 40))
