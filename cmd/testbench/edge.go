@@ -21,6 +21,7 @@ is sent. The rows are:
   prefixes     scanning, with collector.customers set
   split        the same, each direction through a collector of its own
   no-prefixes  scanning, without collector.customers
+  quiet-split  no scanning, two collectors: what the growth of split is measured against
 
 The default takes some minutes, and the last row some GB of memory. With fewer hours
 the botnet's calls all happen in these, and everything else keeps its rate.`,

@@ -24,10 +24,22 @@ const (
 	Prefixes   Setup = "prefixes"    // scanning, with prefixes
 	Split      Setup = "split"       // the same, each direction through a collector of its own
 	NoPrefixes Setup = "no-prefixes" // scanning, without prefixes
+	QuietSplit Setup = "quiet-split" // no scanning, two collectors: what Split is compared with
 )
 
 // Setups lists every [Setup].
-var Setups = []Setup{Quiet, Prefixes, Split, NoPrefixes}
+var Setups = []Setup{Quiet, Prefixes, Split, NoPrefixes, QuietSplit}
+
+// baseline returns the same setup without scanning.
+func (s Setup) baseline() Setup {
+	if s == Split || s == QuietSplit {
+		return QuietSplit
+	}
+	return Quiet
+}
+
+// scanned reports whether a setup has scanning.
+func (s Setup) scanned() bool { return s != s.baseline() }
 
 // Config describes a measurement; the defaults are those of [DefaultConfig].
 type Config struct {
@@ -131,26 +143,31 @@ func Measure(ctx context.Context, c Config) (*Result, error) {
 }
 
 var titles = map[Setup]string{Quiet: "no scanning", Prefixes: "scanning, prefixes",
-	Split: "scanning, prefixes, two collectors", NoPrefixes: "scanning, no prefixes"}
+	Split: "scanning, prefixes, two collectors", NoPrefixes: "scanning, no prefixes", QuietSplit: "no scanning, two collectors"}
+
+// row returns the row of a setup, the zero Row if it was not measured.
+func (r *Result) row(s Setup) Row {
+	if i := slices.IndexFunc(r.Rows, func(x Row) bool { return x.Setup == s }); i >= 0 {
+		return r.Rows[i]
+	}
+	return Row{}
+}
 
 // WriteTable writes what was found and what it cost, for a person.
 func (r *Result) WriteTable(w io.Writer) error {
 	found := [][]string{{"traffic", "infected customers found", "benign customers in cases", "cases of scan victims", "pairs of a scanning customer", "its C2 link"}}
 	cost := [][]string{{"traffic", "pairs", "graph, MB", "log, MB", "epoch, CPU s", "M records per CPU s", "subscribers in 8 GB"}}
-	var quiet Row
-	if i := slices.IndexFunc(r.Rows, func(x Row) bool { return x.Setup == Quiet }); i >= 0 {
-		quiet = r.Rows[i]
-	}
 	for _, x := range r.Rows {
+		quiet := r.row(x.Setup.baseline())
 		size := func(bytes, base uint64) string {
 			text := fmt.Sprintf("%.1f", float64(bytes)/1e6)
-			if base > 0 && x.Setup != Quiet {
+			if base > 0 && x.Setup.scanned() {
 				text += fmt.Sprintf(" (%+.1f %%)", 100*(float64(bytes)/float64(base)-1))
 			}
 			return text
 		}
 		pairs, c2, fit := "", "", ""
-		if x.Setup != Quiet && r.Config.Scanning > 0 {
+		if x.Setup.scanned() && r.Config.Scanning > 0 {
 			pairs, c2 = fmt.Sprint(x.ScannerPairs), map[bool]string{true: "kept", false: "lost"}[x.C2Kept]
 		}
 		if x.Fit > 0 {
@@ -165,7 +182,7 @@ func (r *Result) WriteTable(w io.Writer) error {
 	}
 	c := r.Config
 	_, err := fmt.Fprintf(w, "\n%d subscribers, %d h, sampling 1:%d, %.0f probes per address and day, scanning customers: %d, at %.0f probes a second.\n"+
-		"Two collectors write a row each for a connection, so their log is about twice as large without scanning too.\n"+
+		"Growth is against the same collectors without scanning.\n"+
 		"Records per CPU second count collector and graph, without sockets, disk and epochs.\n%s\n",
 		c.Subscribers, c.Hours, max(1, c.Sampling), c.Probes, c.Scanning, c.ScanRate, r.Machine)
 	return err

@@ -22,16 +22,17 @@ func TestScanningChangesLittle(t *testing.T) {
 	if quiet.Infected < 20 || 10*quiet.Found < 9*quiet.Infected {
 		t.Fatalf("without scanning: found %d of %d", quiet.Found, quiet.Infected)
 	}
-	for _, x := range r.Rows[1:] {
+	for _, s := range []Setup{Prefixes, Split, NoPrefixes} {
+		x, quiet := r.row(s), r.row(s.baseline())
 		if x.Records < 2*quiet.Records {
 			t.Errorf("%s: %d records, %d without scanning: want twice as many", x.Setup, x.Records, quiet.Records)
 		}
 		if 100*x.Found < 95*quiet.Found || x.VictimCases > 0 || x.Benign > quiet.Benign || !x.C2Kept {
 			t.Errorf("%s: got %+v, want 95 %% of %d found, no victims, no more benign customers, the C2 link", x.Setup, x, quiet.Found)
 		}
-	}
-	if x := r.Rows[1]; 10*x.GraphBytes > 11*quiet.GraphBytes || 10*x.LogBytes > 11*quiet.LogBytes {
-		t.Errorf("graph %d and log %d bytes, want at most a tenth more than %d and %d", x.GraphBytes, x.LogBytes, quiet.GraphBytes, quiet.LogBytes)
+		if s != NoPrefixes && (10*x.GraphBytes > 11*quiet.GraphBytes || 10*x.LogBytes > 11*quiet.LogBytes) {
+			t.Errorf("%s: graph %d and log %d bytes, want at most a tenth more than %d and %d", s, x.GraphBytes, x.LogBytes, quiet.GraphBytes, quiet.LogBytes)
+		}
 	}
 }
 

@@ -87,7 +87,7 @@ func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, erro
 	}
 	row.EpochSeconds = cpu() - begun
 	scanning := c.ScanningCustomers(n)
-	if s != Quiet && len(scanning) > 0 {
+	if s.scanned() && len(scanning) > 0 {
 		row.follow(w.View, names, n.Addr(scanning[0]))
 	}
 	return row, row.judge(e, names, n, scanning)
@@ -96,14 +96,14 @@ func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, erro
 // ingest takes the day's records into the log, and returns the last slice.
 func (row *Row) ingest(ctx context.Context, c Config, n *traffic.Network, names *pseudonym.Permuter, log *store) (last flow.Slice, err error) {
 	edge, prefixes, collectors := c.Edge, n.Prefixes(), make([]*pipeline, 1)
-	switch row.Setup {
-	case Quiet:
+	if !row.Setup.scanned() {
 		edge = edge.WithoutScanning()
-	case Split:
+	}
+	if row.Setup.baseline() == QuietSplit {
 		collectors = make([]*pipeline, 2)
-	case NoPrefixes:
+	}
+	if row.Setup == NoPrefixes {
 		prefixes = nil
-	case Prefixes:
 	}
 	for i := range collectors {
 		if collectors[i], err = startPipeline(ctx, c, prefixes, names, log); err != nil {
@@ -115,7 +115,7 @@ func (row *Row) ingest(ctx context.Context, c Config, n *traffic.Network, names 
 	for nowMS, records := range edge.Steps(n, traffic.Span{FromMS: beginMS, ToMS: beginMS + int64(c.Hours)*time.Hour.Milliseconds()}) {
 		for i := range records {
 			via := collectors[0]
-			if row.Setup == Split && subscribers.Contains(records[i].Src.NetIP()) {
+			if len(collectors) == 2 && subscribers.Contains(records[i].Src.NetIP()) {
 				via = collectors[1]
 			}
 			if err := via.router.Add(&records[i], nowMS, via.receive); err != nil {
