@@ -11,7 +11,6 @@ import (
 
 // probers are the hosts of one member that probe.
 type probers struct {
-	Told  bool   // always true: gob leaves out what is empty
 	Hosts []byte // shard, pseudonym and [graph.Probing] of each
 }
 
@@ -19,7 +18,7 @@ const proberSize = 1 + len(flow.Pseudonym{}) + 1
 
 // findProbers notes which of the own hosts probe, and returns them for the other members.
 func (e *Epoch) findProbers() *probers {
-	own := &probers{Told: true}
+	own := &probers{}
 	e.probing = make([]graph.Probing, e.View.Len())
 	for x := range e.View.OwnedVertices() {
 		if e.probing[x] = e.View.Probing(x); e.probing[x] != 0 && !e.Ring.alone() {

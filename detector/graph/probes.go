@@ -50,6 +50,9 @@ func (v *View) Probing(x Vertex) Probing {
 // directions that carried nothing but refusals. probing has each vertex's [View.Probing], that of
 // foreign ones as their owners tell it.
 func (v *View) WithoutProbes(probing []Probing) *View {
+	if v.marks == nil {
+		return v
+	}
 	const step = 1 << 12
 	each := func(f func(x Vertex)) {
 		inParallel((v.Len()+step-1)/step, func(i int) {
@@ -57,9 +60,6 @@ func (v *View) WithoutProbes(probing []Probing) *View {
 				f(Vertex(x))
 			}
 		})
-	}
-	if v.marks == nil {
-		return v
 	}
 	rest := *v
 	rest.Start, rest.marks, rest.links = make([]uint32, v.Len()+1), nil, 0
