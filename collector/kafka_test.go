@@ -216,7 +216,8 @@ func TestKafkaReadsDroppedFlushesAgain(t *testing.T) {
 				return false
 			}
 		}
-		return r.kafka.Stats().Messages >= 2*n && r.kafka.Stats().Rewinds > 0
+		// How many are read twice depends on how far the first reading had come.
+		return r.kafka.Stats().Messages > n && r.kafka.Stats().Rewinds > 0
 	})
 	r.stop()
 	r.conserved()
