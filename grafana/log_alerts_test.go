@@ -51,14 +51,16 @@ func TestLogAlerts(t *testing.T) {
 // A graph without room for its window says so, also after a restart, until it has room.
 func TestWindowShort(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs an appliance, about 20 s")
+		t.Skip("runs an appliance, about 10 s")
 	}
 	peer.Need(t, "promtool")
-	const config = "slice: 1s\nwindow: 15s\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, exporters: [{name: core, from: [127.0.0.1]}]}\ndetector: {snapshot_slices: 1, max_links: %d}\n"
-	a := startAppliance(t, "run", fmt.Sprintf(config, 100))
+	const config = "slice: 1s\nwindow: %s\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, exporters: [{name: core, from: [127.0.0.1]}]}\ndetector: {snapshot_slices: 1, max_links: %d}\n"
+	a := startAppliance(t, "run", fmt.Sprintf(config, "10m", 100))
 	newRouter(t, "127.0.0.1", a).export(clients(2000))
 	a.await(t, "flowhound_detector_window_limited", 0)
-	a.configure(t, fmt.Sprintf(config, 100_000))
+	// Contacts of a slice that is in no snapshot yet would be replayed into the larger graph.
+	a.await(t, "flowhound_detector_epochs_total", a.metrics()["flowhound_detector_epochs_total"]+2)
+	a.configure(t, fmt.Sprintf(config, "10m", 100_000))
 	a.stop()
 	a.restart(t)
 	a.await(t, "flowhound_detector_window_limited", 0)
@@ -67,8 +69,13 @@ func TestWindowShort(t *testing.T) {
 	s.goOn(61)
 	s.want(`group(ALERTS{alertname="FlowHoundWindowShort", alertstate="firing"})`, 1, "")
 	s.want(`ALERTS{alertname="FlowHoundWindowIncomplete"}`, 0)
+
+	a.configure(t, fmt.Sprintf(config, "2s", 100_000)) // the loss leaves the window
+	a.stop()
+	a.restart(t)
 	a.wait(t, "the window to be whole", func(sum func(string) float64) bool {
-		return sum("flowhound_detector_window_incomplete") == 0 && sum("flowhound_detector_window_held_seconds") == sum("flowhound_detector_window_seconds")
+		return sum("flowhound_detector_window_seconds") == 2 && sum("flowhound_detector_window_incomplete") == 0 &&
+			sum("flowhound_detector_window_held_seconds") == sum("flowhound_detector_window_seconds")
 	})
 	s.take(2)
 	s.want(`ALERTS{alertname="FlowHoundWindowShort"}`, 0)
