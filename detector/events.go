@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -69,10 +70,29 @@ func (d *Detector) writeEvents(events []event) error {
 			return err
 		}
 	}
+	rotation := rotateEvents(path, d.cfg.EventsMaxBytes) // if it fails, the events are still written
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(b.Bytes())
-	return errors.Join(err, f.Close())
+	return errors.Join(err, f.Close(), rotation)
+}
+
+// keptEvents is how many rotated events files are kept.
+const keptEvents = 4
+
+// rotateEvents renames the events file to FILE.1 if it has limit bytes or more, as logrotate
+// does: a shipper that has it open reads it to its end. A link, pipe or device stays.
+func rotateEvents(path string, limit uint64) error {
+	if info, err := os.Lstat(path); err != nil || limit == 0 || !info.Mode().IsRegular() || uint64(info.Size()) < limit {
+		return nil
+	}
+	for n := keptEvents - 1; n > 0; n-- {
+		err := os.Rename(fmt.Sprintf("%s.%d", path, n), fmt.Sprintf("%s.%d", path, n+1))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return os.Rename(path, path+".1")
 }

@@ -3,9 +3,11 @@ package detector
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -124,4 +126,35 @@ func TestMergeIsAlert(t *testing.T) {
 	if !slices.ContainsFunc(events, func(h event) bool { return h.Number == 1 && newRecord(h).Event.Kind == "alert" }) {
 		t.Errorf("got no alert for case 1 in %+v", events)
 	}
+}
+
+// The events file and four before it have the newest events, in order and in whole lines.
+func TestEventsRotate(t *testing.T) {
+	f := func(limit uint64, want map[string]string) {
+		t.Helper()
+		d := &Detector{cfg: DefaultConfig(), deps: Deps{Dir: t.TempDir()}}
+		d.cfg.EventsMaxBytes = limit
+		for n := range uint32(7) {
+			var e event
+			e.Number = n + 1
+			if err := d.writeEvents([]event{e}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got := map[string]string{}
+		files, _ := filepath.Glob(filepath.Join(d.deps.Dir, "*"))
+		for _, file := range files {
+			text, _ := os.ReadFile(file)
+			for line := range strings.Lines(string(text)) {
+				_, number, _ := strings.Cut(line, `"number":`)
+				got[strings.TrimPrefix(filepath.Base(file), "events.jsonl")] += number[:1]
+			}
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("limit %d: got %v, want %v", limit, got, want)
+		}
+	}
+	f(1, map[string]string{"": "7", ".1": "6", ".2": "5", ".3": "4", ".4": "3"})
+	f(1<<20, map[string]string{"": "1234567"})
+	f(0, map[string]string{"": "1234567"})
 }
