@@ -13,7 +13,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 
@@ -59,6 +58,8 @@ type auditLine struct {
 	Pseudonym string `json:"pseudonym"`
 	Outcome   string `json:"outcome"`
 	Note      string `json:"note,omitempty"`
+	Rotated   bool   `json:"rotated,omitempty"` // the first line of a file that continues another
+	Pruned    uint64 `json:"pruned,omitempty"`  // the files with the lines up to this one are removed
 	Prev      string `json:"prev"`
 }
 
@@ -88,7 +89,7 @@ func Reveal(k *Keys, path string, r Request) ([]Revealed, error) {
 		}
 		a, err := k.Reveal(s, g)
 		answers[i] = Revealed{name, a, err}
-		entries[i] = entry{name, answers[i].outcome()}
+		entries[i] = entry{pseudonym: name, outcome: answers[i].outcome()}
 	}
 	if err := appendAudit(path, r, entries); err != nil {
 		return nil, fmt.Errorf("reveal: audit file %s: %w", path, err)
@@ -115,30 +116,18 @@ func CheckAudit(path string) error {
 }
 
 // entry is what an audit line says beside the request.
-type entry struct{ pseudonym, outcome string }
+type entry struct {
+	pseudonym, outcome string
+	rotated            bool
+	pruned             uint64
+}
 
-// VerifyAudit checks that each line of the audit file at path is whole and names
-// the hash of the line before, and that none is missing at the end. The error
-// names the first line that does not fit.
+// VerifyAudit checks that each line of the audit file at path, and of the rotated files
+// that it continues, is whole and names the hash of the line before, and that none is
+// missing. The error names the first line that does not fit.
 func VerifyAudit(path string) (Chain, error) {
-	fd, err := os.Open(path)
-	if err != nil {
-		return Chain{}, cause(err)
-	}
-	defer fd.Close()
-	if err := syscall.Flock(int(fd.Fd()), syscall.LOCK_SH); err != nil {
-		return Chain{}, fmt.Errorf("lock: %w", err)
-	}
-	head, err := readHead(path)
-	if err != nil {
-		return Chain{}, err
-	}
-	c, end, err := readChain(fd, head)
-	if err == nil && end.requests > 1 {
-		err = fmt.Errorf("%d lines, but %s%s knows %d: it was removed or put back, and lines may be missing",
-			c.Lines, filepath.Base(path), headSuffix, head.Lines)
-	}
-	return c, err
+	trail, err := ReadAudit(path, nil)
+	return trail.Chain, err
 }
 
 // headSuffix ends the name of the file that holds an audit file's [Chain]. It
@@ -168,102 +157,140 @@ type ending struct {
 	requests int // that have lines after the head; a crash leaves one at most
 }
 
-// readChain follows the chain, which must contain head.
-func readChain(r io.Reader, head Chain) (c Chain, end ending, err error) {
-	c.Head = strings.Repeat("0", 2*sha256.Size)
+// segment is what one file has of the chain.
+type segment struct {
+	start, end Chain  // before its first line, and with its last
+	newest     string // the time of its last line
+	pruned     uint64 // the most that a line says is removed
+	ending
+}
+
+// readChain follows the chain through one file, which must contain head.
+func readChain(r io.Reader, head Chain) (s segment, err error) {
 	br := bufio.NewReaderSize(r, maxAuditLine)
-	var before string // the time of the line before: those of a request share it
-	for {
+	s.start = startOf(br)
+	s.end = s.start
+	if head.Lines < s.start.Lines { // the head is written before a file is rotated
+		s.requests++
+	}
+	for c := &s.end; ; {
 		line, err := br.ReadSlice('\n')
-		if err == io.EOF {
-			if c.Lines < head.Lines {
-				err = fmt.Errorf("%d lines, but there were %d: the end was cut off", c.Lines, head.Lines)
-				return c, end, err
-			}
-			end.rest = len(line)
-			return c, end, nil
+		switch {
+		case err == io.EOF && c.Lines < head.Lines:
+			return s, fmt.Errorf("%d lines, but there were %d: the end was cut off", c.Lines, head.Lines)
+		case err == io.EOF:
+			s.rest = len(line)
+			return s, nil
+		case errors.Is(err, bufio.ErrBufferFull):
+			return s, fmt.Errorf("line %d: longer than %d KiB, which no audit line is", c.Lines+1, maxAuditLine>>10)
+		case err != nil:
+			return s, fmt.Errorf("line %d: %w", c.Lines+1, err)
 		}
+		hash, l, err := checkLine(bytes.TrimSuffix(line, []byte("\n")), *c)
 		if err != nil {
-			return c, end, fmt.Errorf("line %d: %w", c.Lines+1, err)
+			return s, fmt.Errorf("line %d: %w", c.Lines+1, err)
 		}
-		hash, at, err := checkLine(bytes.TrimSuffix(line, []byte("\n")), c)
-		if err != nil {
-			return c, end, fmt.Errorf("line %d: %w", c.Lines+1, err)
+		if c.Lines == head.Lines || c.Lines > head.Lines && l.Time != s.newest {
+			s.requests++
 		}
-		if c.Lines == head.Lines || c.Lines > head.Lines && at != before {
-			end.requests++
-		}
-		before = at
-		c = Chain{Lines: c.Lines + 1, Head: hash}
-		if c.Lines == head.Lines && c != head {
-			return c, end, fmt.Errorf("line %d: not the one that was written", c.Lines)
+		s.newest, s.pruned = l.Time, max(s.pruned, l.Pruned)
+		*c = Chain{Lines: c.Lines + 1, Head: hash}
+		if c.Lines == head.Lines && *c != head {
+			return s, fmt.Errorf("line %d: not the one that was written", c.Lines)
 		}
 	}
 }
 
-// checkLine returns the hash and the time of a line that continues chain c.
-func checkLine(line []byte, c Chain) (hash, at string, err error) {
+// checkLine returns the hash and the content of a line that continues chain c.
+func checkLine(line []byte, c Chain) (hash string, l auditLine, err error) {
 	const tail = len(`,"hash":""}`) + 2*sha256.Size
 	if len(line) <= tail {
-		return "", "", errors.New("too short for an audit line")
+		return "", l, errors.New("too short for an audit line")
 	}
 	body := line[:len(line)-tail]
 	sum := sha256.Sum256(body)
 	hash = hex.EncodeToString(sum[:])
 	if string(line[len(body):]) != `,"hash":"`+hash+`"}` {
-		return "", "", errors.New("the hash does not match the line")
+		return "", l, errors.New("the hash does not match the line")
 	}
-	var l auditLine
 	if err := json.Unmarshal(append(bytes.Clone(body), '}'), &l); err != nil {
-		return "", "", err
+		return "", l, err
 	}
 	if l.Prev != c.Head || l.Seq != c.Lines+1 {
-		return "", "", errors.New("it does not continue the line before")
+		return "", l, errors.New("it does not continue the line before")
 	}
-	return hash, l.Time, nil
+	return hash, l, nil
 }
 
-// appendAudit adds a line for each entry under an exclusive lock and syncs them
-// to disk, then the new head.
-func appendAudit(path string, r Request, entries []entry) error {
-	fd, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND|syscall.O_NOFOLLOW, 0o600)
+// auditFile is the newest file of a chain, under an exclusive lock.
+type auditFile struct {
+	*os.File
+	segment
+	path string
+	size int64 // without the rest of a line
+}
+
+// openAudit locks the audit file at path, which is created when missing, and checks its lines.
+func openAudit(path string) (*auditFile, error) {
+	fd, info, err := lockAudit(path, os.O_RDWR|os.O_CREATE|os.O_APPEND|syscall.O_NOFOLLOW, syscall.LOCK_EX)
 	if err != nil {
-		return cause(err)
+		return nil, err
 	}
-	defer fd.Close()
-	if err := syscall.Flock(int(fd.Fd()), syscall.LOCK_EX); err != nil {
-		return fmt.Errorf("lock: %w", err)
+	f := &auditFile{File: fd, path: path}
+	var head Chain
+	if err = cause(atomicfile.Give(fd, filepath.Dir(path))); err == nil {
+		head, err = readHead(path)
 	}
-	info, err := fd.Stat()
 	if err == nil {
-		err = atomicfile.Give(fd, filepath.Dir(path))
+		f.segment, err = readChain(fd, head)
 	}
 	if err != nil {
-		return cause(err)
+		return nil, errors.Join(err, fd.Close())
 	}
-	head, err := readHead(path)
+	f.size = info.Size() - int64(f.rest)
+	return f, nil
+}
+
+// appendAudit adds a line for each entry, after it has rotated a file that is full.
+func appendAudit(path string, r Request, entries []entry) error {
+	for {
+		f, err := openAudit(path)
+		if err != nil {
+			return err
+		}
+		if len(entries) == 0 {
+			return f.Close()
+		}
+		if f.size < maxAuditFile {
+			return errors.Join(f.add(r, entries), f.Close())
+		}
+		if err := errors.Join(f.rotate(r), f.Close()); err != nil {
+			return err
+		}
+	}
+}
+
+// add appends a line for each entry and syncs them to disk, then the new head.
+func (f *auditFile) add(r Request, entries []entry) error {
+	text, c, err := r.lines(entries, f.end, f.rest)
 	if err != nil {
 		return err
 	}
-	c, end, err := readChain(fd, head)
-	if err != nil || len(entries) == 0 {
-		return err
-	}
-	text, c, err := r.lines(entries, c, end.rest)
-	if err != nil {
-		return err
-	}
-	if end.rest > 0 {
-		if err := fd.Truncate(info.Size() - int64(end.rest)); err != nil {
+	if f.rest > 0 {
+		if err := f.Truncate(f.size); err != nil {
 			return cause(err)
 		}
 	}
-	if _, err := fd.Write(text); err != nil {
+	if _, err := f.Write(text); err != nil {
 		return cause(err)
 	}
-	if err := fd.Sync(); err != nil {
+	if err := f.Sync(); err != nil {
 		return cause(err)
 	}
+	return writeHead(f.path, c)
+}
+
+func writeHead(path string, c Chain) error {
 	return atomicfile.Write(path+headSuffix, func(w io.Writer) error { return json.NewEncoder(w).Encode(c) })
 }
 
@@ -272,7 +299,7 @@ func appendAudit(path string, r Request, entries []entry) error {
 func (r Request) lines(entries []entry, c Chain, rest int) (text []byte, _ Chain, err error) {
 	for i, e := range entries {
 		line := auditLine{Seq: c.Lines + 1, Time: r.Time.UTC().Format(time.RFC3339Nano), User: r.User, Case: r.Case,
-			Reason: r.Reason, Pseudonym: e.pseudonym, Outcome: e.outcome, Prev: c.Head}
+			Reason: r.Reason, Pseudonym: e.pseudonym, Outcome: e.outcome, Rotated: e.rotated, Pruned: e.pruned, Prev: c.Head}
 		if i == 0 && rest > 0 {
 			line.Note = fmt.Sprintf("removed an incomplete line of %d bytes", rest)
 		}

@@ -18,7 +18,8 @@ func FuzzVerifyAudit(f *testing.F) {
 	f.Add(text)
 	f.Add([]byte(`{"seq":1}` + "\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		c, _, err := readChain(bytes.NewReader(b), Chain{})
+		s, err := readChain(bytes.NewReader(b), Chain{})
+		c := Chain{Lines: s.end.Lines - s.start.Lines}
 		if err == nil && (c.Lines != uint64(bytes.Count(b, []byte("\n"))) || bytes.Count(b, []byte(`,"hash":"`)) < int(c.Lines)) {
 			t.Fatalf("%q verifies with %d lines", b, c.Lines)
 		}
