@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -24,15 +23,56 @@ func addAuditFlag(cmd *cobra.Command, key *string) func() string {
 }
 
 func verifyAudit(cmd *cobra.Command, path string, output cli.Format) error {
-	chain, err := pseudonym.VerifyAudit(path)
+	chain, err := pseudonym.ReadAudit(path, nil)
 	if err != nil {
 		return fmt.Errorf("audit file %s: %w", path, err)
 	}
 	if output == cli.JSON {
 		return cli.PrintJSON(cmd.OutOrStdout(), chain)
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %d lines, chain whole, head %s\n", path, chain.Lines, chain.Head)
+	var rotated string
+	if chain.Files > 1 {
+		rotated = fmt.Sprintf(" in %d files", chain.Files)
+	}
+	if chain.Pruned > 0 {
+		rotated += fmt.Sprintf(", the first %d of them pruned", chain.Pruned)
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %d lines%s, chain whole, head %s\n", path, chain.Lines, rotated, chain.Head)
 	return err
+}
+
+func newAuditCommand() *cobra.Command {
+	rotate := &cobra.Command{
+		Use:   "rotate",
+		Short: "begin a new audit file that continues the chain, and prune old ones",
+		Long: `Renames the audit file and begins a new one whose first line continues the chain. That
+also happens by itself at 16 MiB. No file is ever removed unless --keep-days says so, and
+the chain then records which lines went: flowhound reveal --verify accepts no other gap.`,
+		Example: "  flowhound audit rotate --keep-days 730",
+		Args:    cobra.NoArgs,
+	}
+	key := addKeyFlag(rotate)
+	path := addAuditFlag(rotate, key)
+	days := rotate.Flags().Uint16("keep-days", 0, "remove the rotated files whose newest line is older than `N` days; 0 keeps all")
+	rotate.RunE = func(cmd *cobra.Command, _ []string) error {
+		if _, err := os.Stat(path()); err != nil {
+			return fmt.Errorf("audit file: %w", err)
+		}
+		r := commandRequest(cmd)
+		if err := pseudonym.RotateAudit(path(), r); err != nil {
+			return err
+		}
+		if *days > 0 {
+			if err := pseudonym.PruneAudit(path(), r, r.Time.AddDate(0, 0, -int(*days))); err != nil {
+				return err
+			}
+		}
+		return verifyAudit(cmd, path(), cli.Table)
+	}
+	cmd := &cobra.Command{Use: "audit", Short: "rotate and prune the audit file", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd.AddCommand(rotate)
+	return cmd
 }
 
 // disclosure is what the audit file tells of somebody who was told a host's address.
@@ -51,27 +91,18 @@ func (d disclosure) String() string {
 // disclosures returns who was told the addresses of hosts, by their pseudonyms, the first
 // one first. The error says that lines may be missing.
 func disclosures(path string) (told map[string][]disclosure, err error) {
-	file, err := os.Open(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil // nobody was told any yet
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
 	told = map[string][]disclosure{}
-	lines := bufio.NewScanner(file)
-	for lines.Scan() {
+	_, err = pseudonym.ReadAudit(path, func(text []byte) {
 		var line struct {
 			disclosure
 			Pseudonym, Outcome string
 		}
-		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Outcome == "revealed" {
+		if json.Unmarshal(text, &line) == nil && line.Outcome == "revealed" {
 			told[line.Pseudonym] = append(told[line.Pseudonym], line.disclosure)
 		}
-	}
-	if _, err := pseudonym.VerifyAudit(path); err != nil {
+	})
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // without a file nobody was told any yet
 		return told, fmt.Errorf("audit file %s: %w", path, err)
 	}
-	return told, lines.Err()
+	return told, nil
 }

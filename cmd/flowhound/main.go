@@ -58,10 +58,10 @@ Start here:
 			root.AddCommand(c)
 		}
 	}
-	add("appliance", newRunCommand(), newCollectorCommand(), newDetectorCommand(), newInviteCommand(), newDemoCommand(), newCheckCommand())
+	add("appliance", newRunCommand(), newCollectorCommand(), newDetectorCommand(), newInviteCommand(), newBackupCommand(), newRestoreCommand(), newDemoCommand(), newCheckCommand())
 	add("ask", newCasesCommand(), newCaseCommand(), newJudgeCommand(), newSuspectsCommand(), newExplainCommand(), newExportersCommand(), newMembersCommand(), newExportCommand())
 	add("files", newDecodeCommand(), newRankCommand(), newDetectCommand())
-	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newCustomersCommand(), newLeagueCommand())
+	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newAuditCommand(), newCustomersCommand(), newLeagueCommand())
 	root.AddCommand(newVersionCommand(), newManCommand())
 	return root
 }

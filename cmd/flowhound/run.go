@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log/slog"
@@ -17,19 +18,25 @@ import (
 // addConfigFlags gives cmd the flags of everything that runs an appliance and
 // returns what loads its configuration: defaults, file, environment, flags.
 func addConfigFlags(cmd *cobra.Command) func() (app.Config, error) {
-	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML); without one, the built-in defaults")
-	state := cmd.Flags().String("state-dir", "", "state `directory`, instead of state_dir of the configuration; reveal and lookup find its keys by FLOWHOUND_STATE_DIR")
+	load := addStateFlags(cmd)
 	listen := cmd.Flags().String("http", "", "HTTP `address`, instead of http.listen of the configuration")
 	return func() (app.Config, error) {
-		cfg, err := app.LoadConfig(*file, func(c *app.Config) {
-			if *state != "" {
-				c.StateDir = *state
-			}
-			if *listen != "" {
-				c.HTTP.Listen = *listen
+		return load(func(c *app.Config) { c.HTTP.Listen = cmp.Or(*listen, c.HTTP.Listen) })
+	}
+}
+
+// addStateFlags gives cmd the flags that find a state directory, and returns what loads the
+// configuration; more, which may be nil, applies further flags.
+func addStateFlags(cmd *cobra.Command) func(more func(*app.Config)) (app.Config, error) {
+	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML); without one, the built-in defaults")
+	state := cmd.Flags().String("state-dir", "", "state `directory`, instead of state_dir of the configuration; reveal and lookup find its keys by FLOWHOUND_STATE_DIR")
+	return func(more func(*app.Config)) (app.Config, error) {
+		return app.LoadConfig(*file, func(c *app.Config) {
+			c.StateDir = cmp.Or(*state, c.StateDir)
+			if more != nil {
+				more(c)
 			}
 		})
-		return cfg, err
 	}
 }
 

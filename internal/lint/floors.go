@@ -24,7 +24,7 @@ var floors = [][]string{
 		"federation/ring", "federation/identity", "federation/memlog",
 	},
 	3: {"collector/seeds", "collector/flowfile", "detector/state", "detector/epoch", "detector/api", "detector/league", "detector/roc", "federation/log", "federation/former", "federation/exchange", "detector/report"},
-	4: {"testbench/round", "collector", "detector", "detector/console", "league"},
+	4: {"testbench/round", "collector", "detector", "detector/console", "league", "cmd/internal/backup"},
 	5: {"cmd/flowhound/app"},
 	6: {"cmd/internal/cli", "testbench"},
 	7: {"cmd/flowhound", "testbench/load", "testbench/scale", "testbench/accuracy", "testbench/field", "testbench/edge", "testbench/ring", "systemd", "grafana"},

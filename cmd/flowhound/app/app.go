@@ -16,6 +16,7 @@ import (
 	"github.com/grafana/pyroscope-go"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/federation/identity"
@@ -55,6 +56,7 @@ type App struct {
 	registry *prometheus.Registry
 
 	http      *httpServer
+	backups   *backup.Server                    // nil if its socket is taken
 	profiler  *pyroscope.Profiler               // nil without profiling.server
 	identity  atomic.Pointer[identity.Identity] // nil where no other machine is known
 	log       atomic.Pointer[log.Log]
@@ -119,6 +121,7 @@ func (a *App) parts() []lifecycle.Part {
 		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
 	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,
 		Failed: func() <-chan error { return a.collector.Load().Failed() }})
+	add(true, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
 	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
 	return labelled(parts)
 }

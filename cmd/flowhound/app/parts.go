@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector"
@@ -26,6 +27,9 @@ func (a *App) prepare(context.Context) error {
 		return fmt.Errorf("state_dir: %w", err)
 	}
 	if err := checkOwner(a.cfg.StateDir); err != nil {
+		return err
+	}
+	if err := backup.CheckFinished(a.cfg.StateDir); err != nil {
 		return err
 	}
 	if err := a.identify(); err != nil {

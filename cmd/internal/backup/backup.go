@@ -1,0 +1,255 @@
+// Package backup copies the state of a machine into one tar archive while the appliance
+// runs, and makes a state directory of such an archive.
+//
+// Files of a log that is written cannot be copied consistently, so the appliance exports its
+// messages over a local socket ([Listen]). The command reads all else from disk, with the rights
+// of who runs it: keys pass through no socket. Each part is read after those that refer to it:
+//
+//	snapshot → checkpoints (cases) → log (contacts, verdicts, seeds) → keys, audit file, the rest
+//
+// That is a state which a crash could have left, and the next start recovers from it as usual.
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/federation/log"
+)
+
+// Names in a state directory, and so in an archive.
+const (
+	keysName     = "keys"
+	auditName    = "audit.jsonl"
+	lockName     = "lock"
+	snapshotsDir = "snapshots"
+)
+
+// settled are the patterns of the files that are valid whenever they are copied.
+var settled = []string{"layout.json", "templates", "templates.ports", "*.pem", "league", "events.jsonl*"}
+
+// Machine says where the state of a machine is.
+type Machine struct {
+	Dir  string     // the state directory
+	Keys string     // the key file, beside which the audit file is
+	Log  log.Config // as the appliance opens it
+}
+
+func (m Machine) audit() string { return filepath.Join(filepath.Dir(m.Keys), auditName) }
+
+// Write writes a backup to w and returns what it has. It holds everything that the appliance had
+// acknowledged before the call. The request says who asks, for a line of the audit file. After an
+// error, what was written is no backup, and [Check] says so.
+func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*Manifest, error) {
+	root, err := os.OpenRoot(m.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("state directory: %w", err)
+	}
+	defer root.Close()
+	if err := CheckFinished(m.Dir); err != nil {
+		return nil, err
+	}
+	a := newArchive(ctx, w, r.Time)
+	source, err := dial(ctx, m.Dir)
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED):
+		err = a.addStopped(root)
+	case err == nil:
+		defer source.Close()
+		err = a.addRunning(root, m, source)
+	}
+	if err == nil {
+		err = a.addKeys(m, r)
+	}
+	if err == nil && len(a.Files) == 0 {
+		err = fmt.Errorf("state directory %s is empty: name the appliance's with --state-dir or --config", m.Dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &a.Manifest, a.close()
+}
+
+// addRunning adds the state of an appliance that runs, but for its keys.
+func (a *archive) addRunning(root *os.Root, m Machine, source *source) error {
+	if source.Keys != "" && !sameFile(source.Keys, m.Keys) {
+		return fmt.Errorf("the appliance has its keys in %q, not in %s: name its configuration with --config", source.Keys, m.Keys)
+	}
+	if source.HasLog {
+		at, err := a.addSnapshot(root)
+		if err == nil {
+			err = source.export(a)
+		}
+		if err != nil {
+			return err
+		}
+		if at > 0 && a.Log.First > at+1 {
+			return errors.New("the log dropped messages that the snapshot needs: write the backup to a faster disk, or raise log.max_bytes")
+		}
+	}
+	return a.addTree(root, func(name string) bool {
+		return slices.ContainsFunc(settled, func(pattern string) bool { ok, _ := path.Match(pattern, name); return ok })
+	})
+}
+
+func sameFile(a, b string) bool {
+	first, err1 := os.Stat(a)
+	second, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(first, second)
+}
+
+// addSnapshot adds the newest snapshot and returns its place in the log, 0 if there is none.
+func (a *archive) addSnapshot(root *os.Root) (at uint64, err error) {
+	if _, err := root.Stat(snapshotsDir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return 0, err // a link that leads elsewhere, which Glob would pass over
+	}
+	for gone := ""; ; {
+		names, err := fs.Glob(root.FS(), snapshotsDir+"/*.snapshot")
+		if err != nil || len(names) == 0 {
+			return 0, err
+		}
+		name := slices.Max(names)
+		f, err := root.Open(name)
+		if errors.Is(err, fs.ErrNotExist) && name != gone { // newer ones have replaced it
+			gone = name
+			continue
+		}
+		if err != nil {
+			return 0, err
+		}
+		at, _ = strconv.ParseUint(strings.TrimSuffix(path.Base(name), ".snapshot"), 10, 64)
+		return at, errors.Join(a.addFile(name, f), f.Close())
+	}
+}
+
+// addStopped adds the files of a state directory that nobody uses, the log's too, but for the keys.
+func (a *archive) addStopped(root *os.Root) error {
+	unlock, err := lock(root)
+	if err != nil {
+		return fmt.Errorf("%w, which does not offer backups: it is starting, of an earlier release, or in another network namespace; stop it, or run this where it runs", err)
+	}
+	defer unlock()
+	a.Stopped = true
+	return a.addTree(root, func(name string) bool {
+		return name != lockName && name != "log.moved" && !isKeyHolders(name) && !strings.HasPrefix(name, replacedPrefix)
+	})
+}
+
+// isKeyHolders reports whether a name is that of the key file or of a file of the audit chain.
+func isKeyHolders(name string) bool { return name == keysName || strings.HasPrefix(name, auditName) }
+
+// lock takes the lock that an embedded log holds of its state directory.
+func lock(root *os.Root) (unlock func(), err error) {
+	f, err := root.Open(lockName)
+	if errors.Is(err, fs.ErrNotExist) {
+		return func() {}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+		return nil, errors.Join(errUsed(root.Name()), f.Close())
+	}
+	return func() { _ = f.Close() }, nil
+}
+
+func errUsed(dir string) error { return fmt.Errorf("state directory %s is used by an appliance", dir) }
+
+// addTree adds the wanted entries of a state directory with all regular files below them.
+func (a *archive) addTree(root *os.Root, wanted func(name string) bool) error {
+	return fs.WalkDir(root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case !strings.Contains(name, "/") && !wanted(name):
+			if d.IsDir() {
+				return fs.SkipDir
+			}
+			return nil
+		case d.IsDir():
+			return nil
+		case !d.Type().IsRegular():
+			if a.Stopped && (name == "log" || name == "cluster" || name == snapshotsDir) {
+				return fmt.Errorf("%s is a link, which a backup does not follow: mount that disk there instead", filepath.Join(root.Name(), name))
+			}
+			a.warn("%s is left out: it is no regular file", name)
+			return nil
+		}
+		f, err := root.Open(name)
+		if errors.Is(err, fs.ErrNotExist) { // renamed meanwhile
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		return errors.Join(a.addFile(name, f), f.Close())
+	})
+}
+
+// addKeys adds the key file and the audit chain, which gets a line first. A chain that is
+// broken is copied as it is: it must not cost the backup.
+func (a *archive) addKeys(m Machine, r pseudonym.Request) error {
+	keys, err := pseudonym.ReadKeyFile(m.Keys)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // a detector has none
+	}
+	if err != nil {
+		return err
+	}
+	keys.Wipe()
+	if err := pseudonym.Note(m.audit(), r, "copied the keys into a backup"); err != nil {
+		a.warn("the backup left no audit line: %v", err)
+	}
+	// Files are opened under the lock and read without it: a slow disk holds up no reveal.
+	var files []*os.File
+	var infos []fs.FileInfo
+	defer func() {
+		for _, f := range files {
+			_ = f.Close()
+		}
+	}()
+	open := func(names []string) error {
+		for _, name := range names {
+			f, err := os.OpenFile(name, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
+			if err != nil {
+				return err
+			}
+			files = append(files, f)
+			info, err := f.Stat()
+			if err != nil {
+				return err
+			}
+			infos = append(infos, info)
+		}
+		return nil
+	}
+	if err := open([]string{m.Keys}); err != nil {
+		return err
+	}
+	if _, err := os.Lstat(m.audit()); err == nil {
+		if err := pseudonym.HoldAudit(m.audit(), open); err != nil {
+			return err
+		}
+	}
+	for i, f := range files {
+		name := infos[i].Name()
+		if i == 0 {
+			name = keysName
+		}
+		if err := a.add(name, infos[i].Size(), f); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,320 @@
+package backup
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/federation/identity"
+	"github.com/flowhound/flowhound/federation/log"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/atomicfile"
+)
+
+// Directories of a restore, in the state directory: that may be a mount point or a link.
+const (
+	stagingName    = "restoring" // has the new state until it is whole
+	replacedPrefix = "replaced-" // and a time: has the state from before
+)
+
+// ErrNotEmpty occurs when a restore finds a state that it was not told to replace.
+var ErrNotEmpty = errors.New("it is not empty")
+
+// CheckFinished refuses a state directory in which a restore is under way or was interrupted.
+func CheckFinished(dir string) error {
+	if _, err := os.Lstat(filepath.Join(dir, stagingName)); err == nil {
+		return fmt.Errorf("state directory %s: a restore has not finished: let it end, or run flowhound restore again", dir)
+	}
+	return nil
+}
+
+// Restored tells what a restore did.
+type Restored struct {
+	*Manifest
+	Replaced string // the directory with the state from before, "" if there was none
+}
+
+// Restore makes the state of a machine from an archive, which it reads more than once. It checks
+// all of it first, and deletes nothing: with replace, a state that is there is moved aside. The
+// request says who asks, for a line of the audit file.
+func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r pseudonym.Request) (*Restored, error) {
+	manifest, err := Check(ctx, bufio.NewReader(in))
+	if err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(m.Dir, 0o700); err != nil {
+		return nil, fmt.Errorf("state directory: %w", err)
+	}
+	root, err := os.OpenRoot(m.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("state directory: %w", err)
+	}
+	defer root.Close()
+	unlock, err := claim(ctx, root)
+	if err != nil {
+		return nil, fmt.Errorf("%w: stop it first", err)
+	}
+	defer unlock()
+	old, err := stateIn(root, ".")
+	if err == nil && len(old) > 0 && !replace {
+		err = ErrNotEmpty
+	}
+	if err != nil {
+		return nil, fmt.Errorf("state directory %s: %w", m.Dir, err)
+	}
+	s := restore{Restored{Manifest: manifest}, m, root, in}
+	interrupted := CheckFinished(m.Dir) != nil // then the state may be half of each, and must not start
+	if err := s.stage(ctx); err != nil {
+		if !interrupted {
+			err = errors.Join(err, root.RemoveAll(stagingName))
+		}
+		return nil, err
+	}
+	if err := s.swap(old, r.Time); err != nil {
+		return nil, err
+	}
+	s.finishKeys(r)
+	return &s.Restored, nil
+}
+
+// claim keeps appliances and other restores out of a state directory.
+func claim(ctx context.Context, root *os.Root) (release func(), err error) {
+	if running, err := dial(ctx, root.Name()); err == nil { // one whose log is elsewhere holds no lock
+		return nil, errors.Join(errUsed(root.Name()), running.Close())
+	}
+	dir, err := root.Open(".")
+	if err != nil {
+		return nil, err
+	}
+	if syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+		return nil, errors.Join(fmt.Errorf("state directory %s is used by another restore", root.Name()), dir.Close())
+	}
+	unlock, err := lock(root)
+	if err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return func() { unlock(); _ = dir.Close() }, nil
+}
+
+// stateIn lists the entries of a directory that belong to an appliance.
+func stateIn(root *os.Root, dir string) (names []string, err error) {
+	entries, err := fs.ReadDir(root.FS(), dir)
+	for _, e := range entries {
+		if name := e.Name(); !slices.Contains([]string{lockName, stagingName, "lost+found"}, name) && !strings.HasPrefix(name, replacedPrefix) {
+			names = append(names, name)
+		}
+	}
+	return names, err
+}
+
+// restore is one call of Restore.
+type restore struct {
+	Restored
+	Machine
+	root *os.Root
+	in   io.ReadSeeker
+}
+
+// each passes the members of the archive to use.
+func (s *restore) each(ctx context.Context, use func(name string, content io.Reader) error) error {
+	if _, err := s.in.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	_, err := read(ctx, bufio.NewReaderSize(s.in, 1<<20), use)
+	return err
+}
+
+// stage makes the new state in the staging directory, and returns when it is on disk.
+func (s *restore) stage(ctx context.Context) error {
+	if err := errors.Join(s.root.RemoveAll(stagingName), s.root.Mkdir(stagingName, 0o700)); err != nil {
+		return err
+	}
+	err := s.each(ctx, func(name string, content io.Reader) error {
+		if strings.HasPrefix(name, messagesPrefix) || strings.HasPrefix(name, checkpointPrefix) {
+			return nil
+		}
+		name = path.Join(stagingName, name)
+		if err := s.root.MkdirAll(path.Dir(name), 0o700); err != nil {
+			return err
+		}
+		f, err := s.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(f, content)
+		return errors.Join(err, f.Close())
+	})
+	if err == nil && s.Manifest.Log != nil {
+		err = s.importLog(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return fs.WalkDir(s.root.FS(), stagingName, func(name string, _ fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		return s.settle(name)
+	})
+}
+
+// settle gives a file or directory to the owner of the state directory, and syncs it.
+func (s *restore) settle(name string) error {
+	f, err := s.root.Open(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(atomicfile.Give(f, s.Dir), f.Sync(), f.Close())
+}
+
+// importLog fills a new embedded log, which a cluster's first box then brings to the others, or
+// that of the operator's own server.
+func (s *restore) importLog(ctx context.Context) (err error) {
+	cfg, quiet := s.Machine.Log, slog.New(slog.DiscardHandler)
+	cfg.Dir, cfg.Listen, cfg.Cluster, cfg.SyncAlways = filepath.Join(s.Dir, stagingName), "", nil, false
+	if cfg.URL == "" {
+		cfg.MaxAge, cfg.MaxBytes = 0, max(cfg.MaxBytes, 2*s.Bytes) // the appliance sets its own limits
+	} else if cfg.Identity, err = identity.Open(cfg.Dir, quiet); errors.Is(err, fs.ErrNotExist) {
+		cfg.Identity = nil
+	} else if err != nil {
+		return err
+	}
+	opening, cancel := context.WithTimeout(ctx, offerTimeout)
+	defer cancel()
+	l, err := log.Open(opening, cfg, log.Deps{Logger: quiet})
+	if err != nil {
+		return err
+	}
+	defer l.Close()
+	if err := l.Import(ctx, *s.Manifest.Log, func(yield func(wire.Entry, error) bool) { s.messages(ctx, yield) }); err != nil {
+		return err
+	}
+	return s.each(ctx, func(name string, content io.Reader) error {
+		name, ok := strings.CutPrefix(name, checkpointPrefix)
+		if !ok {
+			return nil
+		}
+		data, err := io.ReadAll(io.LimitReader(content, log.MaxBytes+1)) // Save refuses that much
+		if err == nil {
+			_, err = l.Save(ctx, name, 0, data)
+		}
+		return err
+	})
+}
+
+// messages yields the messages of the archive.
+func (s *restore) messages(ctx context.Context, yield func(wire.Entry, error) bool) {
+	stopped := errors.New("stopped")
+	err := s.each(ctx, func(name string, content io.Reader) error {
+		for strings.HasPrefix(name, messagesPrefix) {
+			e, err := readEntry(content)
+			if err == io.EOF {
+				break
+			}
+			if err != nil {
+				return err
+			}
+			if !yield(e, nil) {
+				return stopped
+			}
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, stopped) {
+		yield(wire.Entry{}, err)
+	}
+}
+
+// swap moves the old entries of the state directory aside, and the staged ones in. No appliance
+// starts until the staging directory is gone.
+func (s *restore) swap(old []string, now time.Time) error {
+	staged, err := stateIn(s.root, stagingName)
+	if err != nil {
+		return err
+	}
+	if len(old) > 0 {
+		if s.Replaced, err = os.MkdirTemp(s.Dir, replacedPrefix+now.UTC().Format("20060102T150405Z-")); err != nil {
+			return err
+		}
+		if err := s.move(old, ".", filepath.Base(s.Replaced)); err != nil {
+			return err
+		}
+	}
+	if err := s.move(staged, stagingName, "."); err != nil {
+		return err
+	}
+	return errors.Join(s.root.RemoveAll(stagingName), s.settle("."))
+}
+
+func (s *restore) move(names []string, from, to string) error {
+	for _, name := range names {
+		if err := s.root.Rename(path.Join(from, name), path.Join(to, name)); err != nil {
+			return err
+		}
+	}
+	return s.settle(to)
+}
+
+// finishKeys brings the keys to where the configuration has them, and notes the restore in the
+// audit file. The state is whole by now, so what goes wrong is a warning.
+func (s *restore) finishKeys(r pseudonym.Request) {
+	if s.Files[keysName] == "" {
+		return
+	}
+	if err := s.placeKeys(); err != nil {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("keys and audit file of the backup are in %s, not beside %s: %v", s.Dir, s.Keys, err))
+		return
+	}
+	if err := pseudonym.Note(s.audit(), r, "restored the backup of "+s.Time.Format(time.RFC3339)); err != nil {
+		s.Warnings = append(s.Warnings, "the restore left no audit line: "+err.Error())
+	}
+}
+
+// placeKeys moves the key file and the audit chain out of the state directory, if the
+// configuration has them elsewhere. It overwrites nothing.
+func (s *restore) placeKeys() error {
+	places := map[string]string{}
+	for name := range s.Files {
+		to := filepath.Join(filepath.Dir(s.Keys), name)
+		if name == keysName {
+			to = s.Keys
+		}
+		if !isKeyHolders(name) || sameFile(to, filepath.Join(s.Dir, name)) {
+			continue
+		}
+		if _, err := os.Lstat(to); err == nil {
+			return fmt.Errorf("%s is there already; keep it if it is the same or newer", to)
+		}
+		places[name] = to
+	}
+	for name, to := range places {
+		content, err := s.root.ReadFile(name)
+		if err == nil {
+			err = atomicfile.MakeDir(filepath.Dir(to))
+		}
+		if err == nil {
+			err = atomicfile.Write(to, func(w io.Writer) error { _, err := io.Copy(w, bytes.NewReader(content)); return err })
+		}
+		clear(content)
+		if err == nil {
+			err = s.root.Remove(name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
