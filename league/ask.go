@@ -93,9 +93,11 @@ type line struct {
 	longest  time.Duration // with one that keeps saying "later", or answers drop by drop
 }
 
-// How long one step of a round may take. The searcher gives up first, because it knows who is late;
-// all are free again before the next night.
+// How long one step of a round may take. While names are made, only an operator knows which partner
+// keeps it waiting, so it gives up before the searcher does; in all other steps the searcher knows who
+// is late. All are free again before the next night.
 const (
+	longestNaming     = 11 * time.Hour
 	longestOfOperator = 12 * time.Hour
 	longestOfSearcher = 18 * time.Hour
 )
@@ -152,6 +154,8 @@ func (l line) ask(ctx context.Context, to *identity.Card, q question, body ...[]
 		switch {
 		case s == refused:
 			return nil, &failure{Who: to.Name, Why: to.Name + " refuses: " + text, refused: true}
+		case s == later && q == askRaise: // an operator in a round has its key
+			return nil, fail(to.Name, "%s puts off making names: %s", to.Name, text)
 		case s == over && to.Role == identity.Operator: // only the searcher ends a round for all
 			return nil, fail(to.Name, "%s has left the round: %s", to.Name, text)
 		case s == over:

@@ -26,6 +26,9 @@ func TestFaults(t *testing.T) {
 				patience = 15 * time.Second
 			}
 			l := newLeague(t, 3, patience)
+			if what == "too many names" { // the others name 3,000 to 4,000 hosts in each of two rounds
+				l.configs[0].Names, l.configs[1].Names = 8_000, 8_000
+			}
 			if !others {
 				l.shrink()
 			}

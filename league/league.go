@@ -30,12 +30,13 @@ type Config struct {
 	Rule     joint.Rule
 	Patience time.Duration // how long another member may say nothing
 	Wait     time.Duration // how long a searcher waits for more operators once one has come
+	Memory   uint64        // bytes that a searcher's search may take; 0 for no limit
 	Logger   *slog.Logger
 
 	// Of an operator.
 	Keys     func() (*pseudonym.Keys, error) // as they are now: generations come and go between rounds
 	Detector Detector
-	Names    int // that one partner may have made in a round
+	Names    int // that one partner may have made in a day (UTC), in all its rounds
 	Journal  Journal
 }
 

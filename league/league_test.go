@@ -192,7 +192,7 @@ func newLeague(t *testing.T, operators int, patience time.Duration) *league {
 			}
 			l.detectors, l.keys = append(l.detectors, new(detector)), append(l.keys, keys)
 			l.sees(i, l.internet)
-			c.Keys, c.Detector, c.Names = func() (*pseudonym.Keys, error) { return keys.Keys, nil }, l.detectors[i], 4_000
+			c.Keys, c.Detector, c.Names = func() (*pseudonym.Keys, error) { return keys.Keys, nil }, l.detectors[i], 100_000
 			c.Journal = Journal{Dir: dir, Audit: filepath.Join(dir, "audit.jsonl"), User: "test"}
 		}
 		l.configs = append(l.configs, c)

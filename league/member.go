@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/blind"
 	joint "github.com/flowhound/flowhound/detector/league"
@@ -27,10 +28,11 @@ type member struct {
 	session  *session
 	part     *joint.Operator
 	all      []string // the names of all members, in the order in which messages count them
+	waits    waits
 }
 
 // greet greets the searcher until it has a plan.
-func (m *member) greet(ctx context.Context) error {
+func (m *member) greet(ctx context.Context, spent budget) error {
 	m.greeting = newGreeting(m.hosts.cards, m.cfg.Rule, m.hosts.keys.IPv6Prefix(), rand.Text())
 	text, err := json.Marshal(m.greeting)
 	if err != nil {
@@ -48,7 +50,7 @@ func (m *member) greet(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the plan of %s: %w", m.searcher.Name, err)
 	}
-	m.session = &session{round: p.round(m.greeting), key: blind.NewKey(), raised: map[string]int{}, refused: map[string]*joint.Fault{}}
+	m.session = newSession(p.round(m.greeting), spent)
 	for _, name := range p.Members {
 		at := slices.IndexFunc(m.hosts.cards, func(c *identity.Card) bool { return c.Name == name && c.Role == identity.Operator })
 		if at < 0 {
@@ -104,6 +106,7 @@ func (m *member) leave() {
 
 // take goes through the round, step by step.
 func (m *member) take(ctx context.Context) error {
+	due := time.Now().Add(m.naming)
 	if err := m.choose(ctx); err != nil {
 		return fail(m.cfg.Identity.Name, "%s: its own detector: %v", m.cfg.Identity.Name, err)
 	}
@@ -111,7 +114,7 @@ func (m *member) take(ctx context.Context) error {
 		return fail(m.cfg.Identity.Name, "%s: %v", m.cfg.Identity.Name, err)
 	}
 	m.report.Told.Names = m.part.Told().Names
-	if err := m.name(ctx); err != nil {
+	if err := m.name(ctx, due); err != nil {
 		return err
 	}
 	if err := m.tell(&m.session.links, m.part.TellLinks); err != nil {
@@ -134,10 +137,15 @@ func (m *member) take(ctx context.Context) error {
 }
 
 // name makes the names of the outside hosts, tells them, and hears which are kept. By then all
-// partners have their names too, so it forgets the key.
-func (m *member) name(ctx context.Context) error {
+// partners have their names too, so it forgets the key. It gives up if the names are not made when due.
+func (m *member) name(ctx context.Context, due time.Time) error {
 	s := m.session
-	named, tests, err := s.key.Names(s.round, m.part.Outside(), m.addressOf, func(points []byte) ([]byte, error) { return m.raiseAll(ctx, points) })
+	naming, cancel := context.WithDeadline(ctx, due)
+	defer cancel()
+	named, tests, err := s.key.Names(s.round, m.part.Outside(), m.addressOf, func(points []byte) ([]byte, error) { return m.raiseAll(naming, points) })
+	if err != nil && ctx.Err() == nil && naming.Err() != nil {
+		return m.waits.blame(m.cfg.Identity.Name, m.naming)
+	}
 	if errors.Is(err, blind.ErrPoint) {
 		return badPoints(s.members[len(s.members)-1])
 	}
@@ -210,6 +218,7 @@ func badPoints(partner *identity.Card) error {
 
 // raiseBy has a partner raise points, also where the connection breaks now and then.
 func (m *member) raiseBy(ctx context.Context, partner *identity.Card, points []byte) ([]byte, error) {
+	defer m.waits.add(partner.Name, time.Now())
 	var why error
 	for range breaks {
 		answer, err := m.line.ask(ctx, partner, askRaise, m.session.round[:], points)

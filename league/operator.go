@@ -28,6 +28,8 @@ type Detector interface {
 type Operator struct {
 	cfg  Config
 	line line
+	// naming is how long it may take from the plan of a round until the own names are there.
+	naming time.Duration
 
 	mu      sync.Mutex // guards what follows
 	session *session   // nil between rounds
@@ -40,9 +42,15 @@ type session struct {
 	key     *blind.Key       // nil once nobody needs it any more
 	names   []byte           // nil until they are there
 	links   []byte
+	budget  budget                  // of the day on which the round began
 	raised  map[string]int          // names that each partner asked for
 	refused map[string]*joint.Fault // by partner, why it gets no more names
 	strays  int                     // requests of another round
+}
+
+// newSession returns the side of a round with a new key.
+func newSession(round joint.Round, spent budget) *session {
+	return &session{round: round, key: blind.NewKey(), budget: spent, raised: map[string]int{}, refused: map[string]*joint.Fault{}}
 }
 
 // Why an operator refuses to raise points.
@@ -53,7 +61,7 @@ const (
 
 // NewOperator returns an operator that listens to nobody until Serve.
 func NewOperator(cfg Config) *Operator {
-	o := &Operator{cfg: cfg}
+	o := &Operator{cfg: cfg, naming: longestNaming}
 	o.line = newLine(cfg.Identity, cfg.Patience, o.answer)
 	return o
 }
@@ -112,11 +120,15 @@ func (o *Operator) raise(s *session, from string, points []byte) reply {
 		return say(refused, "%s is not in this round", from)
 	case s.key == nil:
 		return say(refused, "all names of this round are there")
-	case s.raised[from]+n > o.cfg.Names:
-		o.refuse(s, from, overBudget, fmt.Sprintf("%s may ask for %d names in a round", from, o.cfg.Names))
+	case s.budget.Names[from]+n > o.cfg.Names:
+		o.refuse(s, from, overBudget, fmt.Sprintf("%s may ask for %d names in a day, and has had %d", from, o.cfg.Names, s.budget.Names[from]))
 	}
 	if f := s.refused[from]; f != nil {
 		return say(refused, "%v", f)
+	}
+	if err := o.cfg.Journal.spend(&s.budget, from, n); err != nil {
+		o.cfg.Logger.Error("no names are made", "err", err)
+		return say(over, "it cannot count the names that it makes")
 	}
 	s.raised[from] += n
 	key := s.key
@@ -173,6 +185,10 @@ func (o *Operator) attempt(ctx context.Context) (r Report, err error) {
 		}
 		err = errors.Join(err, o.cfg.Journal.End(r))
 	}()
+	spent, err := o.cfg.Journal.budget(r.Time)
+	if err != nil {
+		return r, err
+	}
 	known, err := newHosts(o.cfg)
 	if err != nil {
 		return r, err
@@ -182,7 +198,7 @@ func (o *Operator) attempt(ctx context.Context) (r Report, err error) {
 		return r, errors.New("no card of a searcher is here: it is the machine that looks for groups")
 	}
 	m := &member{Operator: o, searcher: known.cards[at], hosts: known, report: &r}
-	if err := m.greet(ctx); err != nil {
+	if err := m.greet(ctx, spent); err != nil {
 		return r, err
 	}
 	defer m.leave()

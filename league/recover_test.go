@@ -108,6 +108,7 @@ func TestOtherRelease(t *testing.T) {
 // Points off the curve and more names than allowed are refused with one line, and counted.
 func TestRaiseRefused(t *testing.T) {
 	l := newLeague(t, 2, time.Minute)
+	l.configs[0].Names = 4_000
 	f := func(points int, want, counted string) {
 		t.Helper()
 		o := NewOperator(l.configs[0])
@@ -244,7 +245,7 @@ func TestBrokenAudit(t *testing.T) {
 	if err := errors.Join(os.Remove(j.Audit), j.Ready()); err != nil {
 		t.Fatal(err)
 	}
-	if lines := l.audited(0); len(lines) != 1 || !strings.Contains(lines[0], "at most: 77 outside hosts") || !strings.Contains(lines[0], "made 4,000 names for isp-b") {
+	if lines := l.audited(0); len(lines) != 1 || !strings.Contains(lines[0], "at most: 77 outside hosts") || !strings.Contains(lines[0], "made 100,000 names for isp-b") {
 		t.Errorf("got %q", lines)
 	}
 }

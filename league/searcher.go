@@ -105,6 +105,9 @@ func (m *meeting) answer(name string, q question, body []byte) reply {
 		if err := json.Unmarshal(body[roundLength:], f); err != nil {
 			return say(refused, "why it gives up: %v", err)
 		}
+		if !slices.Contains(m.Members, f.Who) { // else it could have all begin anew again and again
+			f.Who = name
+		}
 		f.Why = name + " says: " + printable(f.Why)
 		m.stop(f)
 		return reply{state: here}
@@ -301,6 +304,7 @@ func (s *Searcher) search(ctx context.Context, m *meeting, r *Report) error {
 	if err != nil {
 		return err
 	}
+	search.Memory = s.cfg.Memory
 	if err := s.ready(ctx, m, members); err != nil {
 		return err
 	}
@@ -371,6 +375,9 @@ func (r *Report) blame(m *meeting, err error) error {
 		return fmt.Errorf("the round is given up, and no link was told: %w", err)
 	}
 	name := m.Members[f.Operator]
+	if f.Reason == joint.Size || f.Reason == joint.Tests { // its message is well-formed
+		return fail(name, "%s is left out: %v", name, err)
+	}
 	return fail(name, "%s sent what makes no sense: %v", name, err)
 }
 

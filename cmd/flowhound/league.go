@@ -16,11 +16,17 @@ import (
 	"github.com/flowhound/flowhound/league"
 )
 
+// leagueExperimental begins the help of the commands that explain a league or take part in it.
+const leagueExperimental = `Experimental: the protocol has had no outside security review. Read the known weaknesses
+in docs/league.md before you join.
+
+`
+
 func newLeagueCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "league",
-		Short: "find botnets together with other operators; off unless you join one",
-		Long: `An operator's edge sees a tenth of a botnet's links, and often finds nothing alone.
+		Short: "find botnets together with other operators (experimental); off unless you join",
+		Long: leagueExperimental + `An operator's edge sees a tenth of a botnet's links, and often finds nothing alone.
 The operators of a league tell a searcher, a machine without customers, which nameless
 customers talk with the same hosts outside. Each gets back the groups that its own
 customers are in: cases like any other. docs/league.md says what is told to whom.

@@ -22,6 +22,7 @@ import (
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/lifecycle"
+	"github.com/flowhound/flowhound/internal/memory"
 	"github.com/flowhound/flowhound/league"
 )
 
@@ -72,8 +73,8 @@ func (d leagueDetector) Tell(ctx context.Context, found wire.League) error {
 func newLeagueRunCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "take part in a round each night, or lead them as the searcher",
-		Long: `Runs on the key holder's machine, as it needs the key file to tell customers from hosts
+		Short: "take part in a round each night, or lead them as the searcher (experimental)",
+		Long: leagueExperimental + `Runs on the key holder's machine, as it needs the key file to tell customers from hosts
 outside. All operators of a league start at the same time of the day; who is silent is left
 out, and a round that fails is tried again an hour later. What was told and asked is one line
 in the audit file.
@@ -89,7 +90,7 @@ On the machine of the searcher, which has neither key nor detector, it waits for
 	listen := cmd.Flags().String("listen", "", "`host:port` to listen on, if it is not the card's address")
 	at := cmd.Flags().String("at", "03:00", "`time` of the day at which all operators meet, in UTC")
 	now := cmd.Flags().Bool("now", false, "take part in one round now, and end with it")
-	names := cmd.Flags().Int("names", 25_000_000, "most `names` that one partner may have made in a round")
+	names := cmd.Flags().Int("names", 25_000_000, "most `names` that one partner may have made in a day (UTC), in all its rounds")
 	patience := cmd.Flags().Duration("patience", 5*time.Minute, "how long another member may be silent")
 	wait := cmd.Flags().Duration("wait", 10*time.Minute, "of a searcher: how long it waits for more operators once one has come")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -113,6 +114,8 @@ On the machine of the searcher, which has neither key nor detector, it waits for
 			cfg.Journal = league.Journal{Audit: cmp.Or(*audit, filepath.Join(filepath.Dir(*member.key), "audit.jsonl")), User: userName()}
 		}
 		cfg.Journal.Dir = *dir
+		limit, _ := memory.Limit()
+		cfg.Memory = limit / 4 * 3 // what the search takes is an estimate
 		cfg.Identity, cfg.Names, cfg.Patience, cfg.Wait, cfg.Logger = own, *names, *patience, *wait, logger
 		r := &leagueRun{cfg: cfg, listen: cmp.Or(*listen, cards[0].Address), at: clock}
 		if *now {

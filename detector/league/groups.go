@@ -36,14 +36,24 @@ type Suspect struct {
 
 // Search looks for groups in what all operators told, and for what is left of them without the word
 // of each.
+//
+// Beside an operator that claims far more hosts than it has, the customers of the others look like one
+// group, and a botnet among them shows only without it. So wherever a group rests on one operator, the
+// search is made again without that one, and what it finds inside the group is told too.
 func (s *Searcher) Search() {
 	s.joint = s.join()
 	found := s.search(s.without(-1))
 	s.weigh(found)
 	var hidden []group.Group
 	for operator := range s.operators {
-		if slices.ContainsFunc(s.groups, func(r result) bool { return s.drowns(r, operator) }) {
-			hidden = append(hidden, s.search(s.without(operator))...)
+		around := s.restingOn(operator)
+		if around == nil {
+			continue
+		}
+		for _, g := range s.search(s.without(operator)) {
+			if s.drowned(g, around) {
+				hidden = append(hidden, g)
+			}
 		}
 	}
 	if len(hidden) > 0 {
@@ -51,11 +61,36 @@ func (s *Searcher) Search() {
 	}
 }
 
-// drowns reports whether a group has most of the told customers, by the word of one operator. Beside
-// one that claims far more hosts than it has, all others look so close together, and a botnet among
-// them shows only without it. But in a small league the botnet itself looks the same: the group stays.
-func (s *Searcher) drowns(r result, operator int) bool {
-	return r.without>>operator&1 == 0 && 2*len(r.customers) > len(s.joint.peers)-s.joint.outside
+// restingOn returns, by customer, the size of the largest group with it that is not there without an
+// operator, or nil if there is no such group. The operator's own customers do not count: it can invent
+// any number of them.
+func (s *Searcher) restingOn(operator int) (sizes []uint32) {
+	for _, r := range s.groups {
+		others := slices.DeleteFunc(slices.Clone(r.customers), func(c customer) bool { return c.operator == operator })
+		if r.without>>operator&1 != 0 || len(others) == 0 {
+			continue
+		}
+		if sizes == nil {
+			sizes = make([]uint32, len(s.joint.peers))
+		}
+		for _, c := range others {
+			sizes[c.host] = max(sizes[c.host], uint32(len(others)))
+		}
+	}
+	return sizes
+}
+
+// drowned reports whether most customers of a group are in one of at least twice its size, by the sizes
+// of [Searcher.restingOn]. A larger part would be the same group told twice.
+func (s *Searcher) drowned(g group.Group, around []uint32) bool {
+	first, _ := slices.BinarySearch(g.Hosts, graph.Vertex(s.joint.outside))
+	customers, in := g.Hosts[first:], 0
+	for _, x := range customers {
+		if int(around[x]) >= 2*len(customers) {
+			in++
+		}
+	}
+	return 2*in > len(customers)
 }
 
 // weigh makes groups the result, each with what is left of it without the word of each operator.

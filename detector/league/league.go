@@ -73,6 +73,7 @@ const (
 	Order      Reason = "order" // rows that must ascend do not
 	Range      Reason = "range" // a number is beyond what the rule or the lists allow
 	Peers      Reason = "peers" // a host has more links than peers
+	Size       Reason = "size"  // the search would not fit into the searcher's memory
 	Tests      Reason = "tests" // operators got other names for the same test hosts
 )
 

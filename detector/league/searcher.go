@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
 )
@@ -14,6 +15,11 @@ const MostOperators = 64
 // Searcher is the side of the machine without customers. Its methods are called in the order in
 // which they stand in the package's comment, one at a time.
 type Searcher struct {
+	// Memory is how many bytes the search may take, by an estimate from what is told; 0 for no limit.
+	// Beyond it, the operator that has told the most is refused.
+	Memory uint64
+
+	need      uint64 // of Memory, by what all operators have told
 	round     Round
 	rule      Rule
 	operators []telling
@@ -25,6 +31,7 @@ type Searcher struct {
 
 // telling is what one operator told.
 type telling struct {
+	need  uint64   // its part of Searcher.need
 	kept  []byte   // a bit for each of its names
 	names int      // number of these
 	hosts []uint32 // its kept outside hosts, by their number among all
@@ -95,10 +102,8 @@ func (s *Searcher) TakeNames(lists []io.Reader) error {
 			return by(i, from[i].err)
 		}
 	}
-	for _, digest := range digests {
-		if digest != digests[0] {
-			return fault(Tests, "operators got other names for the same test hosts: somebody's key changed within the round, or somebody cheats")
-		}
+	if err := compareTests(digests); err != nil {
+		return err
 	}
 	for {
 		first, customers := uint32(none), 0
@@ -128,6 +133,8 @@ func (s *Searcher) TakeNames(lists []io.Reader) error {
 				t := &s.operators[i]
 				if t.keep(kept, uint32(len(s.customers)), l.customers); !kept {
 					t.unsaid.move(uint32(customers), uint32(customers)-uint32(l.customers))
+				} else if err := s.charge(i, hostBytes); err != nil {
+					return err
 				}
 				if len(t.hosts) > s.room() {
 					return by(i, fault(Range, "more than %d names that others have too", s.room()))
@@ -143,6 +150,25 @@ func (s *Searcher) TakeNames(lists []io.Reader) error {
 			s.lone.add(uint32(customers))
 		}
 	}
+}
+
+// compareTests returns a fault unless all operators have one digest of the test hosts. If more than
+// half of them agree, it is of one that does not: the others can go on without it.
+func compareTests(digests [][32]byte) error {
+	count := map[[32]byte]int{}
+	for _, digest := range digests {
+		count[digest]++
+	}
+	if len(count) == 1 {
+		return nil
+	}
+	for usual, n := range count {
+		if 2*n > len(digests) {
+			odd := slices.IndexFunc(digests, func(d [32]byte) bool { return d != usual })
+			return by(odd, fault(Tests, "other names for the test hosts than %d of %d operators: it cheats, or a partner used a wrong key for it", n, len(digests)))
+		}
+	}
+	return fault(Tests, "operators got other names for the same test hosts: somebody's key changed within the round, or somebody cheats")
 }
 
 // room is how many outside hosts of one operator are kept at most, and how many of its customers:
@@ -192,6 +218,9 @@ func (s *Searcher) TakeLinks(operator int, r io.Reader) error {
 		t.links.Peers = from.peers(t.links.Peers, x, x, "customers that a customer talks with")
 		if from.err != nil {
 			return by(operator, from.err)
+		}
+		if err := s.charge(operator, (inner-begin)*linkBytes+(len(t.links.Peers)-inner)*fellowBytes); err != nil {
+			return err
 		}
 		if int(t.peers[x]) >= steps {
 			return by(operator, fault(Range, "step %d of %d", t.peers[x], steps))
