@@ -58,7 +58,7 @@ lint: bin/staticcheck bin/revive bin/depguard bin/govulncheck ## a tidy go.mod, 
 	bin/depguard -test=false ./...
 	@.ci/vulncheck
 
-api: bin/apidiff ## compare the packages that others import with the last release
+api: bin/apidiff ## compare the packages that others import with the releases
 	@.ci/api
 
 # The tools have a module of their own: their dependencies are not ours.

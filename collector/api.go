@@ -14,9 +14,10 @@ import (
 // Status is the state of a collector.
 type Status struct {
 	Name           string          `json:"name"`
-	Flush          uint64          `json:"flush"`      // the last one committed
-	Ended          flow.Slice      `json:"ended"`      // the last slice committed as over
-	Generation     flow.Generation `json:"generation"` // of new pseudonyms
+	Incarnation    int64           `json:"incarnation"` // Unix time of its start, in milliseconds
+	Flush          uint64          `json:"flush"`       // the last one committed
+	Ended          flow.Slice      `json:"ended"`       // the last slice committed as over
+	Generation     flow.Generation `json:"generation"`  // of new pseudonyms
 	Workers        int             `json:"workers"`
 	Exporters      int             `json:"exporters"`
 	Seeds          int             `json:"seeds"`
@@ -37,7 +38,7 @@ type Status struct {
 // Status returns the state of the collector.
 func (c *Collector) Status() Status {
 	commit, stats := c.publisher.State()
-	s := Status{Name: c.cfg.Name, Flush: commit.Flush, Ended: commit.Ended,
+	s := Status{Name: c.cfg.Name, Incarnation: commit.StartedMS, Flush: commit.Flush, Ended: commit.Ended,
 		QueuedFlushes: stats.QueuedFlushes, QueuedContacts: stats.QueuedContacts}
 	if !stats.FailingSince.IsZero() {
 		s.LogFailing = time.Since(stats.FailingSince).Seconds()

@@ -110,6 +110,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	c.metrics = newMetrics(c)
 	c.publisher = publish.New(deps.Log, deps.Logger, publish.Config{
 		Collector: cfg.Name, Queue: cfg.Queue,
+		Written: func(took time.Duration) { c.metrics.published.Observe(took.Seconds()) },
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,

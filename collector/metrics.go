@@ -17,7 +17,11 @@ import (
 const counter, gauge = prometheus.CounterValue, prometheus.GaugeValue
 
 func newMetrics(c *Collector) *metrics {
-	m := &metrics{c: c}
+	m := &metrics{c: c, published: prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name:    name("publish_duration_seconds"),
+		Help:    "Time from a flush's first batch to its commit.",
+		Buckets: prometheus.ExponentialBuckets(0.001, 4, 8),
+	})}
 	m.inputs()
 	m.decoding()
 	m.records()
@@ -51,6 +55,11 @@ func sum[T any](all []T, count func(*T) uint64) float64 {
 func (m *metrics) inputs() {
 	m.add(counter, "datagrams_total", "Datagrams received, messages of TCP and TLS sessions and from Kafka included.",
 		func(r *reading) float64 { return sum(r.workers, func(w *workerCounts) uint64 { return w.received }) })
+	m.labelled(counter, "socket_datagrams_total", "Datagrams read from the UDP sockets of a port.", func(r *reading, set setter) {
+		for port, sockets := range r.ports {
+			set(sum(sockets, func(s *udp.SocketStats) uint64 { return s.Packets }), port)
+		}
+	}, "listener")
 	m.labelled(counter, "socket_kernel_drops_total", "Messages that the kernel dropped because a receive buffer was full, each one datagram or several of one exporter that it had joined.", func(r *reading, set setter) {
 		for port, sockets := range r.ports {
 			set(sum(sockets, func(s *udp.SocketStats) uint64 { return s.KernelDrops }), port)
@@ -155,6 +164,13 @@ func (m *metrics) contacts() {
 		func(r *reading) float64 { return float64(r.merged) })
 	m.add(gauge, "queue_contacts", "Contacts waiting for the log, those in the tables included while it is busy.",
 		func(r *reading) float64 { return float64(r.waiting) })
+	m.add(gauge, "table_fill_ratio", "Share of used slots in the fullest contact table; at 0.75 a flush comes early, or the table grows while the log is busy.",
+		func(r *reading) (fill float64) {
+			for _, t := range r.tables {
+				fill = max(fill, t.Fill)
+			}
+			return fill
+		})
 	m.add(gauge, "seeds_stale", "Whether the known bots are those from before, as a list of them cannot be read: 1 or 0.",
 		func(*reading) float64 {
 			if m.c.seedsUnread() != "" {

@@ -19,8 +19,9 @@ import (
 // metrics reads the collector's counts when it is scraped; nothing on the path
 // of a datagram touches Prometheus.
 type metrics struct {
-	c        *Collector
-	families []family
+	c         *Collector
+	families  []family
+	published prometheus.Histogram // how long flushes take
 }
 
 // family is one metric. read calls set for each of its series, with the value of
@@ -58,10 +59,12 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	for _, f := range m.families {
 		ch <- f.desc
 	}
+	m.published.Describe(ch)
 }
 
 // Collect implements prometheus.Collector.
 func (m *metrics) Collect(ch chan<- prometheus.Metric) {
+	m.published.Collect(ch)
 	r := m.c.read()
 	for _, f := range m.families {
 		f.read(r, func(value float64, label ...string) {

@@ -72,6 +72,7 @@ var (
 	descCaseAlarm  = desc("case_alarm_hosts", "Hosts of each case to which a person is called, by severity: 0 once somebody judged it, or while the other severity holds.", "case", "severity")
 	descConfirmed  = desc("confirmed_hosts", "Hosts of each botnet that a person confirmed, until it is gone for a day.", "case")
 	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet in the last 24 hours, and after the verdict: 0 once it has another verdict.", "case")
+	descClusters   = desc("clusters", "Groups of the last epoch, harmless and judged ones included, for the dashboard of release 633de26.")
 	descLargest    = desc("largest_cluster_hosts", "Hosts of the largest open case that is not probably harmless, for the alert rules of release 633de26.")
 	descTopScore   = desc("suspect_score", "Score of the strongest suspects, by pseudonym.", "host")
 	descPartners   = desc("suspect_partners", "Hosts of its case with which a suspect has contact, of those with the most in the cases to which a person is called, by pseudonym.", "host", "case")
@@ -186,6 +187,7 @@ func (m *metrics) collectEpoch(out emitter, e *published) {
 	out.gauge(descOneSided, float64(e.OneSided))
 	out.gauge(descSeeds, float64(len(e.Bots)))
 	out.gauge(descSuspects, float64(len(e.Suspects)))
+	out.gauge(descClusters, float64(len(e.Groups)))
 	out.gauge(descLeftOut, float64(e.LeftOut))
 }
 

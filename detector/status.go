@@ -62,7 +62,9 @@ func (d *Detector) refresh() {
 		if m.Gone(src) {
 			continue
 		}
-		s.Collectors = append(s.Collectors, api.Collector{Name: name, Ended: src.Commit.Ended, LeftOut: m.LeftOut(src)})
+		s.Collectors = append(s.Collectors, api.Collector{
+			Name: name, Ended: src.Commit.Ended, LeftOut: m.LeftOut(src), Incarnation: src.Commit.StartedMS, Flush: src.Commit.Flush,
+		})
 		if _, fits := m.Ended(src); !fits {
 			s.WrongClocks = append(s.WrongClocks, name)
 		}
@@ -157,6 +159,7 @@ func (d *Detector) Status() api.Status {
 		Missing: s.Ingest.Missing, WindowIncomplete: s.WindowIncomplete,
 		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(),
 		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: len(s.Seeds),
+		Gaps: s.Ingest.Missing, Positions: map[string]uint64{"log": s.At},
 	}
 	if err != nil {
 		out.Reason = err.Error()

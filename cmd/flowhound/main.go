@@ -62,7 +62,7 @@ Start here:
 	add("ask", newCasesCommand(), newCaseCommand(), newJudgeCommand(), newSuspectsCommand(), newExplainCommand(), newExportersCommand(), newMembersCommand(), newExportCommand())
 	add("files", newDecodeCommand(), newRankCommand(), newDetectCommand())
 	add("keys", newKeysCommand(), newLookupCommand(), newRevealCommand(), newAuditCommand(), newCustomersCommand(), newLeagueCommand())
-	root.AddCommand(newVersionCommand(), newManCommand())
+	root.AddCommand(newVersionCommand(), newManCommand(), newTestbenchCommand())
 	return root
 }
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -50,10 +51,10 @@ func unpack(t *testing.T, release, dir string) {
 
 // openRelease starts the appliance on a state directory of a release, with its slices, and waits
 // until the graph is there.
-func openRelease(t *testing.T, dir string) (a *appliance, ask func(args ...string) string) {
+func openRelease(t *testing.T, dir, slice string) (a *appliance, ask func(args ...string) string) {
 	t.Helper()
 	a = startConfigured(t, filepath.Join(dir, "state"), func(config string) string {
-		return strings.Replace(config, "slice: 1s", "slice: 10s", 1)
+		return strings.Replace(config, "slice: 1s", "slice: "+slice, 1)
 	})
 	a.await("graph of the release", 30*time.Second, func() bool { return a.state().Roles.Detector.Epoch != nil })
 	return a, func(args ...string) string {
@@ -66,35 +67,63 @@ func openRelease(t *testing.T, dir string) (a *appliance, ask func(args ...strin
 	}
 }
 
-// Every release's state opens whole: its graph of 1,200 hosts, 60 of them bots, its known
-// bots and keys, and from ec259b1 on its cases and verdicts. The directories were written
-// by these releases' own builds, with generated traffic and keys for this test only. The
-// streams of 633de26 had an age limit by the clock, which was taken out of the file: this
-// test runs years later.
+// releasedState is what the state directory of a release has.
+type releasedState struct {
+	slice        string
+	hosts, links int
+	bot, address string // a known bot
+	number, says string // its case
+}
+
+// Every release's state opens whole: its graph, its known bots and keys, and from ec259b1 on its
+// cases and verdicts. The directories were written by these releases' own builds, with generated
+// traffic and keys for this test only. The streams of 633de26 had an age limit by the clock, which
+// was taken out of the file: this test runs years later.
 func TestReleasedStates(t *testing.T) {
-	f := func(release, bot, address, first string) {
+	f := func(release string, want releasedState) {
 		t.Run(release, func(t *testing.T) {
 			dir := t.TempDir()
 			unpack(t, release, dir)
-			a, ask := openRelease(t, dir)
-			if e := a.state().Roles.Detector.Epoch; e.Hosts != 1200 || e.Links != 5674 {
-				t.Errorf("got %+v, want 1200 hosts and 5674 links", *e)
+			a, ask := openRelease(t, dir, want.slice)
+			if e := a.state().Roles.Detector.Epoch; e.Hosts != want.hosts || e.Links != want.links {
+				t.Errorf("got %+v, want %d hosts and %d links", *e, want.hosts, want.links)
 			}
-			if got := string(a.get("/api/v1/seeds")); !strings.Contains(got, bot) {
-				t.Errorf("known bots: got %s, want %s among them", got, bot)
+			if got := string(a.get("/api/v1/seeds")); !strings.Contains(got, want.bot) {
+				t.Errorf("known bots: got %s, want %s among them", got, want.bot)
 			}
-			if got := ask("case", "1"); !strings.Contains(got, first) {
-				t.Errorf("case 1: got %s, want %q", got, first)
+			if got := ask("case", want.number); !strings.Contains(got, want.says) {
+				t.Errorf("case %s: got %s, want %q", want.number, got, want.says)
 			}
-			revealed := ask("reveal", bot, "--case", "1", "--reason", "test", "--key", filepath.Join(dir, "state", "keys"))
-			if strings.TrimSpace(revealed) != address {
-				t.Errorf("reveal: got %s, want %s", revealed, address)
+			revealed := ask("reveal", want.bot, "--case", want.number, "--reason", "test", "--key", filepath.Join(dir, "state", "keys"))
+			if strings.TrimSpace(revealed) != want.address {
+				t.Errorf("reveal: got %s, want %s", revealed, want.address)
 			}
+			a.checkFirstRelease(want.bot)
 			a.stop()
 		})
 	}
-	f("633de26", "p1.1.qbpcpfshnhcwdyhngx4s5yuclm", "100.64.0.14", "60 hosts")
-	f("ec259b1", "p1.1.bre4zsnm26j5ws7vtjghlbvsxq", "198.18.3.133", "botnet of family storm")
+	f("633de26", releasedState{"10s", 1200, 5674, "p1.1.qbpcpfshnhcwdyhngx4s5yuclm", "100.64.0.14", "1", "60 hosts"})
+	f("ec259b1", releasedState{"10s", 1200, 5674, "p1.1.bre4zsnm26j5ws7vtjghlbvsxq", "198.18.3.133", "1", "botnet of family storm"})
+	f("fcf0ef1", releasedState{"2s", 841, 8494, "p1.1.ayj3wsmyfaogtius4ntqb2hn4a", "10.2.0.9", "3", "botnet of family storm"})
+}
+
+// checkFirstRelease checks the metrics and fields that only clients of release 633de26 read.
+func (a *appliance) checkFirstRelease(bot string) {
+	a.t.Helper()
+	has := func(path string, patterns ...string) {
+		a.t.Helper()
+		text := a.get(path)
+		for _, pattern := range patterns {
+			if !regexp.MustCompile(pattern).Match(text) {
+				a.t.Errorf("%s has no %s:\n%s", path, pattern, text)
+			}
+		}
+	}
+	has("/metrics", `\nflowhound_detector_clusters [1-9]`, `\nflowhound_collector_socket_datagrams_total\{listener="\d+"\} 0`,
+		`\nflowhound_collector_table_fill_ratio 0`, `\nflowhound_collector_publish_duration_seconds_bucket\{le="0.001"\}`)
+	has("/api/v1/status", `"gap_batches":0`, `"positions":\{"log":[1-9]`, `"full":true`,
+		`"collector":\{[^}]*"incarnation":[1-9]`, `"left_out":\w+,"incarnation":\d+,"flush":[1-9]`)
+	has("/api/v1/hosts/"+bot, `"suspect":\{"place":\d+,"since":"2`)
 }
 
 // Whoever went back to 633de26 for a while, and forth again, has the state of before.
@@ -106,7 +135,7 @@ func TestBackAndForth(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(dir, streams), os.DirFS(filepath.Join(other, streams))); err != nil {
 		t.Fatal(err)
 	}
-	a, ask := openRelease(t, dir)
+	a, ask := openRelease(t, dir, "10s")
 	if got := ask("case", "1"); !strings.Contains(got, "botnet of family storm") {
 		t.Errorf("case 1: got %s", got)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/traffic"
 )
 
 func main() {
@@ -26,7 +27,7 @@ func newRoot() *cobra.Command {
 		Args:          cobra.NoArgs,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	root.AddCommand(newTrafficCommand(), newRankCommand(), newMembersCommand(), newGrowthCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
+	root.AddCommand(traffic.NewCommand(), newRankCommand(), newMembersCommand(), newGrowthCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
 		newAccuracyCommand(), newEdgeCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand())
 	return root
 }

@@ -34,7 +34,8 @@ type Counts struct {
 	Limited uint64 // dropped, as their exporter may not begin another contact
 	Waiting uint64 // in the table now
 
-	Contacts int // the same, in contacts
+	Contacts int     // the same, in contacts
+	Fill     float64 // see [Table.Fill]
 }
 
 // NewTables returns two empty tables, which no record of a slice ≤ ended enters.
@@ -217,6 +218,6 @@ func (t *Tables) Counts() Counts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c := t.counts
-	c.Waiting, c.Contacts = t.table.Records(), t.table.Len()
+	c.Waiting, c.Contacts, c.Fill = t.table.Records(), t.table.Len(), t.table.Fill()
 	return c
 }

@@ -45,6 +45,8 @@ const maxTransaction = 3 << 17
 type Config struct {
 	Collector string
 	Queue     int // contacts that may wait for the log
+	// Written is told how long each flush took to write, unless it is nil.
+	Written func(took time.Duration)
 }
 
 // Publisher writes flushes, one after the other, in a goroutine of its own. Its
@@ -179,8 +181,12 @@ func (p *Publisher) Run(ctx context.Context) error {
 		if f == nil {
 			return ctx.Err()
 		}
+		begin := time.Now()
 		if err := p.write(ctx, f); err != nil {
 			return err
+		}
+		if p.cfg.Written != nil {
+			p.cfg.Written(time.Since(begin))
 		}
 		p.pushed.Add(-1)
 		p.release(f, true)

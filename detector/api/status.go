@@ -26,6 +26,10 @@ type Status struct {
 	Collectors        []Collector    `json:"collectors"`
 	Seeds             int            `json:"seeds"`
 	Epoch             *epoch.Summary `json:"epoch"` // the last, null before the first
+
+	// Missing and Position as release 633de26 named them. The log has one stream, "log".
+	Gaps      uint64            `json:"gap_batches"`
+	Positions map[string]uint64 `json:"positions"`
 }
 
 // Collector is what a detector knows of a collector.
@@ -33,6 +37,10 @@ type Collector struct {
 	Name    string     `json:"name"`
 	Ended   flow.Slice `json:"ended"`    // the last slice that it ended, by its own clock
 	LeftOut bool       `json:"left_out"` // no slice waits for it
+	// Incarnation tells the collector's starts apart: it is the Unix time of the newest, in
+	// milliseconds. Flush counts its commits since then.
+	Incarnation int64  `json:"incarnation"`
+	Flush       uint64 `json:"flush"`
 }
 
 // Seed is a known bot.

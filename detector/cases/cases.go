@@ -140,12 +140,20 @@ func (c *Cases) Of(p flow.Pseudonym) (found *Case, left flow.Slice) {
 // NumberOf returns the number of the case that a group of the newest epoch is, 0 if
 // there was no room for one.
 func (c *Cases) NumberOf(g *Group) uint32 {
-	first := c.names.host(g.Members[0].Host)
+	first, alike := c.names.host(g.Members[0].Host), uint32(0)
 	for i := range c.Known {
 		x := &c.Known[i]
-		if _, in := find(x.Members, first); in && x.Seen == c.At && x.Kind == g.Kind && x.Gain == g.Gain {
-			return x.Number
+		if _, in := find(x.Members, first); in && x.Seen == c.At && x.Kind == g.Kind {
+			if x.Gain == g.Gain {
+				return x.Number
+			}
+			if x.Hosts == g.Hosts {
+				alike = x.Number
+			}
 		}
+	}
+	if alike > 0 { // an earlier release ranked this epoch first, and gave another gain
+		return alike
 	}
 	if len(c.names) > 0 { // it may be there by other names
 		if x, left := c.Of(first.Pseudonym); x != nil && left == 0 {

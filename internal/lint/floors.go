@@ -27,7 +27,7 @@ var floors = [][]string{
 	4: {"testbench/round", "collector", "detector", "detector/console", "league", "cmd/internal/backup"},
 	5: {"cmd/flowhound/app"},
 	6: {"cmd/internal/cli", "testbench"},
-	7: {"cmd/flowhound", "testbench/load", "testbench/scale", "testbench/accuracy", "testbench/field", "testbench/edge", "testbench/ring", "systemd", "grafana"},
+	7: {"cmd/flowhound", "cmd/internal/traffic", "testbench/load", "testbench/scale", "testbench/accuracy", "testbench/field", "testbench/edge", "testbench/ring", "systemd", "grafana"},
 	8: {"cmd/testbench"},
 }
 
@@ -40,6 +40,7 @@ var beside = map[string]string{
 	"detector/graph → detector/chain":             "keeps the state of pairs that call often",
 	"detector/api → detector/epoch":               "answers with it",
 	"detector/api → detector/league":              "answers with what a league may know",
+	"cmd/flowhound → cmd/internal/traffic":        "has it as testbench traffic",
 	"testbench/traffic → testbench/botnet":        "plants a botnet in the traffic",
 }
 

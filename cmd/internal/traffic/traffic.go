@@ -1,9 +1,13 @@
-package main
+// Package traffic is the command that sends generated flows to a collector. The testbench has it, and
+// flowhound under the name that it had in release 633de26.
+package traffic
 
 import (
 	"fmt"
 	"net/netip"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +17,8 @@ import (
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
-func newTrafficCommand() *cobra.Command {
+// NewCommand returns the command.
+func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "traffic",
 		Short: "send an ISP's traffic, with or without a botnet, as export packets",
@@ -44,7 +49,7 @@ addresses 127.0.0.2 and up.`,
 		for _, p := range *protocols {
 			c.Protocols = append(c.Protocols, exporter.Protocol(p))
 		}
-		ctx, stop := interruptible(cmd)
+		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 		defer stop()
 		c.Progress = cmd.ErrOrStderr()
 		r, err := testbench.Traffic(ctx, c)
