@@ -67,8 +67,11 @@ func (d *Detector) closeSlice(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	newest, err := d.deps.Log.Last(ctx, wire.CloseKey) // none if the log has dropped the one we know
-	if err == nil && newest.Seq > m.CloseAt {
+	if err == nil && newest.Seq > m.At {
 		err = wire.ErrConflict
+	}
+	if err == nil {
+		err = wire.Check(c.Message())
 	}
 	if err == nil {
 		_, err = d.deps.Log.Append(ctx, newest.Seq, c.Message())

@@ -25,14 +25,19 @@ const (
 	readAhead = 16
 )
 
+// endingSlice is the step in which the graph is expired, frozen and saved.
+const endingSlice = "ending a slice"
+
 // follow feeds the state from the log until ctx is done. When a Close gives this
 // detector other shards, it begins anew with those.
 func (d *Detector) follow(ctx context.Context, done chan<- struct{}) {
 	profile.Stage("ingest")
 	defer close(done)
-	var greeting sync.WaitGroup
-	defer greeting.Wait()
-	greeting.Go(func() { d.members.run(ctx, max(1, d.cfg.Memory), d.rankedSlice) })
+	defer d.watchdog.following.idle()
+	var beside sync.WaitGroup
+	defer beside.Wait()
+	beside.Go(func() { d.watchdog.run(ctx) })
+	beside.Go(func() { d.members.run(ctx, max(1, d.cfg.Memory), d.rankedSlice) })
 	defer d.awaitRanking()
 	defer d.state.Wait()
 	for d.followShards(ctx); ctx.Err() == nil; d.followShards(ctx) {
@@ -49,16 +54,21 @@ func (d *Detector) followShards(ctx context.Context) {
 	entries := make(chan wire.Entry, readAhead)
 	from := d.state.Log.At + 1
 	reading.Go(func() { d.read(reader, from, entries) })
+	d.watchdog.following.begin(endingSlice, longStep)
 	d.rankRecovered()
 
 	tick := time.NewTicker(housekeeping)
 	defer tick.Stop()
 	lag := again.Every(lagEvery)
 	for !d.moved {
+		d.watchdog.following.begin("reading the log", briefStep)
 		select {
 		case <-ctx.Done():
 			return
 		case e := <-entries:
+			if e.Key == wire.CloseKey {
+				d.watchdog.following.begin(endingSlice, longStep)
+			}
 			if err := d.state.Log.Step(e); err != nil && d.skipped.Due(err.Error()) {
 				d.deps.Logger.Error("message of the log skipped", "err", err, "seq", e.Seq)
 			}
@@ -104,7 +114,7 @@ func (d *Detector) closed(c wire.Close) {
 	at := d.state.Log.CloseAt
 	d.members.follow(at, c)
 	c = d.named(c)
-	if c.Slice < d.start.closing.Slice {
+	if c.Slice < max(1, d.start.closing.Slice) { // slice 0 stands for none
 		return // the newest slice that was closed at the start is ranked, and those after it
 	}
 	if at >= d.start.close && !d.keepShards(c) {

@@ -10,16 +10,35 @@ import (
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
-// rank ranks a window together with the other members that its Close names.
-func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg epoch.Config) (*epoch.Epoch, error) {
+// roundPatience bounds the wait for the other members in one round. One that greets but never
+// sends, or has ended early, would hold this one up for good. After it the slice is closed again.
+const roundPatience = longStep / 2
+
+var errSilent = fmt.Errorf("another member was silent for %v", roundPatience)
+
+// rank ranks a window together with the other members that its Close names. Each round begins
+// a step of the worker.
+func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg epoch.Config, worker *worker) (*epoch.Epoch, error) {
 	self := m.place(c)
 	meeting := m.exchange.Meet(w.Close, c.Members, self)
 	defer meeting.Close()
-	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Seeds: w.Ring.Seeds, Round: rounds(ctx, meeting, self, len(c.Members))}
+	worker.begin("ranking", longStep)
+	round := rounds(meeting, self, len(c.Members))
+	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Seeds: w.Ring.Seeds}
+	w.Ring.Round = func(out [][]byte) ([][]byte, error) {
+		worker.idle()
+		defer worker.begin("ranking", longStep)
+		ctx, cancel := context.WithTimeoutCause(ctx, roundPatience, errSilent)
+		defer cancel()
+		return round(ctx, out)
+	}
 	e, err := epoch.Compute(w, cfg, time.Now)
 	if err != nil {
 		return nil, err
 	}
+	worker.idle()
+	ctx, cancel := context.WithTimeoutCause(ctx, roundPatience, errSilent)
+	defer cancel()
 	if err := meeting.Finish(ctx); err != nil && len(c.Members) > 1 {
 		m.logger.Warn("another detector may lack this epoch", "err", err, "slice", w.Slice)
 	}
@@ -28,10 +47,10 @@ func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg ep
 
 // rounds returns the rounds of a meeting, in which each member sends one message to
 // each other one. self is this member's place among n.
-func rounds(ctx context.Context, m *exchange.Meeting, self, n int) func(out [][]byte) ([][]byte, error) {
+func rounds(m *exchange.Meeting, self, n int) func(ctx context.Context, out [][]byte) ([][]byte, error) {
 	round := 0
 	ahead, early := make([][]byte, n), 0 // what came for the next round already
-	return func(out [][]byte) ([][]byte, error) {
+	return func(ctx context.Context, out [][]byte) ([][]byte, error) {
 		for to, payload := range out {
 			if to == self {
 				continue

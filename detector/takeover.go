@@ -45,6 +45,7 @@ func (d *Detector) takeOver(ctx context.Context) {
 	d.frozen = frozenWindow{}
 	failures := again.News{}
 	_ = again.Until(ctx, retryAfter, retryAfter, func() bool {
+		d.watchdog.following.begin("taking shards over", longStep)
 		err := d.findStart(ctx)
 		if err == nil {
 			err = d.state.TakeOver(ctx, d.members.shards(d.named(d.start.closing)))

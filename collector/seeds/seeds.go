@@ -19,6 +19,9 @@ import (
 // tell writes a message into the log, unless it is the newest one under its key.
 func tell(ctx context.Context, log publish.Log, c wire.Control) error {
 	m := c.Message()
+	if err := wire.Check(m); err != nil {
+		return err
+	}
 	last, err := log.Last(ctx, m.Key)
 	if err == nil && !bytes.Equal(last.Payload, m.Payload) {
 		_, err = log.Append(ctx, last.Seq, m)

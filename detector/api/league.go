@@ -1,8 +1,6 @@
 package api
 
 import (
-	"fmt"
-	"io"
 	"net/http"
 
 	"github.com/flowhound/flowhound/detector/league"
@@ -40,22 +38,9 @@ func (a *API) getLeague(w http.ResponseWriter, r *http.Request) (err error) {
 
 // postLeague writes into the log what operators found together. The body is the message.
 func (a *API) postLeague(w http.ResponseWriter, r *http.Request) error {
-	body, err := io.ReadAll(r.Body)
+	c, err := a.appendBody(r, wire.LeagueKey, "the result of a round")
 	if err != nil {
 		return err
 	}
-	c, err := wire.ReadControl(wire.Message{Key: wire.LeagueKey, Payload: body})
-	if err != nil {
-		return &apiError{http.StatusBadRequest, err.Error()}
-	}
-	last, err := a.log.Last(r.Context(), wire.LeagueKey)
-	if err != nil {
-		return err
-	}
-	seq, err := a.log.Append(r.Context(), last.Seq, c.Message())
-	if err != nil {
-		return fmt.Errorf("append what a league found: %w", err)
-	}
-	a.awaitRead(seq)
 	return writeJSON(w, map[string]int{"groups": len(c.(wire.League).Groups)})
 }

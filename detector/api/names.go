@@ -1,8 +1,6 @@
 package api
 
 import (
-	"fmt"
-	"io"
 	"net/http"
 	"slices"
 
@@ -40,24 +38,11 @@ func (a *API) getNames(w http.ResponseWriter, _ *http.Request) error {
 // postNames writes into the log which pseudonyms hosts have since the keys rotated.
 // The body is the message, at most [wire.MaxNames] hosts.
 func (a *API) postNames(w http.ResponseWriter, r *http.Request) error {
-	body, err := io.ReadAll(r.Body)
+	c, err := a.appendBody(r, wire.NamesKey, `{"now": {"p1.1.…": "p1.2.…"}}, a new pseudonym of a later generation for each`)
 	if err != nil {
 		return err
-	}
-	c, err := wire.ReadControl(wire.Message{Key: wire.NamesKey, Payload: body})
-	if err != nil {
-		return &apiError{http.StatusBadRequest, `body: want {"now": {"p1.1.…": "p1.2.…"}}: ` + err.Error()}
 	}
 	names := c.(wire.Names)
-	last, err := a.log.Last(r.Context(), wire.NamesKey)
-	if err != nil {
-		return err
-	}
-	seq, err := a.log.Append(r.Context(), last.Seq, names.Message())
-	if err != nil {
-		return fmt.Errorf("append names: %w", err)
-	}
-	a.awaitRead(seq)
 	if err := a.renameSeeds(r.Context(), names.Now); err != nil {
 		return err
 	}

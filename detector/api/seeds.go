@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -16,10 +15,6 @@ import (
 
 // apiSource is the source of the seeds that the API sets.
 const apiSource = "api"
-
-// readBack is how long a request that changes something waits for it to be read
-// back, so that the next GET shows it.
-const readBack = 10 * time.Second
 
 // seedsBody is the body of POST and DELETE: pseudonyms.
 type seedsBody struct {
@@ -132,22 +127,7 @@ func (a *API) replaceSeeds(ctx context.Context, change func(old []wire.Seed) ([]
 	if err != nil || len(old)+len(next) == 0 {
 		return err
 	}
-	seq, err = a.log.Append(ctx, seq, wire.Seeds{Source: apiSource, Hosts: next}.Message())
-	if errors.Is(err, wire.ErrConflict) {
-		return &apiError{http.StatusConflict, "the seeds were changed elsewhere at the same time; try again"}
-	}
-	if err != nil {
-		return fmt.Errorf("append seeds: %w", err)
-	}
-	a.awaitRead(seq)
-	return nil
-}
-
-// awaitRead waits until the detector has read a message of the log, for a while.
-func (a *API) awaitRead(seq uint64) {
-	for until := time.Now().Add(readBack); a.detector.Status().Position < seq && time.Now().Before(until); {
-		time.Sleep(10 * time.Millisecond)
-	}
+	return a.append(ctx, seq, wire.Seeds{Source: apiSource, Hosts: next}, "the seeds were changed elsewhere at the same time; try again")
 }
 
 // readSeeds reads the hosts of a request. The shard of a host that is not in
@@ -183,15 +163,21 @@ func (a *API) readSeeds(r *http.Request) ([]wire.Seed, error) {
 	return seeds, nil
 }
 
-// lastSeeds returns the API's seeds as the log has them.
-func (a *API) lastSeeds(ctx context.Context) (uint64, []wire.Seed, error) {
+// lastSeeds returns the API's seeds as the log has them. If it has dropped their message, or that
+// is unreadable, they are those that the detector remembers.
+func (a *API) lastSeeds(ctx context.Context) (seq uint64, seeds []wire.Seed, err error) {
 	last, err := a.log.Last(ctx, wire.SeedsKey(apiSource))
-	if err != nil || last.Seq == 0 {
-		return 0, nil, err
-	}
-	c, err := wire.ReadControl(last.Message)
 	if err != nil {
 		return 0, nil, err
 	}
-	return last.Seq, c.(wire.Seeds).Hosts, nil
+	if c, _ := wire.ReadControl(last.Message); c != nil {
+		return last.Seq, c.(wire.Seeds).Hosts, nil
+	}
+	for _, s := range a.detector.Seeds() {
+		if s.Source == apiSource {
+			_, g, _ := flow.ParsePseudonym(s.Pseudonym) // it was made from one
+			seeds = append(seeds, wire.Seed{Host: s.Host, Generation: g})
+		}
+	}
+	return last.Seq, seeds, nil
 }

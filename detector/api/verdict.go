@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -46,14 +45,10 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 	if now := known.Find(number).Verdict; v.After != nil && (now.Place != *v.After || last.Seq > known.Judged) {
 		return &apiError{http.StatusConflict, fmt.Sprintf("case %d was judged since you looked: %s", number, says(now))}
 	}
-	seq, err := a.log.Append(r.Context(), last.Seq, v.Message())
-	if errors.Is(err, wire.ErrConflict) {
-		return &apiError{http.StatusConflict, fmt.Sprintf("case %d was judged by somebody else at the same time; look again", number)}
+	conflict := fmt.Sprintf("case %d was judged by somebody else at the same time; look again", number)
+	if err := a.append(r.Context(), last.Seq, v.Verdict, conflict); err != nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("append verdict: %w", err)
-	}
-	a.awaitRead(seq)
 	return a.getCase(w, r)
 }
 

@@ -8,8 +8,28 @@ import (
 )
 
 // names are those that hosts have since the keys rotated, by their former ones. For
-// a day the graph has both: such hosts are there twice, and so are their groups.
+// a day the graph has both: such hosts are there twice, and so are their groups. No name
+// of now is a former one.
 type names map[flow.Pseudonym]wire.Name
+
+// newNames follows each host through all rotations to its newest name. It leaves out what no key
+// holder can have said: names that go round, and a pseudonym that two generations rename.
+func newNames(now map[wire.Name]wire.Name) names {
+	renamed := make(map[flow.Pseudonym]int, len(now)) // in how many generations
+	for before := range now {
+		renamed[before.Pseudonym]++
+	}
+	ns := make(names, len(now))
+	for before, n := range now {
+		for next, ok := now[n]; ok && next.Generation > n.Generation; next, ok = now[n] {
+			n = next
+		}
+		if renamed[before.Pseudonym] == 1 && renamed[n.Pseudonym] == 0 {
+			ns[before.Pseudonym] = n
+		}
+	}
+	return ns
+}
 
 // Rename gives hosts the names that they have since the keys rotated: the hosts of
 // cases, and from now on whoever is asked for or comes in groups, seeds and rules.
@@ -17,10 +37,7 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 	if c.names = nil; len(now) == 0 {
 		return
 	}
-	c.names = make(names, len(now))
-	for before, n := range now {
-		c.names[before.Pseudonym] = n
-	}
+	c.names = newNames(now)
 	for i := range c.Known {
 		x := &c.Known[i]
 		x.Group = c.names.rename(x.Group)
@@ -53,13 +70,10 @@ func (ns names) all(hosts Members) Members {
 
 // now returns a host by the name that its host has now.
 func (ns names) now(m Member) Member {
-	for {
-		n, former := ns[m.Host.Pseudonym]
-		if !former {
-			return m
-		}
+	if n, former := ns[m.Host.Pseudonym]; former {
 		m.Host.Pseudonym, m.Generation = n.Pseudonym, n.Generation
 	}
+	return m
 }
 
 func (ns names) host(h flow.Host) flow.Host { return ns.now(Member{Host: h}).Host }

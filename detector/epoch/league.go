@@ -2,6 +2,7 @@ package epoch
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -56,6 +57,9 @@ func (e *Epoch) addLeague() error {
 		for _, told := range all {
 			whole.Hosts, whole.Pairs = append(whole.Hosts, told[i].Hosts...), append(whole.Pairs, told[i].Pairs...)
 		}
+		if err := whole.check(len(e.League.Groups[i].Hosts)); err != nil {
+			return fmt.Errorf("group %d of the league: %w", i+1, err)
+		}
 		g, ok := e.joint(&e.League.Groups[i], whole)
 		if !ok {
 			continue
@@ -73,14 +77,14 @@ func (e *Epoch) addLeague() error {
 // see returns which hosts of a list this member has, and their pairs.
 func (e *Epoch) see(hosts []wire.Host) (s seen) {
 	place := make(map[graph.Vertex]uint32, len(hosts))
-	for i, h := range hosts {
+	for i, h := range slices.Backward(hosts) {
 		if x, ok := e.View.Find(h.Host); ok {
 			place[x] = uint32(i)
 		}
 	}
 	for i, h := range hosts {
 		x, ok := e.View.Find(h.Host)
-		if !ok || !e.owns(x) {
+		if !ok || !e.owns(x) || place[x] != uint32(i) { // a host that is listed twice counts once
 			continue
 		}
 		s.Hosts = append(s.Hosts, uint32(i))
@@ -99,7 +103,10 @@ func (e *Epoch) see(hosts []wire.Host) (s seen) {
 // joint returns a group of a league with the hosts that are in the graph. ok is false when no
 // customer is among them any more.
 func (e *Epoch) joint(told *wire.LeagueGroup, s seen) (g group.Group, ok bool) {
-	slices.SortFunc(s.Hosts, func(a, b uint32) int { return told.Hosts[a].Host.Compare(told.Hosts[b].Host) })
+	slices.SortFunc(s.Hosts, func(a, b uint32) int {
+		return cmp.Or(told.Hosts[a].Host.Compare(told.Hosts[b].Host), cmp.Compare(a, b))
+	})
+	s.Hosts = slices.CompactFunc(s.Hosts, func(a, b uint32) bool { return told.Hosts[a].Host == told.Hosts[b].Host })
 	place := make(map[uint32]uint32, len(s.Hosts)) // among those that are in the graph, by that in the message
 	g = group.Group{Kind: signs.League, Gain: told.Gain}
 	yours := 0

@@ -58,6 +58,16 @@ func (m *Machine) Restore(b []byte) error {
 	if m.Collectors == nil || m.Seeds == nil || m.Rules == nil || slices.Contains(slices.Collect(maps.Values(m.Collectors)), nil) {
 		return errors.New("state of the log: a part is missing")
 	}
+	for name, c := range m.Collectors {
+		c.Commit.Collector = name // a message has it in its key
+	}
+	for name, r := range m.Rules {
+		r.Collector = name
+		m.Rules[name] = r
+	}
+	if wire.Check(m.League.Message()) != nil {
+		m.League = League{} // an earlier release had wider bounds
+	}
 	m.holdOnce()
 	return nil
 }

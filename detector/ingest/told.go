@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"encoding/json"
 	"maps"
 
 	"github.com/flowhound/flowhound/federation/wire"
@@ -21,6 +22,28 @@ type Told struct {
 type Verdict struct {
 	At uint64
 	wire.Verdict
+}
+
+// savedVerdict is a Verdict in a snapshot. The number of the case needs a field of its own, for a
+// message has it in its key. It is 0 in snapshots of releases until fcf0ef1.
+type savedVerdict struct {
+	At   uint64
+	Case uint32
+	wire.Verdict
+}
+
+// MarshalJSON implements [json.Marshaler].
+func (v Verdict) MarshalJSON() ([]byte, error) {
+	return json.Marshal(savedVerdict{v.At, v.Case, v.Verdict})
+}
+
+// UnmarshalJSON reads what MarshalJSON writes.
+func (v *Verdict) UnmarshalJSON(b []byte) error {
+	var s savedVerdict
+	err := json.Unmarshal(b, &s)
+	s.Verdict.Case = s.Case
+	*v = Verdict{s.At, s.Verdict}
+	return err
 }
 
 // maxVerdicts bounds those that are remembered here. The cases have their own

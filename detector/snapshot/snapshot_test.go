@@ -245,6 +245,7 @@ func randomPairs(rng *rand.Rand, n int, oldest flow.Slice, numbers uint32) (pair
 			Live: uint8(1 + rng.IntN(3)), Answered: rng.IntN(2) == 0, Due: oldest + flow.Slice(upTo(1<<13)),
 			Flows: uint32(upTo(1<<24 - 1)), Bytes: upTo(1<<40 - 1), Port: uint16(upTo(1<<16 - 1)), Proto: uint8(rng.Uint32()),
 		}
+		p.Customers, p.Refused = uint8(rng.IntN(4)), p.Live&uint8(rng.IntN(4))
 		if p.LoServes, p.Slices = rng.IntN(2) == 0, uint8(rng.IntN(3)); p.Slices == 2 {
 			for at := uint32(1); rng.IntN(5) > 0; at += 6 + rng.Uint32N(1000) {
 				p.Chain.Add(chain.Call{At: at, Size: uint8(rng.Uint32()), Answered: true})

@@ -66,11 +66,11 @@ var ErrKeys = errors.New("the log has pseudonyms of another key file")
 // CheckKeys returns ErrKeys if the newest commit of any collector, which may be
 // none, has another fingerprint than keys.
 func CheckKeys(newest Entry, keys string) error {
-	c, err := ReadControl(newest.Message)
-	if newest.Seq == 0 || err != nil {
-		return err
+	control, _ := ReadControl(newest.Message)
+	if c, ok := control.(Commit); ok {
+		return c.CheckKeys(keys)
 	}
-	return c.(Commit).CheckKeys(keys)
+	return nil // detectors skip an unreadable one, too
 }
 
 // CheckKeys returns ErrKeys if the commit has another fingerprint than keys.
@@ -108,10 +108,13 @@ type Member struct {
 
 func (m Member) valid() bool { return CheckName(m.Name) == nil && len(m.Address) <= MaxAddress }
 
+// maxOffset is the most by which two slices differ.
+const maxOffset = 1<<32 - 1
+
 // valid reports whether c can be followed: whatever it names is there.
 func (c Close) valid() bool {
 	alone := len(c.Members) == 0 && len(c.Owners) == 0
-	if len(c.Without) > MaxWithout || !alone && len(c.Owners) != flow.Shards {
+	if len(c.Without) > MaxWithout || c.Offset < -maxOffset || c.Offset > maxOffset || !alone && len(c.Owners) != flow.Shards {
 		return false
 	}
 	for i, m := range c.Members {
@@ -236,6 +239,13 @@ func ReadControl(m Message) (Control, error) {
 		return read(m, &c, func() bool { return c.valid() })
 	}
 	return nil, nil
+}
+
+// Check returns the error with which readers would skip a control message. Whoever appends one
+// that holds anything from outside asks first.
+func Check(m Message) error {
+	_, err := ReadControl(m)
+	return err
 }
 
 // read decodes the payload of m into v and returns it, if it is valid then.

@@ -1,9 +1,6 @@
 package wire
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // League tells the groups that operators found together in their newest round. It takes the
 // place of the one before. The key holder makes it: nobody else knows which hosts it is about.
@@ -40,6 +37,10 @@ type Word struct {
 // Message implements Control.
 func (l League) Message() Message { return encode(leagueKey, l) }
 
+// maxMeasure bounds a gain and a number of expected links: no graph has so many pairs, and
+// products of them stay finite.
+const maxMeasure = 1e20
+
 // valid reports whether l can be shown.
 func (l League) valid() bool {
 	hosts := 0
@@ -47,7 +48,7 @@ func (l League) valid() bool {
 		hosts += len(g.Hosts)
 		bad := func(w Word) bool { return CheckName(w.Operator) != nil || w.Alone < 0 || w.Alone > g.Customers }
 		if g.Customers < 1 || g.Customers > len(g.Hosts) || len(g.Hosts) > g.All || g.Operators < 1 || g.Links < 0 ||
-			!(g.Gain > 0 && g.Gain < math.MaxFloat64) || !(g.Expected >= 0 && g.Expected < math.MaxFloat64) ||
+			!(g.Gain > 0 && g.Gain <= maxMeasure) || !(g.Expected >= 0 && g.Expected <= maxMeasure) ||
 			len(g.Words) > MaxWords || slices.ContainsFunc(g.Words, bad) {
 			return false
 		}

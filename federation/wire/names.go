@@ -11,12 +11,19 @@ type Names struct {
 // Message implements Control.
 func (n Names) Message() Message { return encode(namesKey, n) }
 
-// valid reports whether every name is of a later generation than the one before it,
-// so that no chain of them has no end.
+// valid reports whether every name is of a later generation than the one before it, and each
+// pseudonym of one generation only, so that no chain of them has no end.
 func (n Names) valid() bool {
+	generations := make(map[flow.Pseudonym]flow.Generation, 2*len(n.Now))
 	for before, now := range n.Now {
 		if now.Generation <= before.Generation {
 			return false
+		}
+		for _, name := range [...]Name{before, now} {
+			if g, known := generations[name.Pseudonym]; known && g != name.Generation {
+				return false
+			}
+			generations[name.Pseudonym] = name.Generation
 		}
 	}
 	return len(n.Now) <= MaxNames

@@ -9,7 +9,7 @@ import (
 // floors are all packages: each imports only those of lower floors.
 var floors = [][]string{
 	0: {
-		"internal/again", "internal/atomicfile", "internal/certificate", "internal/flow", "internal/huge", "internal/memory", "internal/prefetch", "internal/parallel", "internal/config", "internal/cover", "internal/crash", "internal/lifecycle", "internal/metric", "internal/lint", "internal/peer", "internal/profile", "internal/textfile",
+		"internal/again", "internal/atomicfile", "internal/certificate", "internal/fill", "internal/flow", "internal/huge", "internal/memory", "internal/prefetch", "internal/parallel", "internal/config", "internal/cover", "internal/crash", "internal/lifecycle", "internal/metric", "internal/lint", "internal/peer", "internal/profile", "internal/textfile",
 		"collector/input/udp", "collector/template/lru", "collector/template", "collector/decode/sequence",
 	},
 	1: {

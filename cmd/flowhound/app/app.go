@@ -80,7 +80,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	}
 	a := &App{cfg: cfg, role: role, deps: deps, registry: metric.NewRegistry()}
 	a.registry.MustRegister(a.identityMetrics()...)
-	a.http = newHTTPServer(cfg.HTTP, routes(a.registry, a.Ready, a.notices, a.status, map[string]http.Handler{
+	a.http = newHTTPServer(cfg.HTTP, routes(a.registry, a.healthy, a.Ready, a.notices, a.status, map[string]http.Handler{
 		"/api/v1/exporters":         a.component(a.collectorHandler, "collector"),
 		"/api/v1/exporters/refused": a.component(a.collectorHandler, "collector"),
 		"/api/v1/":                  a.component(a.detectorHandler, "detector"),

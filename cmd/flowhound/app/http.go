@@ -102,13 +102,17 @@ func (s *httpServer) stop(ctx context.Context) error {
 	return nil
 }
 
-// routes joins what the roles serve. ready returns why the appliance is not
-// ready, nil if it is, and notices what to know although it is; status returns
+// routes joins what the roles serve. healthy and ready return why the appliance is not,
+// nil if it is, and notices what to know although it is; status returns
 // what /api/v1/status shows.
-func routes(registry *prometheus.Registry, ready func() error, notices func() []string, status func() any, components map[string]http.Handler) http.Handler {
+func routes(registry *prometheus.Registry, healthy, ready func() error, notices func() []string, status func() any, components map[string]http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		if err := healthy(); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
 		fmt.Fprintln(w, "ok")
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {

@@ -2,12 +2,15 @@ package app
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 )
 
 // A reader that takes nothing is given up after some time, whatever the size of
@@ -102,4 +105,19 @@ func TestSlowReader(t *testing.T) {
 			t.Errorf("piece %d has no more time than the one before", i)
 		}
 	}
+}
+
+// /healthz fails with the reason when the detector is stuck, and not while it is just not ready.
+func TestHealthz(t *testing.T) {
+	f := func(stuck error, code int, body string) {
+		t.Helper()
+		h := routes(prometheus.NewRegistry(), func() error { return stuck }, func() error { return errors.New("replaying") }, nil, nil, nil)
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/healthz", nil))
+		if w.Code != code || w.Body.String() != body {
+			t.Errorf("got %d %q, want %d %q", w.Code, w.Body, code, body)
+		}
+	}
+	f(nil, http.StatusOK, "ok\n")
+	f(errors.New("detector: stuck"), http.StatusServiceUnavailable, "detector: stuck\n")
 }

@@ -12,9 +12,20 @@ import (
 	"github.com/flowhound/flowhound/internal/metric"
 )
 
-// alive is what the watchdog asks: whether every part tells its state, for which its
-// locks must be free.
+// healthy returns an error if the detector is stuck.
+func (a *App) healthy() error {
+	if d := a.detector.Load(); d != nil {
+		return d.Alive()
+	}
+	return nil
+}
+
+// alive is what the watchdog asks: whether the process is healthy and every part tells its
+// state, for which its locks must be free.
 func (a *App) alive(ctx context.Context) error {
+	if err := a.healthy(); err != nil {
+		return err
+	}
 	told := make(chan struct{})
 	go func() {
 		a.status()

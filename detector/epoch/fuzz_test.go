@@ -1,0 +1,182 @@
+package epoch
+
+import (
+	"bytes"
+	"encoding/gob"
+	"encoding/json"
+	"errors"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/chain"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/rank"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/fill"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Whatever another member sends in a round, the epoch ends with an error or with a result that the
+// cases can take, save and read again, and that the API can show. The other member is a recording
+// of a real one, with one message corrupted.
+func FuzzRingMessages(f *testing.F) {
+	w, messages := recordRing(f)
+	var rounds []int // of the supersteps, which are all alike, only the first
+	for i, m := range messages {
+		if i == 0 || decodeAny(m) != nil || len(m) != len(messages[i-1]) {
+			rounds = append(rounds, i)
+		}
+	}
+	for seed := range uint64(3 * len(rounds)) {
+		f.Add(seed)
+	}
+	f.Add(uint64(747)) // fewer known bots than are listed
+	f.Fuzz(func(t *testing.T, seed uint64) {
+		rng, w, told := rand.New(rand.NewPCG(seed, 0)), w, slices.Clone(messages)
+		at := rounds[seed%uint64(len(rounds))]
+		told[at] = corrupt(rng, told[at])
+		w.Ring.Round = func([][]byte) ([][]byte, error) {
+			if len(told) == 0 {
+				return nil, errors.New("the other member is done")
+			}
+			in := [][]byte{nil, told[0]}
+			told = told[1:]
+			return in, nil
+		}
+		e, err := Compute(w, DefaultConfig(), time.Now)
+		if err != nil {
+			return
+		}
+		if err := use(e); err != nil {
+			t.Fatalf("seed %d, round %d: %v", seed, at, err)
+		}
+	})
+}
+
+// recordRing ranks an overlay, a star and a league's group on two members. It returns the window
+// of the first, and what the second one sent.
+func recordRing(t testing.TB) (Window, [][]byte) {
+	owners, owned := make([]byte, flow.Shards), [2]flow.ShardSet{}
+	for s := range owners {
+		owners[s], owned[s%2][s] = byte(s%2), true
+	}
+	calls := star(12, 50, 2001, 1200, .03)
+	league := wire.LeagueGroup{Customers: 5, Operators: 2, All: 60, Links: 300, Expected: 3, Gain: 70}
+	for x := range 14 {
+		league.Hosts = append(league.Hosts, wire.Host{Host: clockHost(1000 + x)}, wire.Host{Host: clockHost(x)})
+		for y := range x {
+			calls = append(calls, [4]float64{float64(400 + x), float64(400 + y), 40000, .3})
+		}
+	}
+	var windows [2]Window
+	var messages [][]byte
+	var members sync.WaitGroup
+	at := newTable(2)
+	for self := range windows {
+		g, w := graph.Of(owned[self], graph.DefaultConfig()), &windows[self]
+		aDay(g, calls)
+		w.View, w.Chains = g.FreezeChains()
+		w.Slice, w.End = 6_000_287, func(flow.Slice) time.Time { return time.Time{} }
+		w.League = wire.League{AtMS: int64(1 + self), Groups: []wire.LeagueGroup{league}}
+		w.Ring = Ring{Members: make([]wire.Member, 2), Owners: owners, Self: self, Seeds: map[string][]wire.Seed{"api": {{Host: clockHost(401)}}}}
+		w.Ring.Round = func(out [][]byte) ([][]byte, error) {
+			if self == 1 {
+				messages = append(messages, bytes.Clone(out[0]))
+			}
+			return at.round(self)(out)
+		}
+		members.Go(func() {
+			if e, err := Compute(*w, DefaultConfig(), time.Now); err != nil || len(e.Groups) < 3 {
+				t.Errorf("member %d: error %v, or fewer than 3 groups", self, err)
+			}
+		})
+	}
+	members.Wait()
+	return windows[0], messages
+}
+
+// messageTypes are what members gather. Gob goes by the names of fields, so that a twin stands for
+// a type that another package does not export.
+var messageTypes = []any{
+	chain.Paces{}, []group.Group{}, []uint64{}, map[string][]wire.Seed{}, part{}, []company{}, []seen{}, []int{}, named{}, [][2]int{}, [][]flow.Slice{},
+	[]group.Pair{},
+	struct {
+		Hosts   int
+		Seeds   []int
+		Borders [2][2]rank.Mirrors
+	}{},
+}
+
+// decodeAny returns a pointer to what a message says, nil if it is not in gob.
+func decodeAny(message []byte) (best any) {
+	most := 0
+	for _, of := range messageTypes {
+		p := reflect.New(reflect.TypeOf(of)).Interface()
+		if gob.NewDecoder(bytes.NewReader(message)).Decode(p) != nil {
+			continue
+		}
+		if n := len(encodeGob(p)); n > most {
+			best, most = p, n
+		}
+	}
+	return best
+}
+
+func encodeGob(v any) []byte {
+	var b bytes.Buffer
+	_ = gob.NewEncoder(&b).Encode(v) // or the message is cut short, which is a corruption too
+	return b.Bytes()
+}
+
+// corrupt changes a field of a message in gob, and some bytes of any other.
+func corrupt(rng *rand.Rand, message []byte) []byte {
+	if p := decodeAny(message); p != nil {
+		fill.Corrupt(rng, p)
+		return encodeGob(p)
+	}
+	message = bytes.Clone(message)
+	for range 1 + rng.IntN(3) {
+		head := message[:min(len(message), []int{40, len(message)}[rng.IntN(2)])] // where sizes and totals are
+		head[rng.IntN(len(head))] = []byte{0, 1, 0x7f, 0xff, byte(rng.Uint32())}[rng.IntN(5)]
+	}
+	return message
+}
+
+// use does with an epoch what a detector does.
+func use(e *Epoch) error {
+	c := cases.New(288)
+	groups, seeds := e.CaseGroups()
+	c.Learn(e.Slice, e.Centres)
+	c.Step(e.Slice, groups, seeds)
+	e.TellSuspects(groups, c)
+	shown := []any{e.Suspects, e.Summary(time.Time{})}
+	for _, s := range e.Suspects {
+		shown = append(shown, e.Group(s.Group))
+	}
+	for _, x := range c.All() {
+		x.Part(100)
+		shown = append(shown, x.Judge())
+	}
+	_, err := json.Marshal(shown)
+	return errors.Join(err, cases.New(288).Restore(c.Save()))
+}
+
+// A member that names a place outside a league's group, a place twice, or a pair of one host is
+// refused.
+func TestLeaguePlacesOfAnotherMember(t *testing.T) {
+	v := network()
+	for _, told := range []seen{{Hosts: []uint32{7}}, {Hosts: []uint32{0}}, {Pairs: []group.Pair{{}}}} {
+		e := &Epoch{Window: Window{View: v, League: wire.League{AtMS: 1, Groups: []wire.LeagueGroup{{Hosts: []wire.Host{{Host: v.Host(1)}}, Customers: 1}}}}}
+		e.ring = round.Ring{Members: 2, Exchange: func([][]byte) ([][]byte, error) { return [][]byte{nil, encodeGob([]seen{told})}, nil }}
+		if e.addLeague() == nil {
+			t.Errorf("%+v: got no error", told)
+		}
+	}
+}
