@@ -5,6 +5,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // A verdict says who gave it and why, and is not overwritten by somebody who has not seen
@@ -17,7 +19,7 @@ func TestColleagues(t *testing.T) {
 		t.Helper()
 		r, w := httptest.NewRequest("POST", "/api/v1/cases/1/verdict", strings.NewReader(body)), httptest.NewRecorder()
 		if user != "" {
-			r.SetBasicAuth(user, "secret")
+			r = api.WithLogin(r, api.Login{Name: user, Role: api.Triage})
 		}
 		d.Handler().ServeHTTP(w, r)
 		for _, text := range want {
@@ -27,10 +29,11 @@ func TestColleagues(t *testing.T) {
 		}
 	}
 	f(`{"is": "botnet", "note": "it is 192.0.2.1", "after": 0}`, "", http.StatusBadRequest, "note: word 3 looks like an address")
+	f(`{"is": "botnet", "family": "198-51-100-7"}`, "", http.StatusBadRequest, "family: word 1 looks like an address")
 	f(`{"is": "botnet", "by": "anna", "note": "ticket 2026-117", "after": 0}`, "", http.StatusOK, `"by":"anna","note":"ticket 2026-117"`, `"what":"botnet"`)
 	f(`{"is": "harmless", "reason": "mistake", "after": 0}`, "", http.StatusConflict, "case 1 was judged since you looked: botnet, by anna: ticket 2026-117")
 	f(`{"is": "later", "days": 2, "by": "anna"}`, "ben", http.StatusOK, `"is":"later","by":"ben"`) // without "after", as commands ask
-	if code, body := ask(d, "GET", "/api/v1/login", ""); code != http.StatusOK || strings.TrimSpace(body) != `{"name":""}` {
+	if code, body := ask(d, "GET", "/api/v1/login", ""); code != http.StatusOK || strings.TrimSpace(body) != `{"name":"","role":"admin"}` {
 		t.Errorf("without a login: got %d %s", code, body)
 	}
 }

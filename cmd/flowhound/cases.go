@@ -199,6 +199,9 @@ A botnet can have the name of a family. Open cases that behave like it say so th
 		if err := wire.CheckRemark(v.Note); err != nil {
 			return fmt.Errorf("judge: --note: %w", err)
 		}
+		if err := wire.CheckRemark(v.Family); err != nil {
+			return fmt.Errorf("judge: --family: %w", err)
+		}
 		if err := wire.CheckRemark(v.Reason); err != nil {
 			return fmt.Errorf("judge: --reason: %w", err)
 		}

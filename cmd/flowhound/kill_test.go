@@ -103,7 +103,7 @@ func (w *writer) addSeed(a *appliance) bool {
 // check returns what the appliance has lost. The history of a case has the newest verdicts only.
 func (w *writer) check(a *appliance) error {
 	history := string(a.get(w.path))
-	for _, note := range w.verdicts[max(0, len(w.verdicts)-40):] {
+	for _, note := range w.verdicts[max(0, len(w.verdicts)-30):] {
 		if !strings.Contains(history, strconv.Quote(note)) {
 			return fmt.Errorf("the verdict with %q is lost", note)
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/federation/wire"
 )
 
 func newRevealCommand() *cobra.Command {
@@ -118,6 +119,9 @@ func (r *revealCall) check() (err error) {
 	}
 	if strings.TrimSpace(r.number) == "" || strings.TrimSpace(r.reason) == "" {
 		return errors.New("reveal: --case and --reason are required: they go into the audit line")
+	}
+	if err := wire.CheckRemark(r.number); err != nil {
+		return fmt.Errorf("reveal: --case: %w", err)
 	}
 	if r.joined, err = parseSince(r.since, time.Now()); err != nil || r.output != xarf {
 		return err

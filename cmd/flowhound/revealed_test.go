@@ -69,7 +69,7 @@ func TestRevealIsTold(t *testing.T) {
 // A verdict with an address is refused before the appliance hears of it.
 func TestJudgeSendsNoAddress(t *testing.T) {
 	heard := listen(t)
-	for _, flag := range []string{"--note", "--reason"} {
+	for _, flag := range []string{"--note", "--reason", "--family"} {
 		cmd := newJudgeCommand()
 		cmd.SetOut(io.Discard)
 		cmd.SetErr(io.Discard)
@@ -78,5 +78,16 @@ func TestJudgeSendsNoAddress(t *testing.T) {
 		if got := heard(); got != "" || err == nil || !strings.Contains(err.Error(), flag+": word 2 looks like an address") {
 			t.Errorf("%s: got %v, and the appliance heard %q", flag, err, got)
 		}
+	}
+}
+
+// An address is no ticket: it would stand in the audit file.
+func TestRevealCaseIsNoAddress(t *testing.T) {
+	cmd := newRevealCommand()
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs([]string{"p1.1.aaaaaaaaaaaaaaaaaaaaaaaaaa", "--case", "198.51.100.7", "--reason", "abuse", "--key", t.TempDir() + "/keys"})
+	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "--case: word 1 looks like an address") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"log/slog"
 	"net/http"
 	"strconv"
 	"sync"
@@ -61,6 +62,7 @@ type Log interface {
 type API struct {
 	detector Detector
 	log      Log
+	logger   *slog.Logger
 	mux      *http.ServeMux
 	answers  *fastcache.Cache
 
@@ -70,35 +72,35 @@ type API struct {
 }
 
 // New returns the API of a detector.
-func New(d Detector, log Log) *API {
-	a := &API{detector: d, log: log, mux: http.NewServeMux(), streams: make(chan struct{}, maxStreams), answers: fastcache.New(answersBytes)}
-	a.handle("GET /api/v1/status", a.getStatus)
-	a.handle("GET /api/v1/epochs", a.shared(a.getEpochs))
-	a.handle("GET /api/v1/cases", a.shared(a.getCases))
-	a.handle("GET /api/v1/cases/{number}", a.shared(a.getCase))
-	a.handle("GET /api/v1/cases/{number}/links", a.shared(a.getCaseLinks))
-	a.handle("POST /api/v1/cases/{number}/verdict", a.postVerdict)
-	a.handle("GET /api/v1/login", getLogin)
-	a.handle("GET /api/v1/names", a.getNames)
-	a.handle("POST /api/v1/names", a.postNames)
-	a.handle("GET /api/v1/league", a.getLeague)
-	a.handle("POST /api/v1/league", a.postLeague)
-	a.handle("GET /api/v1/suspects", a.shared(a.getSuspects))
-	a.handle("GET /api/v1/hosts/{pseudonym}", a.getHost)
+func New(d Detector, log Log, logger *slog.Logger) *API {
+	a := &API{detector: d, log: log, logger: logger, mux: http.NewServeMux(), streams: make(chan struct{}, maxStreams), answers: fastcache.New(answersBytes)}
+	a.handle(Read, "GET /api/v1/status", a.getStatus)
+	a.handle(Read, "GET /api/v1/epochs", a.shared(a.getEpochs))
+	a.handle(Read, "GET /api/v1/cases", a.shared(a.getCases))
+	a.handle(Read, "GET /api/v1/cases/{number}", a.shared(a.getCase))
+	a.handle(Read, "GET /api/v1/cases/{number}/links", a.shared(a.getCaseLinks))
+	a.handle(Triage, "POST /api/v1/cases/{number}/verdict", a.postVerdict)
+	a.handle(Read, "GET /api/v1/login", getLogin)
+	a.handle(Read, "GET /api/v1/names", a.getNames)
+	a.handle(Admin, "POST /api/v1/names", a.postNames)
+	a.handle(Read, "GET /api/v1/league", a.getLeague)
+	a.handle(Admin, "POST /api/v1/league", a.postLeague)
+	a.handle(Read, "GET /api/v1/suspects", a.shared(a.getSuspects))
+	a.handle(Read, "GET /api/v1/hosts/{pseudonym}", a.getHost)
 	for _, all := range streams {
-		a.handle("GET /api/v1/"+all.name, a.getStream(all))
+		a.handle(Read, "GET /api/v1/"+all.name, a.getStream(all))
 	}
-	a.handle("GET /api/v1/members", a.getMembers)
-	a.handle("POST /api/v1/members/{name}/drain", a.postDrain)
-	a.handle("GET /api/v1/seeds", a.getSeeds)
-	a.handle("POST /api/v1/seeds", a.postSeeds)
-	a.handle("DELETE /api/v1/seeds", a.deleteSeeds)
+	a.handle(Read, "GET /api/v1/members", a.getMembers)
+	a.handle(Admin, "POST /api/v1/members/{name}/drain", a.postDrain)
+	a.handle(Read, "GET /api/v1/seeds", a.getSeeds)
+	a.handle(Admin, "POST /api/v1/seeds", a.postSeeds)
+	a.handle(Admin, "DELETE /api/v1/seeds", a.deleteSeeds)
 	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "league", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "seeds"} {
-		a.handle("/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
+		a.handle(Read, "/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})
 	}
-	a.handle("/api/v1/", func(http.ResponseWriter, *http.Request) error {
+	a.handle(Read, "/api/v1/", func(http.ResponseWriter, *http.Request) error {
 		return &apiError{http.StatusNotFound, "no such resource"}
 	})
 	return a
@@ -110,10 +112,15 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) { a.mux.ServeHTT
 // Refused returns how many readers of all scores or links were sent away.
 func (a *API) Refused() uint64 { return a.refused.Load() }
 
-func (a *API) handle(pattern string, f func(w http.ResponseWriter, r *http.Request) error) {
+// handle serves a route to the logins that have a role.
+func (a *API) handle(role Role, pattern string, f func(w http.ResponseWriter, r *http.Request) error) {
 	a.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		r.Body = http.MaxBytesReader(w, r.Body, maxBody)
-		if err := f(w, r); err != nil {
+		err := need(r, role)
+		if err == nil {
+			err = f(w, r)
+		}
+		if err != nil {
 			writeError(w, err)
 		}
 	})

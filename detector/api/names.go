@@ -43,7 +43,7 @@ func (a *API) postNames(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	names := c.(wire.Names)
-	if err := a.renameSeeds(r.Context(), names.Now); err != nil {
+	if err := a.renameSeeds(r, names.Now); err != nil {
 		return err
 	}
 	return writeJSON(w, map[string]int{"hosts": len(names.Now)})

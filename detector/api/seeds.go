@@ -96,7 +96,7 @@ func (a *API) updateSeeds(w http.ResponseWriter, r *http.Request, change func(ol
 	if err != nil {
 		return err
 	}
-	err = a.replaceSeeds(r.Context(), func(old []wire.Seed) ([]wire.Seed, error) { return change(old, given) })
+	err = a.replaceSeeds(r, func(old []wire.Seed) ([]wire.Seed, error) { return change(old, given) })
 	if err != nil {
 		return err
 	}
@@ -104,8 +104,8 @@ func (a *API) updateSeeds(w http.ResponseWriter, r *http.Request, change func(ol
 }
 
 // renameSeeds gives the API's seeds the names that they have since the keys rotated.
-func (a *API) renameSeeds(ctx context.Context, now map[wire.Name]wire.Name) error {
-	return a.replaceSeeds(ctx, func(seeds []wire.Seed) ([]wire.Seed, error) {
+func (a *API) renameSeeds(r *http.Request, now map[wire.Name]wire.Name) error {
+	return a.replaceSeeds(r, func(seeds []wire.Seed) ([]wire.Seed, error) {
 		for i, s := range seeds {
 			if n, ok := now[wire.Name{Pseudonym: s.Host.Pseudonym, Generation: s.Generation}]; ok {
 				seeds[i].Host.Pseudonym, seeds[i].Generation = n.Pseudonym, n.Generation
@@ -115,19 +115,39 @@ func (a *API) renameSeeds(ctx context.Context, now map[wire.Name]wire.Name) erro
 	})
 }
 
-// replaceSeeds writes into the log what change makes of the API's seeds.
-func (a *API) replaceSeeds(ctx context.Context, change func(old []wire.Seed) ([]wire.Seed, error)) error {
+// replaceSeeds writes into the log what change makes of the API's seeds, and into the program log
+// who asked for it.
+func (a *API) replaceSeeds(r *http.Request, change func(old []wire.Seed) ([]wire.Seed, error)) error {
 	a.changeSeeds.Lock()
 	defer a.changeSeeds.Unlock()
-	seq, old, err := a.lastSeeds(ctx)
+	seq, old, err := a.lastSeeds(r.Context())
 	if err != nil {
 		return err
 	}
-	next, err := change(old)
+	next, err := change(slices.Clone(old))
 	if err != nil || len(old)+len(next) == 0 {
 		return err
 	}
-	return a.append(ctx, seq, wire.Seeds{Source: apiSource, Hosts: next}, "the seeds were changed elsewhere at the same time; try again")
+	err = a.append(r.Context(), seq, wire.Seeds{Source: apiSource, Hosts: next}, "the seeds were changed elsewhere at the same time; try again")
+	if added, removed := missingIn(old, next), missingIn(next, old); err == nil && len(added)+len(removed) > 0 {
+		a.logger.Info("seeds changed", "by", LoginOf(r).Name, "added", len(added), "removed", len(removed), "seeds", len(next),
+			"hosts", slices.Concat(added, removed)[:min(len(added)+len(removed), loggedSeeds)])
+	}
+	return err
+}
+
+// loggedSeeds is how many hosts of a change the program log names.
+const loggedSeeds = 10
+
+// missingIn returns the pseudonyms of those seeds that a list lacks.
+func missingIn(list, seeds []wire.Seed) (missing []string) {
+	listed := keysOf(list)
+	for _, s := range seeds {
+		if !listed[keyOf(s)] {
+			missing = append(missing, s.Host.Pseudonym.Text(s.Generation))
+		}
+	}
+	return missing
 }
 
 // readSeeds reads the hosts of a request. The shard of a host that is not in

@@ -33,7 +33,12 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 		return &apiError{http.StatusBadRequest, `body: want {"is": "harmless", "reason": "…"}: ` + err.Error()}
 	}
 	v.Family = strings.ToLower(v.Family) // as phones begin a word with a capital
-	v.By = cmp.Or(login(r), v.By)
+	v.By = cmp.Or(LoginOf(r).Name, v.By)
+	if v.Is == cases.Revealed { // only the key holder can say so
+		if err := need(r, Admin); err != nil {
+			return err
+		}
+	}
 	known := a.detector.Cases()
 	if err := known.Check(v.Verdict); err != nil {
 		return &apiError{http.StatusBadRequest, err.Error()}
@@ -61,21 +66,4 @@ func says(v cases.Verdict) string {
 		}
 	}
 	return text
-}
-
-// login returns the name by which somebody came in, "" if nobody asked for one: that of the
-// password or of the client's certificate.
-func login(r *http.Request) string {
-	if name, _, ok := r.BasicAuth(); ok {
-		return name
-	}
-	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		return r.TLS.VerifiedChains[0][0].Subject.CommonName
-	}
-	return ""
-}
-
-// getLogin tells the name that a verdict will have.
-func getLogin(w http.ResponseWriter, r *http.Request) error {
-	return writeJSON(w, map[string]string{"name": login(r)})
 }

@@ -60,6 +60,9 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 		return nil
 	}
 	c.Judged = at
+	if wire.CheckName(v.Family) == nil && wire.CheckRemark(v.Family) != nil {
+		v.Family = "" // an earlier release took an address for a name: the verdict holds without it
+	}
 	if err := c.Check(v); err != nil {
 		return err
 	}
@@ -97,6 +100,8 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("family %.40q: only a botnet has one", v.Family)
 	case v.Family != "" && wire.CheckName(v.Family) != nil:
 		return fmt.Errorf("family: %w", wire.CheckName(v.Family))
+	case wire.CheckRemark(v.Family) != nil:
+		return fmt.Errorf("family: %w", wire.CheckRemark(v.Family))
 	case wire.CheckRemark(v.By) != nil:
 		return fmt.Errorf("by: %w", wire.CheckRemark(v.By))
 	case wire.CheckRemark(v.Note) != nil:

@@ -47,13 +47,14 @@ type frame struct {
 	Menu     []page
 	Verdicts []verdict
 	Words    []word
+	ReadOnly bool // the login may not judge
 	// Content is what the page says, where that is not left to its script, and Tag names it.
 	Content template.HTML
 	Tag     string
 }
 
-func newFrame(p page) frame {
-	f := frame{page: p, Menu: menu, Words: words}
+func newFrame(r *http.Request, p page) frame {
+	f := frame{page: p, Menu: menu, Words: words, ReadOnly: readOnly(r)}
 	for _, is := range []string{cases.Botnet, cases.Harmless, cases.Later} {
 		f.Verdicts = append(f.Verdicts, verdict{is, cases.Reasons[is]})
 	}
@@ -75,14 +76,14 @@ func Handler(api http.Handler) http.Handler {
 		_, _ = w.Write([]byte(chart.Style))
 	})
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
-		f := newFrame(menu[0])
+		f := newFrame(r, menu[0])
 		content := render("cases", newList(r, api))
 		f.Content, f.Tag = template.HTML(content), tag(content)
 		w.Header().Set("ETag", f.Tag)
 		send(w, r, f)
 	})
 	for _, p := range append(menu[1:], others...) {
-		mux.HandleFunc("GET /"+p.Path, func(w http.ResponseWriter, r *http.Request) { send(w, r, newFrame(p)) })
+		mux.HandleFunc("GET /"+p.Path, func(w http.ResponseWriter, r *http.Request) { send(w, r, newFrame(r, p)) })
 	}
 	return mux
 }

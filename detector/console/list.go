@@ -21,16 +21,20 @@ const perPage = 50
 type list struct {
 	query
 	api.Cases
-	Problem string // why there is nothing to show, "" if there is
-	Blind   blind
+	Problem  string // why there is nothing to show, "" if there is
+	Blind    blind
+	ReadOnly bool // the login may not judge
 
 	found []*api.ListedCase // that are asked for
 	calm  []*api.ListedCase // open ones that are probably harmless
 }
 
+// readOnly reports whether the login of a request may not judge cases.
+func readOnly(r *http.Request) bool { return api.LoginOf(r).Role < api.Triage }
+
 // newList asks the API for the cases that a request is about.
 func newList(r *http.Request, h http.Handler) *list {
-	l := &list{query: newQuery(r.URL.Query())}
+	l := &list{query: newQuery(r.URL.Query()), ReadOnly: readOnly(r)}
 	source := source{h, r}
 	l.Blind = source.blind()
 	if err := source.get("/api/v1/cases?top=1000000", &l.Cases); err != nil {

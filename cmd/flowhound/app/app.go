@@ -126,7 +126,7 @@ func (a *App) parts() []lifecycle.Part {
 	return labelled(parts)
 }
 
-// reload takes over what can change while running, exporters, seeds and what is
+// reload takes over what can change while running, roles, exporters, seeds and what is
 // harmless, and says what else was changed and needs a restart.
 func (a *App) reload(ctx context.Context) error {
 	cfg, err := a.deps.Load()
@@ -140,6 +140,10 @@ func (a *App) reload(ctx context.Context) error {
 	if _, err := cfg.HTTP.readWebConfig(); err != nil {
 		return err
 	}
+	if err := cfg.HTTP.Roles.check(a.cfg.HTTP.webConfigFile()); err != nil { // another file needs a restart
+		return err
+	}
+	a.http.logins.roles.Store(&cfg.HTTP.Roles)
 	if paths := needRestart(a.cfg, cfg); len(paths) > 0 {
 		a.deps.Logger.Warn("these settings were changed too, and need a restart", "keys", paths)
 	}
@@ -157,7 +161,7 @@ func needRestart(before, after Config) (paths []string) {
 		old[f.Path] = f.Default
 	}
 	for _, f := range config.Fields(after) {
-		if f.Path == "collector.seeds" || f.Path == "collector.customers" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
+		if strings.HasPrefix(f.Path, "http.roles") || f.Path == "collector.seeds" || f.Path == "collector.customers" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
 			continue
 		}
 		if old[f.Path] != f.Default {

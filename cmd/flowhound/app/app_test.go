@@ -1,13 +1,14 @@
 package app
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // testConfig returns the configuration of an appliance on free loopback ports.
@@ -28,8 +29,13 @@ func runAppliance(t *testing.T) *App {
 
 func run(t *testing.T, cfg Config) *App {
 	t.Helper()
-	var log bytes.Buffer
-	a, err := New(cfg, All, Deps{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	return runWith(t, cfg, new(peer.Said), nil)
+}
+
+// runWith is run with a program log of the caller's, and a configuration to reload.
+func runWith(t *testing.T, cfg Config, log *peer.Said, load func() (Config, error)) *App {
+	t.Helper()
+	a, err := New(cfg, All, Deps{Logger: slog.New(slog.NewTextHandler(log, nil)), Load: load})
 	if err != nil {
 		t.Fatal(err)
 	}

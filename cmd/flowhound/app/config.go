@@ -65,8 +65,8 @@ type Config struct {
 // HTTPConfig is the HTTP port.
 type HTTPConfig struct {
 	// Listen is the host:port of the server. Whoever gets in can read every
-	// pseudonym, judge cases and set seeds. An address that others can reach needs
-	// web_config. Default: 127.0.0.1:8470.
+	// pseudonym and, unless roles say otherwise, judge cases and set seeds. An address
+	// that others can reach needs web_config. Default: 127.0.0.1:8470.
 	Listen string `yaml:"listen" env:"FLOWHOUND_HTTP_LISTEN"`
 	// WebConfig is a file with TLS, client certificates and passwords, in the
 	// format of Prometheus' own web configuration. A change of it counts at once.
@@ -77,6 +77,9 @@ type HTTPConfig struct {
 	// proxy in front. Without a login only localhost, IP addresses and these are
 	// answered, so that no web page can read along. Default: empty.
 	Hosts []string `yaml:"hosts"`
+	// Roles says what each login of web_config may do. While all three lists are
+	// empty, every login may do everything; otherwise one that is in none may do nothing.
+	Roles RolesConfig `yaml:"roles"`
 }
 
 // LoggingConfig is the program's own log.

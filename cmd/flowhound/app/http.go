@@ -34,6 +34,7 @@ const (
 // early and /readyz can say what is still missing.
 type httpServer struct {
 	cfg      HTTPConfig
+	logins   *logins
 	handler  http.Handler
 	logger   *slog.Logger
 	listener net.Listener
@@ -42,7 +43,10 @@ type httpServer struct {
 }
 
 func newHTTPServer(cfg HTTPConfig, handler http.Handler, logger *slog.Logger) *httpServer {
-	return &httpServer{cfg: cfg, handler: cfg.guard(withhold(cfg.unguarded(), inPieces(handler, patience))), logger: logger, group: lifecycle.NewGroup(context.Background())}
+	s := &httpServer{cfg: cfg, logins: &logins{file: cfg.webConfigFile()}, logger: logger, group: lifecycle.NewGroup(context.Background())}
+	s.logins.roles.Store(&cfg.Roles)
+	s.handler = cfg.guard(withhold(cfg.unguarded(), s.logins.admit(inPieces(handler, patience))))
+	return s
 }
 
 func (s *httpServer) start(ctx context.Context) error {

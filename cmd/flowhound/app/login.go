@@ -16,12 +16,12 @@ import (
 // noLogin in http.web_config says that somebody else asks who comes.
 const noLogin = "none"
 
-// check reports an address that is none.
+// check reports an address that is none, and roles that cannot hold.
 func (c HTTPConfig) check() error {
 	if _, port, err := net.SplitHostPort(c.Listen); err != nil || !validPort(port) {
 		return fmt.Errorf("http.listen %q: want host:port", c.Listen)
 	}
-	return nil
+	return c.Roles.check(c.webConfigFile())
 }
 
 // unguarded says what is missing where others reach the port and nothing in the
@@ -83,7 +83,7 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	if err = web.Validate(path); err == nil {
 		err = yaml.Unmarshal(text, &w)
 	}
-	if err == nil && !c.onLoopback() && !asksWhoComes(&w) {
+	if err == nil && (!c.onLoopback() || len(c.Roles.logins()) > 0) && !asksWhoComes(&w) {
 		err = errors.New("it lets everybody in: want basic_auth_users, or client_auth_type: RequireAndVerifyClientCert")
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -21,8 +22,11 @@ import (
 	"time"
 )
 
+// hound is the hash of the password "hound".
+const hound = "$2a$04$Ljw8C4Gmt/f7p68mwG8cB.xunHRLeX/ZqgWH1rfK97Clq9uDIGCOe"
+
 // passwords lets the user admin in, with the password "hound".
-const passwords = "basic_auth_users: {admin: $2a$04$Ljw8C4Gmt/f7p68mwG8cB.xunHRLeX/ZqgWH1rfK97Clq9uDIGCOe}\n"
+const passwords = "basic_auth_users: {admin: " + hound + "}\n"
 
 // otherPasswords has "other" in its place.
 const otherPasswords = "basic_auth_users: {admin: $2a$04$Xm3.soGcWU.thcpru2hqlOhFPYyrvG.AuQO/eHF6s2lZ.qlZOX.VG}\n"
@@ -45,7 +49,7 @@ func writeCertificate(t *testing.T, dir, name string) tls.Certificate {
 		t.Fatal(err)
 	}
 	c := &x509.Certificate{
-		SerialNumber: big.NewInt(1), IsCA: true, BasicConstraintsValid: true, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
 	}
 	der, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)
@@ -162,7 +166,7 @@ func TestOpenPort(t *testing.T) {
 		f(open, "", "/metrics", http.StatusOK)
 		f(open, "", "/readyz", http.StatusOK)
 	}
-	f(":8470", "web.yml", cases, http.StatusOK)
+	f(":8470", write(t, t.TempDir(), "web.yml", ""), cases, http.StatusOK)
 	f(":8470", "none", cases, http.StatusOK)
 }
 

@@ -12,9 +12,10 @@ let judged; // of the cases that are asked about, by number, the place of the ve
 
 const place = (c) => c.place ?? c.verdict?.place ?? 0;
 
-// judgeButton shows a case's verdict, and lets a person give another one.
+// judgeButton shows a case's verdict, and lets a person give another one if their role allows it.
 export function judgeButton(c) {
   if (c.life === "gone") return c.state;
+  if ("readOnly" in document.body.dataset) return c.state + (c.family ? `: ${c.family}` : "");
   const button = el("button", { type: "button", class: "main", id: `judge-${c.number}`, "aria-label": `Judge case ${c.number}, now ${c.state}` },
     c.state === "open" ? "Judge" : c.state, c.family ? `: ${c.family}` : null);
   button.addEventListener("click", () => ask([c]));
@@ -118,6 +119,7 @@ form.addEventListener("submit", async (event) => {
   };
   try {
     checkRemark("note", verdict.note);
+    checkRemark("family", verdict.family);
     checkRemark("name", verdict.by);
     if (!form.by.readOnly) localStorage.setItem("name", verdict.by);
     const refusals = [];
