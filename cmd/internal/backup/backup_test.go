@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
+
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -131,6 +133,28 @@ func TestKeysElsewhere(t *testing.T) {
 	if err != nil || len(done.Warnings) != 1 || !strings.Contains(done.Warnings[0], "is there already") {
 		t.Errorf("over keys: got %+v, %v, want a warning", done, err)
 	}
+}
+
+// The log goes to the server that the configuration names, unless that has one.
+func TestServerElsewhere(t *testing.T) {
+	from, to := newMachine(t), newMachine(t)
+	for _, m := range []*Machine{&from, &to} {
+		s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true})
+		must(t, err)
+		s.Start()
+		t.Cleanup(func() { s.Shutdown(); s.WaitForShutdown() })
+		if !s.ReadyForConnections(time.Minute) {
+			t.Fatal("the server does not start")
+		}
+		m.Log.URL = s.ClientURL()
+	}
+	run(t, from)
+	archive := backUp(t, from)
+	_, err := restoreTo(t, to, archive, false)
+	must(t, err)
+	_, err = restoreTo(t, to, archive, true)
+	wantError(t, err, "has a log already")
+	wantRestored(t, to, from, 2)
 }
 
 func TestAdmits(t *testing.T) {
