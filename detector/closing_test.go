@@ -71,3 +71,18 @@ func TestLogStandsStill(t *testing.T) {
 		t.Errorf("the log stood still twice: got %d warnings", lines)
 	}
 }
+
+// A collector that sends again after a long pause is left out, and the status tells that from silence.
+func TestCollectorAfterPause(t *testing.T) {
+	l := newMemLog()
+	c := newFakeCollector(l, "pop")
+	c.flush(firstSlice, nil, firstSlice)
+	l.close(firstSlice)
+	c.flush(firstSlice+1000, nil, firstSlice+1000)
+	d := boot(t, l, t.TempDir(), testConfig())
+	_, last, _ := l.Bounds(t.Context())
+	wait(t, "the log to be read", func() bool { return d.Status().Position == last })
+	if got := d.Status().Collectors; len(got) != 1 || !got[0].LeftOut || !got[0].WrongClock {
+		t.Errorf("got %+v, want one that is left out for its clock", got)
+	}
+}

@@ -62,10 +62,12 @@ func (d *Detector) refresh() {
 		if m.Gone(src) {
 			continue
 		}
+		_, fits := m.Ended(src)
 		s.Collectors = append(s.Collectors, api.Collector{
-			Name: name, Ended: src.Commit.Ended, LeftOut: m.LeftOut(src), Incarnation: src.Commit.StartedMS, Flush: src.Commit.Flush,
+			Name: name, Ended: src.Commit.Ended, LeftOut: m.LeftOut(src), WrongClock: !fits,
+			Incarnation: src.Commit.StartedMS, Flush: src.Commit.Flush,
 		})
-		if _, fits := m.Ended(src); !fits {
+		if !fits {
 			s.WrongClocks = append(s.WrongClocks, name)
 		}
 	}

@@ -321,7 +321,10 @@ func (s *standing) remarks() (text string) {
 // unheard names the collectors for which no slice waits, each in a line.
 func (s *standing) unheard() (text string) {
 	for _, c := range s.Roles.Detector.Collectors {
-		if c.LeftOut {
+		switch {
+		case c.WrongClock:
+			text += "the clock of collector " + c.Name + " does not fit the log, as for some minutes after a long pause: what it sends counts, but results may come late\n"
+		case c.LeftOut:
 			text += "collector " + c.Name + " is not heard, and bots behind it are not found: see flowhound exporters there\n"
 		}
 	}

@@ -44,6 +44,9 @@ func TestCollectorsElsewhere(t *testing.T) {
 	f(newExportersCommand(), "for the routers of pop-ams, pop-fra, say", true)
 	f(newCasesCommand(), "", true)
 	f(newCasesCommand(), "", false, "--output", "json")
+	collectors = heard + `, {"name": "pop-fra", "left_out": true, "wrong_clock": true}` // it sends, after a pause
+	f(newCasesCommand(), "the clock of collector pop-fra does not fit the log", false)
+	collectors = heard + "," + away
 	routers = `[{"name": "a"}, {"name": "b", "problem": "silent"}, {"name": "c", "advice": "sample more"}]`
 	f(newCasesCommand(), "2 routers to look at, so bots may be missed", true)
 

@@ -41,6 +41,9 @@ type Collector struct {
 	// milliseconds. Flush counts its commits since then.
 	Incarnation int64  `json:"incarnation"`
 	Flush       uint64 `json:"flush"`
+	// WrongClock says that it is left out because its clock does not fit the log, as after a long pause.
+	// Its contacts count all the same.
+	WrongClock bool `json:"wrong_clock"`
 }
 
 // Seed is a known bot.

@@ -39,6 +39,7 @@ func TestBlindRouters(t *testing.T) {
 	f("sampled", []any{map[string]any{"name": "core", "advice": "It samples one of 1000 packets."}}, nil, "1 router to look at: core. It samples one of 1000 packets.")
 	f("silent", []any{router("edge", ""), router("core", "silent for 7 min")}, nil, "No open case, but not all is seen", "1 router of 2 not read: core (silent for 7 min)")
 	f("unheard", []any{}, nil, "No open case, but not all is seen", "No router is heard yet")
+	f("paused", "elsewhere", []map[string]any{{"name": "pop-1", "left_out": true, "wrong_clock": true}}, "No open case\n")
 	f("away", "elsewhere", []map[string]any{{"name": "pop-1"}, {"name": "pop-2", "left_out": true}}, "No open case, but not all is seen", "1 collector not heard: pop-2")
 }
 

@@ -55,6 +55,7 @@ type blind struct {
 type router struct {
 	Name, Problem, Advice string
 	LeftOut               bool `json:"left_out"`
+	WrongClock            bool `json:"wrong_clock"` // of which the status has a notice
 }
 
 // stranger reports whether a router's packets are refused: nobody named it, or it is a
@@ -82,7 +83,7 @@ func (s source) blind() (b blind) {
 		}
 	}
 	for _, c := range status.Roles.Detector.Collectors {
-		if c.LeftOut {
+		if c.LeftOut && !c.WrongClock {
 			away = append(away, c)
 		}
 	}
