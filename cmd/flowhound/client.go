@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // maxAnswer bounds what is read of one API answer, in bytes. The longest one lists two
@@ -55,6 +56,9 @@ func (c *client) connect() error {
 	}
 	how := &config.DefaultHTTPClientConfig
 	if c.login != "" {
+		if err := textfile.CheckSize(c.login); err != nil {
+			return fmt.Errorf("--http-config %w", err)
+		}
 		read, _, err := config.LoadHTTPConfigFile(c.login)
 		if err != nil {
 			return fmt.Errorf("--http-config %s: %w", c.login, err)
@@ -112,7 +116,7 @@ func (c *client) do(ctx context.Context, method, path string, body io.Reader, v 
 		return err
 	}
 	defer answer.Close()
-	b, err := io.ReadAll(io.LimitReader(answer, maxAnswer))
+	b, err := io.ReadAll(textfile.Limit(answer, maxAnswer))
 	if err != nil {
 		return fmt.Errorf("ask %s%s: %w", c.base, path, err)
 	}

@@ -12,10 +12,14 @@ import (
 
 	"github.com/flowhound/flowhound/detector/family"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // members are the families of known members.
 type members map[flow.Addr]string
+
+// maxFamilies bounds the file of known members, in bytes.
+const maxFamilies = 64 << 20
 
 // readMembers reads a file of known members, on each line an address and its family; #
 // begins a comment.
@@ -26,7 +30,7 @@ func readMembers(path string) (members, error) {
 	}
 	defer f.Close()
 	m := make(members)
-	lines := bufio.NewScanner(f)
+	lines := bufio.NewScanner(textfile.Limit(f, maxFamilies))
 	for n := 1; lines.Scan(); n++ {
 		text, _, _ := strings.Cut(lines.Text(), "#")
 		fields := strings.Fields(text)
@@ -34,13 +38,16 @@ func readMembers(path string) (members, error) {
 			continue
 		}
 		a, err := netip.ParseAddr(fields[0])
+		if lines.Err() != nil {
+			break // the line is cut
+		}
 		if err != nil || len(fields) != 2 {
 			return nil, fmt.Errorf("families: %s:%d: want an IP address and the name of a family", path, n)
 		}
 		m[hostOf(flow.AddrFrom(a))] = fields[1]
 	}
 	if err := lines.Err(); err != nil {
-		return nil, fmt.Errorf("families: %s: %w", path, err)
+		return nil, fmt.Errorf("families: %s: %w", path, textfile.LineError(err))
 	}
 	return m, nil
 }

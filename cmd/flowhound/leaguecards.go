@@ -2,11 +2,11 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 
@@ -65,14 +65,16 @@ there: whoever is missing counts as a host outside, and gets a joint name.`,
 	return cmd
 }
 
+// maxCardFile bounds a card or a list of networks, in bytes.
+const maxCardFile = 16 << 20
+
 // readSavedText returns the text of a file in UTF-8, also if Windows saved it.
 func readSavedText(path string) ([]byte, error) {
-	file, err := os.Open(path)
+	b, err := textfile.ReadFile(path, maxCardFile)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	return io.ReadAll(textfile.Text(file))
+	return io.ReadAll(textfile.Text(bytes.NewReader(b)))
 }
 
 // readNetworks reads networks, one a line. What follows a # is a remark.

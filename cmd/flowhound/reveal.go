@@ -23,6 +23,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 func newRevealCommand() *cobra.Command {
@@ -254,7 +255,7 @@ type revealRequest struct {
 }
 
 func readRequest(path string) (*revealRequest, error) {
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadFile(path, maxAnswer) // the console saves an answer of the API
 	if err != nil {
 		return nil, fmt.Errorf("request: %w", err)
 	}

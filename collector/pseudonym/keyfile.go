@@ -104,6 +104,9 @@ func readKeys(path string) (*Keys, error) {
 	if err := checkOwned(path, info); err != nil {
 		return nil, err
 	}
+	if info.Size() > maxKeyFile {
+		return nil, fmt.Errorf("larger than the limit of %d KiB", maxKeyFile>>10)
+	}
 	text, err := io.ReadAll(io.LimitReader(fd, maxKeyFile))
 	if err != nil {
 		return nil, cause(err)

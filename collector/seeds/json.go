@@ -19,6 +19,7 @@ func isJSON(begin []byte) bool {
 func (p *parsed) json(r io.Reader) error {
 	text, err := io.ReadAll(r)
 	if err != nil {
+		p.line = 1 + bytes.Count(text, []byte("\n"))
 		return err
 	}
 	d := json.NewDecoder(bytes.NewReader(text))

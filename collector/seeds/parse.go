@@ -12,7 +12,7 @@ import (
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
-// maxFile bounds what is read of a list, unpacked, in bytes.
+// maxFile bounds a list, unpacked, in bytes. A larger one is refused.
 const maxFile = 64 << 20
 
 // parsed is what a list has.
@@ -38,9 +38,9 @@ func parse(r io.Reader) (*parsed, error) {
 	}
 	p := new(parsed)
 	if begin, _ := text.Peek(1 << 10); isJSON(begin) {
-		err = p.json(io.LimitReader(text, maxFile))
+		err = p.json(textfile.Limit(text, maxFile))
 	} else {
-		err = p.lines(io.LimitReader(text, maxFile))
+		err = p.lines(textfile.Limit(text, maxFile))
 	}
 	switch {
 	case err != nil:
@@ -69,7 +69,7 @@ func (p *parsed) lines(r io.Reader) error {
 	}
 	if err := lines.Err(); err != nil {
 		p.line++
-		return err
+		return textfile.LineError(err)
 	}
 	return nil
 }

@@ -25,6 +25,9 @@ import (
 // hold, as JSON.
 const maxBody = 4 << 20
 
+// maxError bounds the text of an error answer, in bytes.
+const maxError = 1 << 10
+
 // defaultTop and maxTop bound how many suspects, cases or hosts of a case are listed.
 const (
 	defaultTop = 100
@@ -145,14 +148,18 @@ func writeError(w http.ResponseWriter, err error) {
 	case errors.As(err, &withCode):
 		code = withCode.code
 	case errors.As(err, &tooLarge):
-		code = http.StatusRequestEntityTooLarge
+		code, err = http.StatusRequestEntityTooLarge, errors.New("body: larger than the limit of "+strconv.Itoa(maxBody>>20)+" MiB")
+	}
+	text := err.Error()
+	if len(text) > maxError { // it quotes the request; its end says what is wanted
+		text = text[:maxError/2] + "…" + text[len(text)-maxError/2:]
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if code == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "10")
 	}
 	w.WriteHeader(code)
-	_ = json.NewEncoder(w).Encode(map[string]string{"error": err.Error()})
+	_ = json.NewEncoder(w).Encode(map[string]string{"error": text})
 }
 
 // writeJSON answers with v. A reader that went away is no error of ours.

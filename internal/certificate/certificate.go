@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // Files names the PEM files of a server that speaks TLS 1.3. The zero value means
@@ -45,6 +47,9 @@ func (f Files) Check() error {
 
 // Load reads the files.
 func (f Files) Load() (*tls.Config, error) {
+	if err := textfile.CheckSize(f.Certificate, f.Key, f.ClientCA); err != nil {
+		return nil, fmt.Errorf("certificate: %w", err)
+	}
 	pair, err := tls.LoadX509KeyPair(f.Certificate, f.Key)
 	if err != nil {
 		return nil, fmt.Errorf("certificate %s: %w", f.Certificate, err)

@@ -78,7 +78,7 @@ func read(path string) ([]byte, error) {
 	if info.IsDir() || info.Size() > MaxFileSize {
 		return nil, fmt.Errorf("configuration %s: not a file of at most %d bytes", path, MaxFileSize)
 	}
-	data, err := os.ReadFile(path)
+	data, err := textfile.ReadFile(path, MaxFileSize) // a pipe has no size
 	if err != nil {
 		return nil, fmt.Errorf("configuration: %w", err)
 	}

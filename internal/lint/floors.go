@@ -34,6 +34,7 @@ var floors = [][]string{
 // beside are the imports within a floor, each with its reason.
 var beside = map[string]string{
 	"internal/config → internal/textfile":         "reads files as Notepad saves them",
+	"internal/certificate → internal/textfile":    "refuses files that are too large",
 	"collector/template → collector/template/lru": "the store that the cache is made of",
 	"collector/decode → collector/decode/packet":  "the formats' constants and fixed structures",
 	"detector/graph/edgelist → detector/graph":    "reads files into a graph's view",

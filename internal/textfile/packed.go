@@ -3,6 +3,7 @@ package textfile
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"compress/bzip2"
 	"errors"
 	"fmt"
@@ -37,6 +38,7 @@ var packers = []struct {
 
 // unpack returns what is in a packed file, and other files as they are.
 func unpack(in io.Reader) (io.Reader, error) {
+	var file *counter // of the packed bytes, nil until it shows that there are any
 	for range layers {
 		b := buffered(in)
 		begin, _ := b.Peek(8)
@@ -45,17 +47,23 @@ func unpack(in io.Reader) (io.Reader, error) {
 			if err != nil {
 				return nil, err
 			}
-			in = unpacked
+			if file == nil {
+				size, _ := in.(io.Seeker).Seek(0, io.SeekEnd) // as unzip did
+				file = &counter{n: size}
+			}
+			in = &guard{counter{r: unpacked}, file}
 			continue
 		}
 		packed := false
 		for _, p := range packers {
 			if packed = bytes.HasPrefix(begin, []byte(p.magic)); packed {
-				unpacked, err := p.open(b)
+				layer := &counter{r: b}
+				file = cmp.Or(file, layer)
+				unpacked, err := p.open(layer)
 				if err != nil {
-					return nil, fmt.Errorf("packed with %s: %w", p.name, err)
+					return nil, fmt.Errorf("packed with %s: %w", p.name, explain(err))
 				}
-				in = unpacked
+				in = &guard{counter{r: unpacked}, file}
 				break
 			}
 		}

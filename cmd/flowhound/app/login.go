@@ -6,11 +6,12 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"os"
 	"strings"
 
 	"github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v2" // as in exporter-toolkit
+
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // noLogin in http.web_config says that somebody else asks who comes.
@@ -76,7 +77,7 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	if path == "" {
 		return w, nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadFile(path, textfile.MaxSettings)
 	if err != nil {
 		return w, fmt.Errorf("http.web_config: %w", err)
 	}

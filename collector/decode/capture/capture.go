@@ -129,13 +129,10 @@ func (r *run) learn(files []string) {
 		if file == Stdin {
 			continue // it can be read once; data sets wait for their templates
 		}
-		messages, err := Messages(file)
-		if err != nil {
-			continue // reading it again will tell
-		}
-		for _, m := range messages {
+		_ = eachMessage(file, func(m []byte) error { // reading it again will tell of an error
 			r.records = r.group(file).Decode(r.records[:0], netip.IPv4Unspecified(), m, before)
-		}
+			return nil
+		})
 	}
 }
 

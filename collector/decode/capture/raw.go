@@ -8,32 +8,45 @@ import (
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
-// Messages returns the messages of a raw file, none of a capture file.
+// Messages returns the messages of a raw file, none of a capture file. It holds all of them in
+// memory, which [Decode] does not.
 func Messages(file string) (all [][]byte, err error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	unpacked, err := textfile.Open(f)
-	if err != nil {
-		return nil, err
-	}
-	s := newSource(unpacked, file)
-	if begin, _ := s.peek(beginning); IsTrace(begin) {
-		return nil, nil
-	}
-	err = s.messages(func(m []byte) error {
+	err = eachMessage(file, func(m []byte) error {
 		all = append(all, bytes.Clone(m))
 		return nil
 	})
 	return all, err
 }
 
+// eachMessage calls use with each message of a raw file, and with none of a capture file.
+func eachMessage(file string, use func([]byte) error) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	unpacked, err := textfile.Open(f)
+	if err != nil {
+		return err
+	}
+	s := newSource(unpacked, file)
+	if begin, _ := s.peek(beginning); IsTrace(begin) {
+		return nil
+	}
+	return s.messages(use)
+}
+
+// twoMessages is room for the longest export message and the header of the next, in bytes.
+const twoMessages = 1<<16 + 16
+
 // messages calls f with each message of a raw file.
 func (s *source) messages(f func([]byte) error) error {
 	for {
-		rest, err := s.peek(bufferSize)
+		// A look at the whole buffer moves all of it, so a shorter one comes first.
+		rest, err := s.peek(twoMessages)
+		if err == nil && messageLength(rest) == len(rest) {
+			rest, err = s.peek(bufferSize)
+		}
 		if len(rest) == 0 {
 			return s.end(err)
 		}

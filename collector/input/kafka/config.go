@@ -6,13 +6,14 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // Config are the settings of flow messages that goflow2 wrote into Kafka.
@@ -125,9 +126,12 @@ func (t TLS) load() (*tls.Config, error) {
 	if t == (TLS{}) {
 		return nil, nil
 	}
+	if err := textfile.CheckSize(t.Certificate, t.Key); err != nil {
+		return nil, fmt.Errorf("kafka: %w", err)
+	}
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if t.CA != "" {
-		pem, err := os.ReadFile(t.CA)
+		pem, err := textfile.ReadFile(t.CA, textfile.MaxSettings)
 		if err != nil {
 			return nil, fmt.Errorf("kafka: ca: %w", err)
 		}
@@ -150,7 +154,7 @@ func (s SASL) load() (sasl.Mechanism, error) {
 	if s.Mechanism == "" {
 		return nil, nil
 	}
-	password, err := os.ReadFile(s.PasswordFile)
+	password, err := textfile.ReadFile(s.PasswordFile, textfile.MaxSettings)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: password: %w", err)
 	}
