@@ -1,6 +1,7 @@
 package group
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
@@ -63,4 +64,29 @@ func (n *town) infectEdge(f botnet.Family, inside, outside int) {
 		}
 	}
 	n.hosts += outside
+}
+
+// At the edge the customers of a swarm know outside peers only. Neither side is in the botnet's
+// group, although some bots are in the swarm.
+func TestSwarmAtTheEdge(t *testing.T) {
+	const subscribers, servers, inside, outside, shared = 2000, 2000, 60, 1000, 6
+	for seed := range uint64(20) {
+		n := newTown(t, subscribers, servers, seed)
+		n.infectEdge(botnet.Kademlia, inside, outside)
+		customers, peers := 8+int(seed), 60+2*int(seed)
+		for x := range customers {
+			for range 40 {
+				n.talk(inside-1+x, n.hosts-shared+n.rng.IntN(peers))
+			}
+		}
+		n.hosts += peers
+		groups := n.groups()
+		i := slices.IndexFunc(groups, func(g Group) bool { return within(g, 0, inside) >= inside*9/10 })
+		if i < 0 {
+			t.Fatalf("seed %d: none of %d groups is the botnet", seed, len(groups))
+		}
+		if c, p := within(groups[i], inside, subscribers-inside), within(groups[i], n.hosts-peers, peers); c+p > 0 {
+			t.Errorf("seed %d: the botnet has %d customers and %d outside peers of the swarm, want none", seed, c, p)
+		}
+	}
 }
