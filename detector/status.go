@@ -40,6 +40,7 @@ type status struct {
 	WindowIncomplete bool
 	WindowLimited    bool
 	WindowHeld       time.Duration
+	WindowVisits     time.Duration
 	Waits            bool // for a Close that gives it shards
 }
 
@@ -50,12 +51,13 @@ func (d *Detector) refresh() {
 		Following: true, Start: d.start, At: m.At, Lag: d.status.Load().Lag, Closed: m.Closed,
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
-		Verdicts:   m.Verdicts,
-		Rules:      m.Rules,
-		Renamed:    m.Renamed.Now,
-		Said:       m.Said,
-		Waits:      d.state.Owned() == flow.ShardSet{},
-		Collectors: []api.Collector{},
+		WindowVisits: time.Duration(d.state.HeldWithVisits()) * d.cfg.Slice,
+		Verdicts:     m.Verdicts,
+		Rules:        m.Rules,
+		Renamed:      m.Renamed.Now,
+		Said:         m.Said,
+		Waits:        d.state.Owned() == flow.ShardSet{},
+		Collectors:   []api.Collector{},
 	}
 	for _, name := range m.Names() {
 		src := m.Collectors[name]
@@ -159,7 +161,7 @@ func (d *Detector) Status() api.Status {
 		Damping: d.cfg.Damping, Closed: s.Closed,
 		Hosts: s.Graph.Hosts, Links: s.Graph.Links, Contacts: s.Ingest.Contacts, Late: s.Ingest.Late,
 		Missing: s.Ingest.Missing, WindowIncomplete: s.WindowIncomplete,
-		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(),
+		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(), WindowVisitsSeconds: s.WindowVisits.Seconds(),
 		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: len(s.Seeds),
 		Gaps: s.Ingest.Missing, Positions: map[string]uint64{"log": s.At},
 	}

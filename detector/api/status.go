@@ -7,25 +7,26 @@ import (
 
 // Status is the state of a detector, the answer of /api/v1/status.
 type Status struct {
-	Ready             bool           `json:"ready"`
-	Reason            string         `json:"reason,omitempty"` // why it is not ready
-	SliceSeconds      float64        `json:"slice_seconds"`
-	WindowSeconds     float64        `json:"window_seconds"`
-	Damping           float64        `json:"damping"`
-	Closed            flow.Slice     `json:"closed"` // the newest closed slice
-	Hosts             uint64         `json:"hosts"`
-	Links             uint64         `json:"links"`
-	Contacts          uint64         `json:"contacts"`
-	Late              uint64         `json:"late_contacts"`
-	Missing           uint64         `json:"missing_messages"` // that the log dropped before they were read
-	WindowIncomplete  bool           `json:"window_incomplete"`
-	WindowLimited     bool           `json:"window_limited"`      // it is incomplete for want of memory
-	WindowHeldSeconds float64        `json:"window_held_seconds"` // what the graph spans, at most WindowSeconds
-	Position          uint64         `json:"position"`            // in the log
-	Lag               uint64         `json:"lag"`                 // messages that follow
-	Collectors        []Collector    `json:"collectors"`
-	Seeds             int            `json:"seeds"`
-	Epoch             *epoch.Summary `json:"epoch"` // the last, null before the first
+	Ready               bool           `json:"ready"`
+	Reason              string         `json:"reason,omitempty"` // why it is not ready
+	SliceSeconds        float64        `json:"slice_seconds"`
+	WindowSeconds       float64        `json:"window_seconds"`
+	Damping             float64        `json:"damping"`
+	Closed              flow.Slice     `json:"closed"` // the newest closed slice
+	Hosts               uint64         `json:"hosts"`
+	Links               uint64         `json:"links"`
+	Contacts            uint64         `json:"contacts"`
+	Late                uint64         `json:"late_contacts"`
+	Missing             uint64         `json:"missing_messages"` // that the log dropped before they were read
+	WindowIncomplete    bool           `json:"window_incomplete"`
+	WindowLimited       bool           `json:"window_limited"`        // it is incomplete for want of memory
+	WindowHeldSeconds   float64        `json:"window_held_seconds"`   // what the graph spans, at most WindowSeconds
+	WindowVisitsSeconds float64        `json:"window_visits_seconds"` // the part of that with all visits to popular web servers
+	Position            uint64         `json:"position"`              // in the log
+	Lag                 uint64         `json:"lag"`                   // messages that follow
+	Collectors          []Collector    `json:"collectors"`
+	Seeds               int            `json:"seeds"`
+	Epoch               *epoch.Summary `json:"epoch"` // the last, null before the first
 
 	// Missing and Position as release 633de26 named them. The log has one stream, "log".
 	Gaps      uint64            `json:"gap_batches"`

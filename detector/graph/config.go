@@ -17,7 +17,7 @@ type Config struct {
 	// links stays, the same in whatever order they arrive.
 	MaxOutDegree uint32
 	// MaxLinks bounds the directed links of the whole graph; 0, the default,
-	// is no bound. Above it Expire forgets the oldest slices first. Within a
+	// is no bound. Above it Expire forgets idle web visits, then the oldest slices. Within a
 	// slice there may be a quarter more; then no new pair of hosts enters.
 	MaxLinks uint64
 	// MaxBytes bounds the memory that the graph and its ranking need, likewise,

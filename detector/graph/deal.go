@@ -67,7 +67,9 @@ func (ps *pairs) dealDue(oldest flow.Slice) (d dealtDue) {
 	var ends [maxSpan]uint32
 	after := func(p *pair) uint16 { return p.due - uint16(oldest) }
 	for i := range ps.entries {
-		ends[after(&ps.entries[i])]++
+		if p := &ps.entries[i]; p.bits&liveBits != 0 {
+			ends[after(p)]++
+		}
 	}
 	at := uint32(0)
 	for slice, size := range ends {
@@ -79,9 +81,10 @@ func (ps *pairs) dealDue(oldest flow.Slice) (d dealtDue) {
 	}
 	d.list = huge.Make[uint32](len(ps.entries))
 	for i := range ps.entries {
-		end := &ends[after(&ps.entries[i])]
-		d.list[*end] = uint32(i)
-		*end++
+		if p := &ps.entries[i]; p.bits&liveBits != 0 {
+			d.list[ends[after(p)]] = uint32(i)
+			ends[after(p)]++
+		}
 	}
 	return d
 }

@@ -15,8 +15,9 @@ import (
 // Expire ends a slice: it adds the calls since the last time to the pairs' access chains,
 // and forgets every direction of every link that was last seen before the
 // slice oldest, and the hosts that have no link left. A call with an older
-// slice than before does nothing. While more remains than the configuration
-// allows, and more than one slice, it goes on with the next slice. When a great part of the
+// slice than before does nothing. If more remains than the configuration
+// allows, it forgets idle visits to popular web servers, and then, while there is more than
+// one slice, goes on with the next slice. When a great part of the
 // graph has gone since its peak, memory goes back.
 func (g *Graph) Expire(oldest flow.Slice) {
 	g.mu.Lock()
@@ -24,6 +25,7 @@ func (g *Graph) Expire(oldest flow.Slice) {
 	g.settle()
 	g.takeCalls()
 	g.expire(oldest, &g.stats.Expired)
+	g.thin()
 	for g.taken() > 1 && g.oldest < g.newest {
 		g.expire(g.oldest+1, &g.stats.Drops[LinkLimit])
 	}

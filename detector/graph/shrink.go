@@ -33,12 +33,15 @@ func (g *Graph) compact() {
 	g.unlinks++
 	var moved [flow.Shards][]uint32 // by place of a host: its new place
 	inParallel(flow.Shards, func(s int) { moved[s] = g.hosts[s].compact(g) })
-	var due [flow.Shards]dealtDue
-	inParallel(flow.Shards, func(s int) {
-		g.pairs[s].compact(&moved)
-		due[s] = g.pairs[s].dealDue(g.oldest)
-	})
+	inParallel(flow.Shards, func(s int) { g.pairs[s].compact(&moved) })
+	g.listDue()
+}
+
+// listDue makes the lists of the pairs that wait for each slice anew.
+func (g *Graph) listDue() {
 	g.due = map[flow.Slice][]ref{}
+	var due [flow.Shards]dealtDue
+	inParallel(flow.Shards, func(s int) { due[s] = g.pairs[s].dealDue(g.oldest) })
 	g.gatherDue(&due)
 }
 

@@ -40,6 +40,9 @@ type Stats struct {
 	Expired  uint64 // directed links forgotten because the window moved on
 	Probes   uint64 // contacts from outside that the customer did not answer
 	Drops    [Reasons]uint64
+	// Thinned is the newest slice whose visits to popular web servers were forgotten for want of
+	// room, 0 for none.
+	Thinned flow.Slice
 }
 
 // Link is the evidence for one directed link. Flows and Bytes count both

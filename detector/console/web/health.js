@@ -29,7 +29,13 @@ const graph = (d) => ["Graph", `${plural(d.links, "link")} of ${plural(d.hosts, 
 
 // A window that still fills after the first start is no fault.
 const held = (d) => ["Window", `holds ${span(d.window_held_seconds)} of ${span(d.window_seconds)}`,
-  d.window_limited ? "links were dropped for want of memory" : d.window_held_seconds < d.window_seconds ? "still filling" : "", d.window_limited];
+  heldNote(d), d.window_limited];
+
+const heldNote = (d) => {
+  if (d.window_limited) return "links were dropped for want of memory";
+  if (d.window_visits_seconds < d.window_held_seconds) return `visits to popular web servers: ${span(d.window_visits_seconds)}`;
+  return d.window_held_seconds < d.window_seconds ? "still filling" : "";
+};
 
 const ranking = (d) => {
   if (!d.epoch) return ["Ranking", "the first slice has not ended yet", `every ${span(d.slice_seconds)}`, false];
