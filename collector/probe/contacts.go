@@ -65,7 +65,11 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 		dst = append(dst, d.Contact)
 	}
 	const fade = 0.9
-	f.doubtful, f.twoWay, f.oneWay = nil, fade*f.twoWay, fade*f.oneWay
+	if 4*len(f.doubtful) < cap(f.doubtful) { // a burst is over
+		f.doubtful = nil
+	}
+	clear(f.doubtful) // addresses
+	f.doubtful, f.twoWay, f.oneWay = f.doubtful[:0], fade*f.twoWay, fade*f.oneWay
 	return dst
 }
 

@@ -39,6 +39,7 @@ func (f *Records) Apply(customers *Customers, records []flow.Record, spans []flo
 		}
 		spans[i].End = n
 	}
+	f.scanners.enter()
 	return records[:n]
 }
 

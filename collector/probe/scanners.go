@@ -4,6 +4,8 @@ import (
 	"math/bits"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/huge"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // scanners remembers the outside hosts that probed many customers lately, in a table of fixed size.
@@ -11,6 +13,13 @@ type scanners struct {
 	slots []scanner // made at the first use
 	seed  uint64
 	hour  uint32
+	noted []noted // not yet in slots
+}
+
+// noted is a probe whose slot was asked of the memory: the table is larger than the caches.
+type noted struct {
+	host   uint64 // hash of the outside host
+	target uint64 // the bit of the customer's class
 }
 
 // scanner is an outside host and the customers that it probed.
@@ -32,34 +41,46 @@ const hourMS = 3_600_000
 
 func (s *scanners) setTime(nowMS int64) {
 	if s.slots == nil {
-		s.slots = make([]scanner, 1<<scannerBits)
+		s.slots = huge.Make[scanner](1 << scannerBits)
 	}
 	s.hour = uint32(nowMS / hourMS)
 }
 
-// slot returns the place of a host, its tag, and the number of targets of whoever is there.
-func (s *scanners) slot(host *flow.Addr) (x *scanner, tag uint32, targets int) {
-	h := hashHost(host, s.seed)
-	if x = &s.slots[h>>(64-scannerBits)]; int32(s.hour-x.hour) < forgetHours {
+// slot returns the place of a host's hash, and the number of targets of whoever is there.
+func (s *scanners) slot(host uint64) (x *scanner, targets int) {
+	if x = &s.slots[host>>(64-scannerBits)]; int32(s.hour-x.hour) < forgetHours {
 		targets = bits.OnesCount64(x.targets)
 	}
-	return x, uint32(h), targets
+	return x, targets
 }
 
 // note notes that an outside host probed a customer.
 func (s *scanners) note(outside, customer *flow.Addr) {
-	x, tag, targets := s.slot(outside)
-	if x.tag != tag && targets >= scanning/2 {
-		return // a busy scanner keeps its place
+	host := hashHost(outside, s.seed)
+	prefetch.Value(&s.slots[host>>(64-scannerBits)])
+	s.noted = append(s.noted, noted{host, 1 << (hashHost(customer, s.seed) & 63)})
+}
+
+// enter enters what was noted into the table.
+func (s *scanners) enter() {
+	for _, n := range s.noted {
+		x, targets := s.slot(n.host)
+		tag := uint32(n.host)
+		if x.tag != tag && targets >= scanning/2 {
+			continue // a busy scanner keeps its place
+		}
+		if x.tag != tag || targets == 0 {
+			*x = scanner{tag: tag}
+		}
+		x.targets, x.hour = x.targets|n.target, s.hour
 	}
-	if x.tag != tag || targets == 0 {
-		*x = scanner{tag: tag}
-	}
-	x.targets, x.hour = x.targets|1<<(hashHost(customer, s.seed)&63), s.hour
+	s.noted = s.noted[:0]
 }
 
 // has reports whether an outside host is a scanner.
 func (s *scanners) has(outside *flow.Addr) bool {
-	x, tag, targets := s.slot(outside)
-	return x.tag == tag && targets >= scanning
+	s.enter()
+	host := hashHost(outside, s.seed)
+	x, targets := s.slot(host)
+	return x.tag == uint32(host) && targets >= scanning
 }
