@@ -1,9 +1,11 @@
 package load
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
@@ -77,7 +79,8 @@ func drawRecords(hosts, flows, n int) ([]flow.Record, error) {
 }
 
 // drawEdge draws n records of an Internet edge with so many subscribers that they take about a
-// minute, and shuffles them. Most are background scanning and web traffic.
+// minute. Most are background scanning and web traffic. They come as a router exports them: each
+// within a second of its end, in any order.
 func drawEdge(n int) ([]flow.Record, error) {
 	const hostsPerRecord, mostHosts = 2, 1 << 22 // a subscriber, one host in 20, has 9 records a minute
 	c, err := traffic.Background("isp", min(max(minHosts, hostsPerRecord*n), mostHosts))
@@ -94,12 +97,18 @@ func drawEdge(n int) ([]flow.Record, error) {
 			break
 		}
 	}
+	rng := rand.New(rand.NewPCG(1, 0))
+	for i := range records {
+		r := &records[i]
+		delay := rng.Int64N(1000)
+		r.StartMS, r.EndMS = r.StartMS+delay, r.EndMS+delay
+	}
+	slices.SortStableFunc(records, func(a, b flow.Record) int { return cmp.Compare(a.EndMS, b.EndMS) })
 	for i := range records {
 		r := &records[i]
 		late := r.EndMS - r.EndMS%60_000
 		r.StartMS, r.EndMS = r.StartMS-late, r.EndMS-late
 	}
-	rand.New(rand.NewPCG(1, 0)).Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
 	return records[:n], nil
 }
 
