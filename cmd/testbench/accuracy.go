@@ -24,8 +24,11 @@ func newAccuracyCommand() *cobra.Command {
 		Use:   "accuracy",
 		Short: "measure how much of a hidden botnet is found, and what else",
 		Long: `Draws networks, hides a botnet in each, and lets the detector judge them. Without
-flags it measures the table of docs/accuracy.md, which takes some minutes. Flags choose
+flags it measures the table of docs/accuracy.md, which takes half an hour. Flags choose
 single cells instead: every overlay on every background.
+
+Subscribers also get what the probe filters leave of a day of background scanning and web
+traffic. That day is played once, in some minutes, as testbench edge plays it.
 
 The table has for each row the worst of several draws: the share of the bots in the group with
 most of them, their share of its hosts and its place in the list, and the groups in which bots
@@ -59,6 +62,7 @@ it also hides the botnets of --overlay, which takes some minutes.`,
 	cmd.Flags().IntVar(&all.Calls, "calls", 0, "`number` of random hosts that each bot talks to besides")
 	cmd.Flags().IntVar(&all.Victims, "victims", 0, "`number` of hosts that 40 bots each send flows to, unanswered")
 	cmd.Flags().BoolVar(&all.Random, "random", false, "draw all links anew; hosts keep their numbers of peers")
+	cmd.Flags().BoolVar(&all.Quiet, "quiet", false, "leave out background scanning and web traffic")
 	cmd.Flags().IntVar(&all.POPs, "pops", 0, "see only the links of subscribers at one of `N` POPs; 1 for all POPs merged")
 	cmd.Flags().IntVar(&all.Sampling, "sampling", 1, "see one link of `N`")
 	cmd.Flags().IntVar(&all.Seeds, "seeds", 0, "`number` of known bots")
@@ -70,10 +74,10 @@ it also hides the botnets of --overlay, which takes some minutes.`,
 	chains := cmd.Flags().Bool("chains", false, "measure hosts that call others on a clock")
 	var captures field.Config
 	cmd.Flags().StringVar(&captures.Captures, "real", "", "judge the real traffic of a `directory`")
-	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "pops", "sampling", "seeds", "together", "results"} {
+	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "quiet", "pops", "sampling", "seeds", "together", "results"} {
 		cmd.MarkFlagsMutuallyExclusive("chains", "real", cell)
 	}
-	for _, cell := range []string{"overlay", "background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "pops", "sampling", "seeds", "operators", "draws"} {
+	for _, cell := range []string{"overlay", "background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "quiet", "pops", "sampling", "seeds", "operators", "draws"} {
 		cmd.MarkFlagsMutuallyExclusive("together", cell)
 	}
 	cmd.MarkFlagsMutuallyExclusive("chains", "overlay")

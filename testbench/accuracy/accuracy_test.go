@@ -18,7 +18,7 @@ import (
 
 // small is a cell that takes some milliseconds.
 func small() Cell {
-	return Cell{Background: "isp", Hosts: 5000, Overlay: botnet.Kademlia, Bots: .01, Sampling: 1, Draw: 1, Ranks: true}
+	return Cell{Background: "isp", Hosts: 5000, Overlay: botnet.Kademlia, Bots: .01, Sampling: 1, Draw: 1, Ranks: true, Quiet: true}
 }
 
 func measure(t *testing.T, c Cell) Result {
@@ -48,6 +48,40 @@ func TestMeasure(t *testing.T) {
 	c.Overlay, c.Random, c.Ranks = "", true, false
 	if r := measure(t, c); r.Bots != (roc.Match{}) || r.OtherGroups > 0 || r.Curves != nil {
 		t.Errorf("%v: got %+v, want nothing", c, r)
+	}
+}
+
+// Web traffic and background scanning are most of the graph, and neither hide a botnet nor make
+// a group.
+func TestMeasureAtAnEdge(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays a day of 256 subscribers, about 3 s")
+	}
+	c := small()
+	c.Quiet, c.Ranks = false, false
+	if r := measure(t, c); r.Bots.Found < .95 || r.Bots.Pure < .95 || r.Bots.Place != 1 {
+		t.Errorf("%v: got %+v, want 95 %% in the first group", c, r.Bots)
+	}
+	n, err := draw(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := n.withResidue(n.seen())
+	if err != nil {
+		t.Fatal(err)
+	}
+	web := 0
+	for _, p := range v.Of(graph.Vertex(n.subscribers[10])) {
+		if p.Layer() == graph.Web {
+			web++
+		}
+	}
+	if web < 300 || web > 500 {
+		t.Errorf("got %d web servers of a subscriber, want some 400", web)
+	}
+	c.Overlay, c.Random = "", true
+	if r := measure(t, c); r.OtherGroups > 0 {
+		t.Errorf("%v: got %d groups, want none", c, r.OtherGroups)
 	}
 }
 
@@ -112,7 +146,7 @@ func TestSeen(t *testing.T) {
 
 // What was measured before an interruption is not measured again.
 func TestResume(t *testing.T) {
-	rows := []Row{{Cell: Cell{Hosts: 3000, Bots: 40}, Overlays: both, Backgrounds: isp}}
+	rows := []Row{{Cell: Cell{Hosts: 3000, Bots: 40, Quiet: true}, Overlays: both, Backgrounds: isp}}
 	ctx, cancel := context.WithCancel(context.Background())
 	var file bytes.Buffer
 	err := Results{}.Measure(ctx, rows, &file, func(done int) {

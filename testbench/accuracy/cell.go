@@ -21,6 +21,9 @@ type Cell struct {
 	Edges      string `json:"edges,omitempty"`      // file of an edge list, in place of a background
 	// Random draws all links anew: each host keeps only its number of peers.
 	Random bool `json:"random,omitempty"`
+	// Quiet leaves out the subscribers' web traffic and the background scanning. Edge lists and
+	// leagues have neither.
+	Quiet bool `json:"quiet,omitempty"`
 
 	Overlay botnet.Family `json:"overlay,omitempty"` // of the bots; empty for a clean network
 	Bots    float64       `json:"bots,omitempty"`    // their number; below 1 their share of all hosts
@@ -83,6 +86,7 @@ func (c Cell) String() string {
 	add(c.Edges == "" && c.Hosts != usualHosts, ", %d hosts", c.Hosts)
 	add(c.Overlay != "" && c.Bots >= 1, ", %.0f bots", c.Bots)
 	add(c.Overlay != "" && c.Bots < 1 && c.Bots != usualBots, ", %.3g %% bots", 100*c.Bots)
+	add(c.Quiet, ", no scanning or web traffic")
 	add(c.Swarm > 0, ", beside a DHT")
 	add(c.Calls > 0, ", each bot calls %d others", c.Calls)
 	add(c.Victims > 0, ", %d victims", c.Victims)

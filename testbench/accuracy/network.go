@@ -20,10 +20,11 @@ const (
 // network is a drawn cell with the truth about its hosts.
 type network struct {
 	Cell
-	rng        *rand.Rand
-	hosts      int
-	src, dst   []uint32
-	subscriber func(host uint32) bool
+	rng         *rand.Rand
+	hosts       int
+	src, dst    []uint32
+	subscriber  func(host uint32) bool
+	subscribers []uint32 // those with IPv4
 
 	bots, swarm, victims []uint32
 	sharers              []uint32 // hosts that share files in the background
@@ -81,6 +82,11 @@ func (n *network) background() error {
 	}
 	n.hosts, n.subscriber = n.Hosts, t.Subscriber
 	n.src, n.dst = t.Links()
+	for x := range uint32(n.hosts) {
+		if t.Subscriber(x) && t.Addr(x).Is4() {
+			n.subscribers = append(n.subscribers, x)
+		}
+	}
 	for _, c := range t.Calls {
 		if c.Kind == traffic.Share {
 			n.sharers = append(n.sharers, c.Client, c.Server)

@@ -81,6 +81,19 @@ func (c Config) Validate() error {
 	return c.Edge.Validate()
 }
 
+// network draws the network, as its edge sees it.
+func (c Config) network() (*traffic.Network, error) {
+	background, err := traffic.Background("isp", hostsPerSubscriber*c.Subscribers)
+	if err != nil {
+		return nil, err
+	}
+	n, err := traffic.Generate(background.Infect(c.Botnet, c.Share), c.Seed)
+	if err != nil {
+		return nil, err
+	}
+	return n.AtEdge(), nil
+}
+
 // Row is what one setup gave.
 type Row struct {
 	Setup Setup `json:"setup"`
@@ -103,8 +116,16 @@ type Row struct {
 	// CPU time of collector and graph, without generator and exporter, and of the epoch.
 	IngestSeconds float64 `json:"ingest_cpu_seconds"`
 	EpochSeconds  float64 `json:"epoch_cpu_seconds"`
-	// Fit is the number of subscribers whose day fits 8 GB, in proportion; 0 if less than a day
-	// was played.
+	// EpochWallSeconds is how long the epoch took, and PeakBytes the most that the process has
+	// had in memory until then, with the generator and earlier rows.
+	EpochWallSeconds float64 `json:"epoch_seconds"`
+	PeakBytes        uint64  `json:"peak_bytes"`
+	// HoursHeld is what the graph of an appliance with 8 GB spans in the end, and VisitHours the
+	// part of it that has all visits to popular web servers.
+	HoursHeld  float64 `json:"hours_held"`
+	VisitHours float64 `json:"visit_hours"`
+	// Fit is the number of subscribers whose day fits 8 GB with all visits, in proportion; 0 if
+	// the graph has less than that.
 	Fit int `json:"subscribers_in_8_gb"`
 }
 
@@ -120,15 +141,10 @@ func Measure(ctx context.Context, c Config) (*Result, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("edge: %w", err)
 	}
-	background, err := traffic.Background("isp", hostsPerSubscriber*c.Subscribers)
+	n, err := c.network()
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)
 	}
-	n, err := traffic.Generate(background.Infect(c.Botnet, c.Share), c.Seed)
-	if err != nil {
-		return nil, fmt.Errorf("edge: %w", err)
-	}
-	n = n.AtEdge()
 	r := &Result{Config: c, Machine: report.ThisMachine()}
 	for _, s := range c.Setups {
 		begun := time.Now()
@@ -156,7 +172,7 @@ func (r *Result) row(s Setup) Row {
 // WriteTable writes what was found and what it cost, for a person.
 func (r *Result) WriteTable(w io.Writer) error {
 	found := [][]string{{"traffic", "infected customers found", "benign customers in cases", "cases of scan victims", "pairs of a scanning customer", "its C2 link"}}
-	cost := [][]string{{"traffic", "pairs", "graph, MB", "log, MB", "epoch, CPU s", "M records per CPU s", "subscribers in 8 GB"}}
+	cost := [][]string{{"traffic", "pairs", "graph, MB", "log, MB", "epoch: CPU s; s", "M records per CPU s", "peak, GB", "hours held; with all visits", "subscribers in 8 GB with all visits"}}
 	for _, x := range r.Rows {
 		quiet := r.row(x.Setup.baseline())
 		size := func(bytes, base uint64) string {
@@ -175,7 +191,8 @@ func (r *Result) WriteTable(w io.Writer) error {
 		}
 		found = append(found, []string{titles[x.Setup], fmt.Sprintf("%d of %d", x.Found, x.Infected), fmt.Sprint(x.Benign), fmt.Sprint(x.VictimCases), pairs, c2})
 		cost = append(cost, []string{titles[x.Setup], fmt.Sprint(x.Pairs), size(x.GraphBytes, quiet.GraphBytes), size(x.LogBytes, quiet.LogBytes),
-			fmt.Sprintf("%.1f", x.EpochSeconds), fmt.Sprintf("%.2f", float64(x.Records)/x.IngestSeconds/1e6), fit})
+			fmt.Sprintf("%.1f; %.1f", x.EpochSeconds, x.EpochWallSeconds), fmt.Sprintf("%.2f", float64(x.Records)/x.IngestSeconds/1e6),
+			fmt.Sprintf("%.1f", float64(x.PeakBytes)/1e9), fmt.Sprintf("%.1f; %.1f", x.HoursHeld, x.VisitHours), fit})
 	}
 	if err := report.Markdown(w, found, cost); err != nil {
 		return err

@@ -50,24 +50,40 @@ func (s *store) Append(_ context.Context, last uint64, messages ...wire.Message)
 // Last implements the collector's log.
 func (*store) Last(context.Context, string) (wire.Entry, error) { return wire.Entry{}, nil }
 
-// cpu returns the CPU seconds that the process has used.
-func cpu() float64 {
-	var u unix.Rusage
+func usage() (u unix.Rusage) {
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
 		panic("BUG: getrusage: " + err.Error())
 	}
+	return u
+}
+
+// cpu returns the CPU seconds that the process has used.
+func cpu() float64 {
+	u := usage()
 	return float64(u.Utime.Nano()+u.Stime.Nano()) / 1e9
+}
+
+// hoursSince returns the hours of the day that lie between the beginnings of two slices.
+func hoursSince(first, last flow.Slice) float64 {
+	return float64(last-max(first, flow.SliceOf(beginMS, sliceMS))) * sliceMS / float64(time.Hour.Milliseconds())
+}
+
+// newNames returns the pseudonyms of all setups.
+func newNames() (*pseudonym.Permuter, error) {
+	return pseudonym.NewPermuter([pseudonym.KeySize]byte{1}, [pseudonym.KeySize]byte{2}, generation, pseudonym.DefaultIPv6Prefix)
 }
 
 // play plays the day of one setup and ranks its end.
 func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, error) {
 	runtime.GC() // the graph of the setup before
 	row := Row{Setup: s}
-	names, err := pseudonym.NewPermuter([pseudonym.KeySize]byte{1}, [pseudonym.KeySize]byte{2}, generation, pseudonym.DefaultIPv6Prefix)
+	names, err := newNames()
 	if err != nil {
 		return row, err
 	}
-	log := &store{graph: graph.New(graph.DefaultConfig())}
+	bounds := graph.DefaultConfig()
+	bounds.MaxBytes = graphMemory
+	log := &store{graph: graph.New(bounds)}
 	last, err := row.ingest(ctx, c, n, names, log)
 	if err != nil {
 		return row, err
@@ -75,17 +91,19 @@ func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, erro
 	stats := log.graph.Stats()
 	row.Hosts, row.Pairs, row.LogBytes = stats.Hosts, stats.Pairs, log.bytes
 	row.GraphBytes = hostBytes*stats.Hosts + pairBytes*stats.Pairs
-	if c.Hours == 24 && row.GraphBytes > 0 {
+	row.HoursHeld = hoursSince(log.graph.Oldest(), last)
+	row.VisitHours = min(row.HoursHeld, hoursSince(stats.Thinned+1, last))
+	if row.VisitHours == 24 && row.GraphBytes > 0 {
 		row.Fit = int(graphMemory * float64(c.Subscribers) / float64(row.GraphBytes))
 	}
-	begun := cpu()
+	begun, clock := cpu(), time.Now()
 	w := epoch.Window{Slice: last, Usual: func(flow.Host) bool { return true }}
 	w.View, w.Chains = log.graph.FreezeChains()
 	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
 	if err != nil {
 		return row, err
 	}
-	row.EpochSeconds = cpu() - begun
+	row.EpochSeconds, row.EpochWallSeconds, row.PeakBytes = cpu()-begun, time.Since(clock).Seconds(), uint64(usage().Maxrss)<<10
 	scanning := c.ScanningCustomers(n)
 	if s.scanned() && len(scanning) > 0 {
 		row.follow(w.View, names, n.Addr(scanning[0]))
