@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/testbench/edge"
 )
 
@@ -23,7 +24,8 @@ is sent. The rows are:
   no-prefixes  scanning, without collector.customers
   quiet-split  no scanning, two collectors: what the growth of split is measured against
 
-The default takes some minutes, and the last row some GB of memory. With fewer hours
+The graph has the memory that it gets in an appliance with 8 GB. The default takes some
+minutes, and the row no-prefixes some GB of memory. With fewer hours
 the botnet's calls all happen in these, and everything else keeps its rate.`,
 		Example: "  testbench edge\n  testbench edge --rows quiet,prefixes --subscribers 16384 --sampling 1000",
 	}
@@ -49,6 +51,7 @@ the botnet's calls all happen in these, and everything else keeps its rate.`,
 		for _, name := range rows {
 			c.Setups = append(c.Setups, edge.Setup(name))
 		}
+		app.SaveMemory(app.DetectorOnly)
 		return edge.Measure(ctx, c)
 	})
 }
