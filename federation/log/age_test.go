@@ -1,6 +1,7 @@
 package log
 
 import (
+	"errors"
 	"testing"
 	"time"
 )
@@ -31,4 +32,33 @@ func TestAge(t *testing.T) {
 	f(23*time.Hour, 1)
 	f(24*time.Hour, 2)
 	f(26*time.Hour, 3)
+}
+
+// The time that messages were in the log adds up over restarts. The time in between does not
+// count, for the window does not move then.
+func TestAgeOverRestarts(t *testing.T) {
+	c, now := testConfig(t.TempDir()), time.Now()
+	for run, wantFirst := range []uint64{1, 1, 2, 2, 3} { // of ten hours each
+		l := open(t, c)
+		a := ager{log: &Log{cfg: c, stream: l.stream}}
+		a.log.cfg.MaxAge = 24 * time.Hour
+		a.load(now)
+		add(t, l, uint64(run), "close x")
+		later := now.Add(10 * time.Hour)
+		if err := errors.Join(a.look(limit(t), now), a.look(limit(t), later), a.save(later)); err != nil {
+			t.Fatal(err)
+		}
+		if first, _, err := l.Bounds(limit(t)); first != wantFirst || err != nil {
+			t.Errorf("run %d: the first message is %d (%v), want %d", run+1, first, err, wantFirst)
+		}
+		l.Close()
+		now = later.Add(100 * time.Hour)
+	}
+	c.MaxAge = 24 * time.Hour
+	a := ager{log: &Log{cfg: c}, marks: []ageMark{{now.Add(-c.MaxAge), 4}}}
+	if err := a.save(now); err != nil {
+		t.Fatal(err)
+	}
+	l := open(t, c)
+	eventually(t, "a start drops what is old", func() bool { first, _, _ := l.Bounds(limit(t)); return first == 5 })
 }

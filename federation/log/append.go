@@ -40,29 +40,40 @@ const (
 func (l *Log) Append(ctx context.Context, last uint64, messages ...wire.Message) (seq uint64, err error) {
 	l.moving.RLock()
 	defer l.moving.RUnlock()
-	seq, err = l.transact(ctx, subjectPrefix, last, messages)
+	if err = l.checkRollback(ctx); err == nil {
+		seq, err = l.transact(ctx, subjectPrefix, last, messages)
+	}
 	if isConflict(err) {
 		return l.ownAppend(ctx, last, messages[len(messages)-1])
 	}
 	l.wrote(err)
 	if err != nil {
-		return 0, fmt.Errorf("log: append %s: %w", messages[len(messages)-1].Key, err)
+		return 0, fmt.Errorf("log: append %s: %w", messages[len(messages)-1].Key, l.explain(err))
 	}
 	return seq, nil
 }
 
-// transact sends the messages by JetStream's protocol for atomic batches. Their
+// transact stores messages if last is the newest under the final one's key. Their
 // subjects are their keys behind a prefix.
 func (l *Log) transact(ctx context.Context, prefix string, last uint64, messages []wire.Message) (seq uint64, err error) {
-	id, sent := nuid.Next(), 0
 	divided := divide(prefix, messages, l.payloadLimit())
+	final := divided[len(divided)-1]
+	final.Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(last, 10))
+	if seq, err = l.send(ctx, divided); err == nil && prefix == subjectPrefix {
+		l.reached(seq, final.Data)
+	}
+	return seq, err
+}
+
+// send sends messages by JetStream's protocol for atomic batches.
+func (l *Log) send(ctx context.Context, divided []*nats.Msg) (seq uint64, err error) {
+	id, sent := nuid.Next(), 0
 	for i, msg := range divided {
 		msg.Header["Nats-Batch-Id"] = []string{id}
 		msg.Header["Nats-Batch-Sequence"] = []string{strconv.Itoa(i + 1)}
 		final := i == len(divided)-1
 		if final {
 			msg.Header["Nats-Batch-Commit"] = []string{"1"}
-			msg.Header[jetstream.ExpectedLastSubjSeqHeader] = []string{strconv.FormatUint(last, 10)}
 		}
 		if sent += len(msg.Data); i > 0 && !final && sent < answerEvery {
 			if err := l.conn.PublishMsg(msg); err != nil {

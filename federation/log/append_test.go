@@ -126,6 +126,7 @@ func TestAppendWithoutServer(t *testing.T) {
 	r := startRing(t)
 	l := open(t, r.remote())
 	r.l.Close()
+	eventually(t, "the connection ends", func() bool { return !l.conn.IsConnected() }) // else the append waits for its timeout
 	_, err := l.Append(limit(t), 0, messagesOf("contacts.0 x", "close 1")...)
 	if err == nil || errors.Is(err, wire.ErrConflict) || !strings.Contains(err.Error(), "append close") {
 		t.Errorf("append: got %v", err)

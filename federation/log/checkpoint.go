@@ -53,6 +53,8 @@ func (l *Log) Save(ctx context.Context, name string, last uint64, data []byte) (
 	}
 	if isConflict(err) {
 		err = wire.ErrConflict
+	} else if err != nil {
+		err = l.explain(err)
 	}
 	if err == nil { // what it replaces goes
 		_, err = ask(ctx, func(ctx context.Context) (none struct{}, err error) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"reflect"
 	"slices"
@@ -68,12 +69,14 @@ func newBoxes(t *testing.T) *boxes {
 	b := &boxes{t: t}
 	for i := range b.dirs {
 		b.dirs[i] = t.TempDir()
+		host := ownHost(t)
 		for _, to := range []*[]string{&b.listen, &b.cluster} {
-			addr, err := tryPort(fmt.Sprintf("127.0.0.%d:0", i+1))
+			taken, err := net.Listen("tcp", host+":0")
 			if err != nil {
-				t.Skip(err) // not every system has more than one loopback address
+				t.Fatal(err)
 			}
-			*to = append(*to, addr.String())
+			defer taken.Close() // not before the next one, which must be another port
+			*to = append(*to, taken.Addr().String())
 		}
 	}
 	if err := identity.Found(b.dirs[0], identity.ID{Role: identity.Detector, Name: "box1"}); err != nil {
@@ -176,6 +179,10 @@ func TestStores(t *testing.T) {
 // everything that was acknowledged is there once and in its order, for new readers
 // and for one that reads all the time. A collector elsewhere does not notice.
 func TestGrow(t *testing.T) {
+	t.Parallel()
+	seed := uint64(time.Now().UnixNano())
+	t.Logf("seed %d", seed)
+	rng := rand.New(rand.NewPCG(seed, 0))
 	b := newBoxes(t)
 	alone := open(t, testConfig(b.dirs[0]))
 	startPop(t, alone).flushes(t, 100)
@@ -192,7 +199,7 @@ func TestGrow(t *testing.T) {
 		b.start(i)
 	}
 	began := time.Now()
-	time.Sleep(time.Duration(rand.IntN(4000)) * time.Millisecond)
+	time.Sleep(time.Duration(rng.IntN(4000)) * time.Millisecond)
 	b.kill(0) // while the log moves, or just after
 	t.Logf("killed after %v", time.Since(began))
 	b.start(0)

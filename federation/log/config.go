@@ -28,10 +28,11 @@ type Config struct {
 	MaxBytes int64 `yaml:"max_bytes"`
 	// MaxAge is how long messages are kept, 0 for as long as there is room.
 	// It must cover the window and the time between two snapshots. With the
-	// embedded server, what a restart finds counts as new.
+	// embedded server, only the time in which it runs counts.
 	MaxAge time.Duration `yaml:"max_age"`
 	// SyncAlways makes every acknowledged message survive a power loss, by an
-	// fsync each. Default true. A remote server has its own setting.
+	// fsync each. Default true. A NATS server at URL needs sync_interval: always
+	// instead, and the start warns of that unless this is false.
 	SyncAlways bool `yaml:"sync_always"`
 	// Identity is what this process shows others, to and from which connections
 	// are then encrypted. Without one, URL says how its servers are spoken to.

@@ -5,33 +5,37 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/flowhound/flowhound/federation/wire"
 )
 
 // damageEvery is how often the log's server is asked what it lost.
 const damageEvery = time.Minute
 
-// Lost returns how many messages are missing amid the others of the log, as of some
-// minutes ago: the disk gave other bytes back than were written, and the server cut the
-// rest of the file off. Nothing else removes such messages, for only the oldest ones are
-// ever dropped. It is 0 again when all that is left is newer.
+// Lost returns how many messages are missing in the log, as of some minutes ago: the
+// disk gave other bytes back than were written, and the server cut the rest of the file
+// off, or the log was rolled back. Nothing else removes such messages, for only the oldest
+// ones are ever dropped. It is 0 again when all that is left is newer.
 func (l *Log) Lost() uint64 { return l.lost.Load() }
 
 // Notice returns what an operator should know of a log that works, "" for nothing.
 func (l *Log) Notice() string {
+	notice := l.copyNotice()
 	if n := l.Lost(); n > 0 {
-		return fmt.Sprintf("%d messages are lost, for the disk gave back other bytes than were written: hosts and links are missing until these messages would have left the window; %s", n, l.lossRemedy())
+		notice = fmt.Sprintf("%d messages are lost, for the disk did not give back what was written: hosts and links may be missing until these messages would have left the window, and so may verdicts and seeds of that time; %s; %s", n, l.lossRemedy(), notice)
 	}
-	return ""
+	return strings.TrimSuffix(notice, "; ")
 }
 
 func (l *Log) lossRemedy() string {
 	switch {
 	case l.server == nil:
-		return "check the disks of the log's servers"
+		return "check the disks of the log's servers, and that they have sync_interval: always"
 	case len(l.cfg.Cluster) > 0:
 		return "the other boxes have them, and this one copies them from there within minutes; check its disk (smartctl -a, the kernel's log)"
 	}
@@ -55,6 +59,11 @@ func (g *gaps) add(from, to uint64) {
 	if len(g.behind) < maxGaps {
 		g.behind[from] = to
 	}
+	g.changed()
+}
+
+// changed lets the losses be counted now.
+func (g *gaps) changed() {
 	select {
 	case g.fresh <- struct{}{}:
 	default:
@@ -77,56 +86,60 @@ func (g *gaps) count(first uint64) (n uint64) {
 func (l *Log) watchDamage() {
 	tick := time.NewTicker(damageEvery)
 	defer tick.Stop()
-	for {
-		if n, err := l.countLost(l.life); err == nil {
-			if before := l.lost.Swap(n); n > before {
-				l.logger.Error("the log has lost messages", "messages", n, "remedy", l.lossRemedy())
-			}
+	for copied := (progress{}); ; {
+		var retry <-chan time.Time
+		if n, err := l.countLost(l.life); err != nil {
+			retry = time.After(callTimeout)
+		} else if before := l.lost.Swap(n); n > before {
+			l.logger.Error("the log has lost messages", "messages", n, "remedy", l.lossRemedy())
 		}
 		select {
+		case <-retry:
 		case <-l.life.Done():
 			return
 		case <-l.gaps.fresh:
 		case <-tick.C:
+			if len(l.cfg.Cluster) > 0 {
+				copied = l.checkFrozen(l.life, copied)
+			}
 		}
 	}
 }
 
 // countLost returns what the server knows to be lost, or what readers missed if that is
-// more: both count the same messages.
+// more: both count the same messages. Placeholders are added.
 func (l *Log) countLost(ctx context.Context) (uint64, error) {
 	if len(l.cfg.Cluster) > 0 { // each box looks at its own copy; readers may have another's
 		return l.lostHere()
 	}
-	known, err := l.askLost(ctx)
+	s, err := l.askState(ctx)
 	if err != nil {
 		return 0, err
 	}
-	first, _, err := l.Bounds(ctx)
-	return max(known, l.gaps.count(first)), err
+	return max(lostOf(*s), l.gaps.count(max(s.FirstSeq, 1))) + s.Subjects[subjectPrefix+wire.LostKey], nil
 }
 
-// askLost asks the server that has the log alone, or leads it elsewhere.
-func (l *Log) askLost(ctx context.Context) (uint64, error) {
+// askState asks the server that has the log alone, or leads it elsewhere.
+func (l *Log) askState(ctx context.Context) (*server.StreamState, error) {
 	// Only the details tell what is missing at the end. They name every message, for
 	// which an answer of a server elsewhere may have no room.
-	request := []byte(fmt.Sprintf(`{"deleted_details":%t}`, l.server != nil))
+	request := []byte(fmt.Sprintf(`{"deleted_details":%t,"subjects_filter":%q}`, l.server != nil, subjectPrefix+wire.LostKey))
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	reply, err := l.conn.RequestWithContext(ctx, "$JS.API.STREAM.INFO."+streamName, request)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	var answer struct {
 		State *server.StreamState
 	}
 	if err := json.Unmarshal(reply.Data, &answer); err != nil {
-		return 0, err
+		return nil, err
 	}
 	if answer.State == nil {
-		return 0, errNotYet
+		return nil, errNotYet
 	}
-	return lostOf(*answer.State), nil
+	return answer.State, nil
 }
 
 func lostOf(s server.StreamState) (n uint64) {

@@ -1,53 +1,72 @@
 package log
 
 import (
+	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
-// fill appends some 25 MB, which the server keeps in several files.
-func fill(t *testing.T, l *Log) (messages int) {
+// fill appends flushes of 500 kB to an empty log. The server keeps 8 MB in a file.
+func fill(t *testing.T, l *Log, flushes int) (messages int) {
 	t.Helper()
 	last := uint64(0)
-	for i := range 50 {
-		ms := messagesOf("contacts.1 "+strings.Repeat("x", 500<<10), fmt.Sprint("close ", i))
-		seq, err := l.Append(limit(t), last, ms...)
-		for begin := time.Now(); err != nil; seq, err = l.Append(limit(t), last, ms...) { // boxes choose a leader
-			if time.Since(begin) > time.Minute {
-				t.Fatal(err)
-			}
-			time.Sleep(100 * time.Millisecond)
-		}
-		last = seq
+	for range flushes {
+		last = addLarge(t, l, last)
 	}
 	return int(last)
+}
+
+// addLarge appends a flush behind the one that ends with message last.
+func addLarge(t *testing.T, l *Log, last uint64) (seq uint64) {
+	t.Helper()
+	ms := messagesOf("contacts.1 "+strings.Repeat("x", 500<<10), fmt.Sprint("close ", last))
+	eventually(t, "a write", func() bool { // boxes choose a leader
+		var err error
+		seq, err = l.Append(limit(t), last, ms...)
+		return err == nil
+	})
+	return seq
 }
 
 // flip changes one byte in the middle of a file of the log's.
 func flip(t *testing.T, store string, file string) {
 	t.Helper()
-	path := filepath.Join(store, "jetstream", "$G", "streams", streamName, "msgs", file)
+	change(t, filepath.Join(streamDir(store, streamName), "msgs", file), func(b []byte) { b[len(b)/2] ^= 1 })
+}
+
+// change changes a file as a disk does, which leaves its time as it is.
+func change(t *testing.T, path string, f func([]byte)) {
+	t.Helper()
+	info, err := os.Stat(path)
+	if err != nil {
+		t.Fatal(err)
+	}
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	b[len(b)/2] ^= 1
-	if err := os.WriteFile(path, b, 0o600); err != nil {
+	f(b)
+	if err := errors.Join(os.WriteFile(path, b, 0o600), os.Chtimes(path, time.Time{}, info.ModTime())); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// One byte that the disk changed costs the rest of a file. The log says how many
+// One byte that the disk changed can cost the rest of a file. The log says how many
 // messages that are, whichever file it was, and also after the next start.
 func TestFlippedByte(t *testing.T) {
 	for _, file := range []string{"1.blk", "2.blk", "4.blk"} {
 		cfg := testConfig(t.TempDir())
 		l := open(t, cfg)
-		written := fill(t, l)
+		written := fill(t, l, 50)
 		if n, err := l.countLost(limit(t)); n != 0 || err != nil || l.Notice() != "" {
 			t.Fatalf("%d lost before anything was, %v", n, err)
 		}
@@ -101,55 +120,45 @@ func TestFlippedByteInSmallLog(t *testing.T) {
 
 // A box of three whose disk lost something takes its copy anew, and can lead with it.
 func TestClusterMendsDamage(t *testing.T) {
+	t.Parallel()
 	b := newBoxes(t)
-	b.start(0)
-	b.start(2)
-	cfg := testConfig(b.dirs[1])
-	cfg.Listen, cfg.Cluster, cfg.Identity = b.listen[1], b.cluster, identityIn(t, b.dirs[1])
-	l := open(t, cfg)
-	written := uint64(fill(t, l))
-	b.writes(0, 10)
-	b.complete(l)
+	logs := b.openAll()
+	l, cfg := logs[1], logs[1].cfg
+	written := uint64(fill(t, logs[0], 20))
+	whole := func() bool {
+		here, err := l.here()
+		return err == nil && here.Msgs == written && here.LastSeq == written && l.Lost() == 0
+	}
+	// The leader calls a copy current that still lags, and damage at its end is no loss.
+	eventually(t, "a whole copy", whole)
 	l.Close()
 	flip(t, cfg.store(), "1.blk")
-	// As after a crash: with its index the server reads no file that nobody asks for.
-	if err := os.Remove(filepath.Join(cfg.store(), "jetstream", "$G", "streams", streamName, "msgs", "index.db")); err != nil {
-		t.Fatal(err)
-	}
+	crashed(t, cfg.store()) // with its index the server reads no file that nobody asks for
 
-	l, err := openWith(limit(t), cfg, quiet(), patience{heal: time.Second, again: time.Second})
+	said := new(peer.Said)
+	l, err := openWith(limit(t), cfg, Deps{Logger: slog.New(slog.NewTextHandler(said, nil))}, patience{heal: time.Second, again: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(l.Close)
-	eventually := func(what string, f func() bool) {
-		t.Helper()
-		for begin := time.Now(); !f(); time.Sleep(20 * time.Millisecond) {
-			if time.Since(begin) > time.Minute {
-				t.Fatalf("never: %s; %d lost", what, l.Lost())
-			}
-		}
-	}
-	eventually("a loss", func() bool { return l.Lost() > 0 })
-	eventually("a whole copy again", func() bool { // which the server takes for current while it still fills
-		here, err := l.here()
-		return err == nil && here.Msgs > written && here.Msgs == here.LastSeq && l.Lost() == 0
-	})
-	b.kill(0) // of the others one is left: whichever leads, this copy counts
-	eventually("this box leads", func() bool {
+	eventually(t, "a loss", func() bool { return strings.Contains(said.String(), "the log has lost messages") })
+	written = addLarge(t, logs[0], written) // while it is mended
+	eventually(t, "a whole copy again", whole)
+	b.complete(l)
+	logs[0].Close() // of the others one is left: whichever leads, this copy counts
+	eventually(t, "this box leads", func() bool {
 		info, err := l.info(limit(t))
 		if err != nil || info.Cluster.Leader == b.cluster[1] {
 			return err == nil
 		}
-		_, _ = l.conn.Request("$JS.API.STREAM.LEADER.STEPDOWN."+streamName, nil, time.Second)
-		time.Sleep(2 * time.Second) // or the next one would step down before this box hears of it
+		// Only the other box is asked, so that this one never steps down.
+		if info.Cluster.Leader == b.cluster[2] {
+			_ = logs[2].server.current().JetStreamStepdownStream(server.DEFAULT_GLOBAL_ACCOUNT, streamName)
+		}
 		return false
 	})
-	next := uint64(1)
-	for _, e := range all(t, l, 1) {
-		if e.Seq != next {
-			t.Fatalf("message %d where %d comes next", e.Seq, next)
-		}
-		next++
+	got := all(t, l, 1)
+	if n := uint64(len(got)); n != written || got[n-1].Seq != written {
+		t.Errorf("got %d messages, want all %d", n, written)
 	}
 }

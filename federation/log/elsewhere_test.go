@@ -27,17 +27,8 @@ func elsewhere(t *testing.T, change func(*server.Options)) (Config, jetstream.Je
 	if change != nil {
 		change(options)
 	}
-	ns, err := server.NewServer(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ns.Start()
-	t.Cleanup(func() { ns.Shutdown(); ns.WaitForShutdown() })
-	if !ns.ReadyForConnections(20 * time.Second) {
-		t.Fatal("no server")
-	}
 	c := DefaultConfig()
-	c.URL = ns.ClientURL()
+	c.URL = runServer(t, options).ClientURL()
 	conn, err := nats.Connect(c.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -48,6 +39,21 @@ func elsewhere(t *testing.T, change func(*server.Options)) (Config, jetstream.Je
 		t.Fatal(err)
 	}
 	return c, js
+}
+
+// runServer runs a server until the test ends.
+func runServer(t *testing.T, options *server.Options) *server.Server {
+	t.Helper()
+	ns, err := server.NewServer(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ns.Start()
+	t.Cleanup(func() { ns.Shutdown(); ns.WaitForShutdown() })
+	if !ns.ReadyForConnections(20 * time.Second) {
+		t.Fatal("no server")
+	}
+	return ns
 }
 
 // manySeeds is the largest list of known bots, with the longest names.

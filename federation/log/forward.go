@@ -69,6 +69,7 @@ func NewForwarder(local *Log, collector string, remote Config, deps Deps) (*Forw
 	if deps.Logger == nil {
 		deps.Logger = slog.Default()
 	}
+	remote.Dir = "" // the high-water mark there is the spool's
 	f := &Forwarder{collector: collector, local: local, remote: remote, logger: deps.Logger, deps: deps,
 		unhook: func() {}, failed: make(chan error, 1), trouble: errors.New("remote log: not connected yet"), ask: again.Every(askReaders)}
 	f.life, f.end = context.WithCancel(context.Background())

@@ -2,8 +2,10 @@ package log
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,7 +16,7 @@ import (
 
 // fullDisk fills a small file system of its own with flushes until the log
 // refuses one, then makes room: the log goes on by itself, every flush is there once,
-// and so is the checkpoint, which can be replaced again.
+// and so is the checkpoint, which can be replaced again. It also starts on a disk that is full.
 func fullDisk(dir string) error {
 	if err := syscall.Mount("none", dir, "tmpfs", 0, "size=24m"); err != nil {
 		fmt.Println("skip:", err)
@@ -64,11 +66,20 @@ func fullDisk(dir string) error {
 	if _, err := l.Save(ctx, "cases", checkpoint, []byte("second")); err != nil {
 		return err
 	}
+	for !exists(filepath.Join(dir, ballastFile)) && ctx.Err() == nil {
+		time.Sleep(20 * time.Millisecond)
+	}
 	l.Close()
+	if err := os.WriteFile(filepath.Join(dir, "other"), make([]byte, 128<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		return fmt.Errorf("another file does not fill the disk: %w", err)
+	}
 	if l, err = Open(ctx, c, quiet()); err != nil {
 		return err
 	}
 	defer l.Close()
+	if data, _, err := l.Load(ctx, "cases"); err != nil || string(data) != "second" {
+		return fmt.Errorf("on a full disk the checkpoint is %q; %w", data, err)
+	}
 	if _, end, err := l.Bounds(ctx); err != nil || end != last || last%3 != 0 {
 		return fmt.Errorf("the log ends with message %d, want %d; %w", end, last, err)
 	}
@@ -76,11 +87,13 @@ func fullDisk(dir string) error {
 }
 
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
 	p := start(t, &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},
 		GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
-	}, "full", t.TempDir())
+	}, "full", dir)
 	var said []string
 	for line := range p.lines {
 		said = append(said, line)
@@ -92,7 +105,8 @@ func TestFullDisk(t *testing.T) {
 	if strings.HasPrefix(all, "skip: ") {
 		t.Skip("cannot mount a file system: " + all)
 	}
-	for _, w := range []string{"refused: log: append commit.a: ", "health: state directory ", "not saved: log: save checkpoint cases: ", "health afterwards: <nil>"} {
+	full := "state directory " + dir + ": the disk is full"
+	for _, w := range []string{"refused: log: append commit.a: " + full, "health: " + full, "not saved: log: save checkpoint cases: " + full, "health afterwards: <nil>"} {
 		if !strings.Contains(all, w) {
 			t.Errorf("no %q in:\n%s", w, all)
 		}

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -28,6 +29,31 @@ func limit(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	t.Cleanup(cancel)
 	return ctx
+}
+
+// eventually waits for a condition, for as long as a test that does not hang may take.
+func eventually(t testing.TB, what string, f func() bool) {
+	t.Helper()
+	for ctx := limit(t); !f(); time.Sleep(20 * time.Millisecond) {
+		if ctx.Err() != nil {
+			t.Fatal("never: " + what)
+		}
+	}
+}
+
+// hosts counts the addresses that ownHost gave out.
+var hosts atomic.Uint32
+
+// ownHost returns a loopback address that no other test uses, so that a port on it stays
+// free while its server is down.
+func ownHost(t testing.TB) string {
+	t.Helper()
+	pid := os.Getpid()
+	host := fmt.Sprintf("127.%d.%d.%d", 1+pid>>8%254, pid%256, 1+hosts.Add(1)%254)
+	if _, err := tryPort(host + ":0"); err != nil {
+		t.Skip(err) // not every system has more than one loopback address
+	}
+	return host
 }
 
 func quiet() Deps { return Deps{Logger: slog.New(slog.DiscardHandler)} }

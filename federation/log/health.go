@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/flowhound/flowhound/internal/again"
 )
 
@@ -36,6 +34,7 @@ func (l *Log) wrote(err error) {
 func (l *Log) heal() {
 	var last time.Time
 	for again.Sleep(l.life, l.times.heal/4) == nil {
+		keepBallast(l.cfg.Dir)
 		if len(l.cfg.Cluster) > 0 && l.Lost() > 0 && time.Since(last) >= l.times.again {
 			last = time.Now()
 			if err := l.mend(l.life); err != nil {
@@ -100,13 +99,13 @@ func (l *Log) Health(ctx context.Context) error {
 	return err
 }
 
+// errDiskFull occurs when less than minFree is left.
+var errDiskFull = errors.New("the disk is full")
+
 func checkFree(dir string) error {
-	var fs unix.Statfs_t
-	if err := unix.Statfs(dir, &fs); err != nil {
-		return fmt.Errorf("state directory %s: %w", dir, err)
+	free, err := freeBytes(dir)
+	if err == nil && free < minFree {
+		return fmt.Errorf("state directory %s: %w: %d MiB of disk left, want %d", dir, errDiskFull, free>>20, minFree>>20)
 	}
-	if free := fs.Bavail * uint64(fs.Bsize); free < minFree {
-		return fmt.Errorf("state directory %s: %d MiB of disk left, want %d", dir, free>>20, minFree>>20)
-	}
-	return nil
+	return err
 }

@@ -58,6 +58,8 @@ type Log struct {
 	trouble atomic.Pointer[trouble]
 	lost    atomic.Uint64 // see Lost
 	gaps    gaps
+	high    highWater
+	frozen  atomic.Bool // this box's copy does not follow the leader
 	times   patience
 	moving  sync.RWMutex // held by writes; all wait while the log changes over to a cluster
 
@@ -83,10 +85,11 @@ func openWith(ctx context.Context, cfg Config, deps Deps, times patience) (*Log,
 	}
 	l := &Log{cfg: cfg, logger: deps.Logger, unhook: func() {}, times: times,
 		gaps: gaps{behind: map[uint64]uint64{}, fresh: make(chan struct{}, 1)}}
+	l.high.checking = make(chan struct{}, 1)
 	l.life, l.end = context.WithCancel(context.Background())
 	if err := l.open(ctx); err != nil {
 		l.release()
-		return nil, err
+		return nil, l.explain(err)
 	}
 	if deps.Registerer != nil {
 		if err := deps.Registerer.Register(collector{l}); err != nil {
@@ -118,6 +121,14 @@ func (l *Log) open(ctx context.Context) (err error) {
 		l.tasks.Go(l.heal)
 	}
 	if l.stream, err = l.awaitStream(ctx); err != nil {
+		return err
+	}
+	if l.cfg.keepsMark() && l.cfg.Dir != "" {
+		if err := l.high.open(l.cfg.Dir); err != nil {
+			l.logger.Warn("messages that the log loses while this process is down will not be noticed", "err", err)
+		}
+	}
+	if err := l.checkRollback(ctx); err != nil {
 		return err
 	}
 	if move {
@@ -209,6 +220,9 @@ func (l *Log) release() {
 	l.tasks.Wait()
 	if l.conn != nil {
 		l.conn.Close()
+	}
+	if l.high.file != nil {
+		_ = l.high.file.Close()
 	}
 	if l.server != nil {
 		l.server.stop()

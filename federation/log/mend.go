@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-
-	"github.com/nats-io/nats-server/v2/server"
 )
 
 // mend takes the copy of the log anew that this box of a cluster lost something of. The
@@ -31,7 +29,7 @@ func (l *Log) mend(ctx context.Context) error {
 		return fmt.Errorf("the leader lacks %d messages, and %d boxes are complete", info.State.NumDeleted, n)
 	}
 	l.logger.Warn("this box takes its copy of the log anew, for the disk lost some of it", "messages", lost)
-	return l.server.restart(ctx, func() error {
-		return os.RemoveAll(filepath.Join(l.cfg.store(), "jetstream", server.DEFAULT_GLOBAL_ACCOUNT, "streams", streamName))
-	})
+	// Raft's state goes too: with it the box would count as complete, and could be elected,
+	// while its copy still fills.
+	return l.server.restart(ctx, func() error { return os.RemoveAll(filepath.Join(l.cfg.store(), "jetstream")) })
 }

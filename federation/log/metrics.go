@@ -10,7 +10,8 @@ import (
 var (
 	descBytes  = prometheus.NewDesc("flowhound_log_stored_bytes", "Bytes that the log takes on disk.", nil, nil)
 	descCopies = prometheus.NewDesc("flowhound_log_copies", "Complete copies of the log, this box's included.", nil, nil)
-	descLost   = prometheus.NewDesc("flowhound_log_lost_messages", "Messages that are missing in the log because the disk gave back other bytes than were written.", nil, nil)
+	descLost   = prometheus.NewDesc("flowhound_log_lost_messages", "Messages that are missing in the log because the disk did not give back what was written.", nil, nil)
+	descAside  = prometheus.NewDesc("flowhound_log_damaged_stores", "Stores that this box of three has set aside for a damaged Raft snapshot and that are not removed yet, 1 or 0.", nil, nil)
 )
 
 // collector asks for the log's size at each scrape.
@@ -23,12 +24,18 @@ func (c collector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- descBytes
 	ch <- descCopies
 	ch <- descLost
+	ch <- descAside
 }
 
 // Collect implements prometheus.Collector. A log that does not answer has no
 // size.
 func (c collector) Collect(ch chan<- prometheus.Metric) {
 	ch <- prometheus.MustNewConstMetric(descLost, prometheus.GaugeValue, float64(c.l.Lost()))
+	aside := 0.0
+	if c.l.setAside() {
+		aside = 1
+	}
+	ch <- prometheus.MustNewConstMetric(descAside, prometheus.GaugeValue, aside)
 	info, err := c.l.info(context.Background())
 	if err != nil {
 		return

@@ -67,6 +67,7 @@ type reader struct {
 	batch     jetstream.MessageBatch
 	cancel    context.CancelFunc // ends batch
 	fruitful  bool               // batch had a message
+	stalled   bool               // a copy did not have the next message: the leader's is read
 	pause     time.Duration      // before the next attach
 }
 
@@ -81,10 +82,13 @@ func (r *reader) read(ctx context.Context) (wire.Entry, error) {
 			return wire.Entry{}, context.Cause(ctx)
 		case m, ok := <-r.batch.Messages():
 			if !ok {
-				r.fetched()
+				r.fetched(ctx)
 			} else if seq := r.accept(m); seq != 0 {
 				e, err := r.log.join(ctx, seq, m)
 				if err == nil {
+					if _, batch := e.Shard(); !batch {
+						r.log.reached(seq, m.Data())
+					}
 					return e, nil
 				}
 				r.next = seq // once more
@@ -133,6 +137,9 @@ func (r *reader) fetch(ctx context.Context) error {
 
 // attach makes a consumer that starts at r.next.
 func (r *reader) attach(ctx context.Context) error {
+	if err := r.log.checkRollback(ctx); err != nil {
+		return err
+	}
 	_, last, err := r.log.Bounds(ctx)
 	if err != nil {
 		return err
@@ -144,7 +151,11 @@ func (r *reader) attach(ctx context.Context) error {
 	defer cancel()
 	config := consumerOf(r.keys)
 	config.DeliverPolicy, config.OptStartSeq = jetstream.DeliverByStartSequencePolicy, r.next
-	r.consumer, err = r.log.stream.CreateConsumer(ctx, config)
+	create := r.log.stream.CreateConsumer
+	if r.stalled {
+		create = r.log.leadersConsumer
+	}
+	r.consumer, err = create(ctx, config)
 	r.delivered = 0
 	return err
 }
@@ -164,12 +175,26 @@ func consumerOf(keys []string) jetstream.ConsumerConfig {
 }
 
 // fetched ends a fetch that has no more messages.
-func (r *reader) fetched() {
+func (r *reader) fetched(ctx context.Context) {
 	err := r.batch.Error()
 	r.endFetch()
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
 		r.drop(err)
+	} else if !r.fruitful && r.behindLeader(ctx) {
+		r.stalled = true
+		r.drop(errors.New("the leader has messages that this copy does not deliver"))
 	}
+}
+
+// behindLeader reports whether the consumer is on a follower, and the leader has messages
+// that were not read. A cluster also makes consumers on a copy that stands still.
+func (r *reader) behindLeader(ctx context.Context) bool {
+	at := r.consumer.CachedInfo().Cluster
+	if at == nil || at.Name == "" {
+		return false
+	}
+	info, err := r.log.info(ctx)
+	return err == nil && info.Cluster != nil && info.Cluster.Leader != at.Leader && info.State.LastSeq >= r.next
 }
 
 // accept checks that m is the message that comes next. It returns 0 if not.

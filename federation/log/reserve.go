@@ -13,10 +13,17 @@ const ownAccount = "give flowhound an account of its own there, and name its use
 // minPayload is what a server must take in one message: the largest batch of contacts.
 const minPayload = 1 << 20
 
-// checkServer refuses servers elsewhere that cannot take a flush.
+// checkServer refuses servers elsewhere that cannot take a flush, and warns of those that
+// may not sync it.
 func (l *Log) checkServer() error {
 	if l.server == nil && l.conn.MaxPayload() < minPayload {
 		return fmt.Errorf("log: the server takes messages of at most %d bytes: set its max_payload to %d or more", l.conn.MaxPayload(), minPayload)
+	}
+	// Only the system account may ask a server for its settings.
+	ours := l.server != nil || l.conn.ConnectedServerName() == serverName || l.conn.ConnectedClusterName() == clusterName
+	if !ours && l.cfg.SyncAlways {
+		l.logger.Warn("cannot check that the NATS server syncs each write: by default a power cut loses up to 2 minutes of acknowledged messages",
+			"remedy", "set sync_interval: always in its jetstream block")
 	}
 	return nil
 }

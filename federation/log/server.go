@@ -33,6 +33,9 @@ type embedded struct {
 
 var _ nats.InProcessConnProvider = (*embedded)(nil)
 
+// serverName is that of an embedded server that has the log alone.
+const serverName = "flowhound"
+
 // startTimeout bounds the start of the embedded server, which reads the tail
 // of every stream after a crash.
 const startTimeout = 2 * time.Minute
@@ -41,12 +44,18 @@ const startTimeout = 2 * time.Minute
 const handshakeTimeout = 5 * time.Second
 
 func startServer(ctx context.Context, cfg Config, logger *slog.Logger) (*embedded, error) {
+	if releaseBallast(cfg.Dir) {
+		logger.Warn("the disk is full: the ballast file is removed to make room for this start", "dir", cfg.Dir, "bytes", ballastBytes)
+	}
 	lock, err := lockDir(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
 	e := &embedded{lock: lock, logger: logger}
 	if err = e.configure(cfg); err == nil {
+		err = repair(cfg, logger)
+	}
+	if err == nil {
 		err = e.start(ctx)
 	}
 	if err == nil && cfg.moves() {
@@ -57,6 +66,20 @@ func startServer(ctx context.Context, cfg Config, logger *slog.Logger) (*embedde
 		return nil, err
 	}
 	return e, nil
+}
+
+// repair deals with damaged files before the server reads them. A box of three takes a
+// new copy, and one that is alone keeps what it can.
+func repair(cfg Config, logger *slog.Logger) error {
+	for _, stream := range []string{streamName, checkpointStream} {
+		if err := salvage(singleStore(cfg.Dir), stream, logger); err != nil {
+			logger.Warn("files of the log are not checked for damage", "stream", stream, "err", err)
+		}
+	}
+	if err := setAsideDamaged(cfg.Dir, logger); err != nil {
+		return fmt.Errorf("log: set a damaged store aside: %w", err)
+	}
+	return nil
 }
 
 // current returns the server that has the log; nil before its first start.
@@ -157,7 +180,7 @@ func (e *embedded) configure(cfg Config) error {
 // optionsOf returns the options of a server for this process alone.
 func optionsOf(cfg Config) server.Options {
 	return server.Options{
-		ServerName:             "flowhound",
+		ServerName:             serverName,
 		DontListen:             true,
 		JetStream:              true,
 		StoreDir:               cfg.store(),

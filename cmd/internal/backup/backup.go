@@ -142,7 +142,7 @@ func (a *archive) addStopped(root *os.Root) error {
 	defer unlock()
 	a.Stopped = true
 	return a.addTree(root, func(name string) bool {
-		return name != lockName && name != "log.moved" && !isKeyHolders(name) && !strings.HasPrefix(name, replacedPrefix)
+		return !slices.Contains([]string{lockName, "log.moved", "cluster.damaged", "ballast"}, name) && !isKeyHolders(name) && !strings.HasPrefix(name, replacedPrefix)
 	})
 }
 
