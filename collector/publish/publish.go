@@ -260,12 +260,25 @@ func (p *Publisher) forReaders(ctx context.Context, flush []wire.Message) ([]wir
 func (p *Publisher) append(ctx context.Context, messages []wire.Message) (uint64, error) {
 	seq, err := p.log.Append(ctx, p.last, messages...)
 	if errors.Is(err, wire.ErrConflict) {
-		return p.last, fmt.Errorf("collector %q: %w", p.cfg.Collector, ErrReplaced)
+		return p.afterConflict(ctx)
 	}
 	if err != nil {
 		return p.last, err
 	}
 	return seq, nil
+}
+
+// afterConflict returns why the newest commit of this name is not the last one written, and
+// behind which to try again. Another collector's comes later in the log.
+func (p *Publisher) afterConflict(ctx context.Context) (uint64, error) {
+	newest, err := p.log.Last(ctx, wire.CommitKey(p.cfg.Collector))
+	if err != nil {
+		return p.last, err
+	}
+	if newest.Seq >= p.last {
+		return p.last, fmt.Errorf("collector %q: %w", p.cfg.Collector, ErrReplaced)
+	}
+	return newest.Seq, fmt.Errorf("the log was rolled back: it has lost this collector's flushes after message %d, up to %d", newest.Seq, p.last)
 }
 
 // batches encodes the batches of all shards. They are valid until the next call.

@@ -246,3 +246,25 @@ func TestFormerRing(t *testing.T) {
 	f("a ring of ec259b1", ring, 2)
 	f("a ring of today", today, 1)
 }
+
+// rolledBack is a log that can be exchanged for an older state of itself.
+type rolledBack struct{ *memlog.Log }
+
+// A log that has lost the newest commits is not taken for another collector.
+func TestRolledBack(t *testing.T) {
+	l, rng := &rolledBack{memlog.New()}, rand.New(rand.NewPCG(1, 1))
+	p := New(l, slog.New(slog.DiscardHandler), testConfig)
+	if _, err := p.Begin(t.Context(), "keys", 1); err != nil {
+		t.Fatal(err)
+	}
+	if err := p.write(t.Context(), flushOf(rng, 0, 3)); err != nil {
+		t.Fatal(err)
+	}
+	l.Log = l.Prefix(1)
+	if err := p.write(t.Context(), flushOf(rng, 3, 3)); err != nil {
+		t.Fatal(err)
+	}
+	if ids, _ := flushes(t, l.Log); !slices.Equal(ids, []int{3, 4, 5}) {
+		t.Errorf("got contacts %d", ids)
+	}
+}
