@@ -1,10 +1,12 @@
 package detector
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
@@ -33,6 +35,10 @@ type history struct {
 	log    Log
 	seq    uint64 // of the newest checkpoint that is known
 	logger *slog.Logger
+
+	stored     *cases.Cases  // the newest that the store is known to have had, or nil
+	copy       string        // the file with those, "" for none
+	recoveries atomic.Uint64 // how often the store had lost them; safe for concurrent use
 }
 
 // newHistory returns a history without cases. A day is the number of slices in 24 hours.
@@ -41,21 +47,27 @@ func newHistory(day flow.Slice, log Log, logger *slog.Logger) *history {
 }
 
 // load takes the cases from the store, if it has any. After an error they are as
-// before. If that is errDamaged, the next epoch replaces the checkpoint.
+// before. If that is errDamaged, the next epoch replaces the checkpoint. If the store has
+// lost cases that it is known to have had, those count.
 func (h *history) load(ctx context.Context) error {
 	b, seq, err := h.log.Load(ctx, casesCheckpoint)
 	h.seq = seq
-	if seq == 0 {
+	if seq == 0 && err != nil {
 		return err
 	}
 	c := cases.New(h.day)
-	if err == nil {
+	if seq > 0 && err == nil {
 		err = c.Restore(b)
 	}
-	if err != nil {
+	switch {
+	case h.stored != nil && (err != nil || c.At < h.stored.At):
+		h.goOnFromCopy(cmp.Or(err, fmt.Errorf("the log has those of slice %d", c.At)))
+	case err != nil:
 		return fmt.Errorf("%w: %w", errDamaged, err)
+	case seq > 0:
+		h.Cases = c
+		h.keep(b)
 	}
-	h.Cases = c
 	return nil
 }
 
@@ -80,7 +92,8 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest
 		next.Rename(renamed)
 		next.Learn(e.Slice, e.Centres)
 		next.Step(e.Slice, groups, seeds)
-		seq, err := h.log.Save(ctx, casesCheckpoint, h.seq, next.Save())
+		saved := next.Save()
+		seq, err := h.log.Save(ctx, casesCheckpoint, h.seq, saved)
 		if errors.Is(err, wire.ErrConflict) {
 			if err = h.load(ctx); err == nil {
 				continue
@@ -89,6 +102,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest
 		h.Cases = next
 		if err == nil {
 			h.seq = seq
+			h.keep(saved)
 		}
 		return err
 	}

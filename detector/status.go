@@ -125,11 +125,14 @@ func (d *Detector) Ready() error {
 }
 
 // Notice returns what an operator should know although the detector works, "" if
-// there is nothing: which collectors' clocks are wrong, and that the window does not fit
-// into the memory.
+// there is nothing: which collectors' clocks are wrong, that the window does not fit
+// into the memory, and that the cases had to be restored.
 func (d *Detector) Notice() string {
 	s := d.status.Load()
 	notices := []string{clockNotice(s.WrongClocks), s.windowNotice(d.cfg.Window)}
+	if d.history.recoveries.Load() > 0 {
+		notices = append(notices, recoveredNotice)
+	}
 	return strings.Join(slices.DeleteFunc(notices, func(n string) bool { return n == "" }), "; ")
 }
 

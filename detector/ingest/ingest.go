@@ -28,7 +28,7 @@ type Stats struct {
 	Late                               uint64 // contacts that count in another slice than their own
 	Unheld                             uint64 // contacts that could not wait for their slice
 	HeldBytes                          uint64 // of the batches that wait now
-	Missing                            uint64 // messages that the log dropped before they were read
+	Missing                            uint64 // messages that the log dropped or lost before they were read
 	Cut                                uint64 // messages that are a part of a flush only
 	Unreadable                         uint64 // messages
 	OtherKeys                          uint64 // messages of collectors with another key file
@@ -74,6 +74,11 @@ func (m *Machine) Step(e wire.Entry) error {
 		m.flush = nil
 	}
 	m.At = e.Seq
+	if e.Key == wire.LostKey {
+		m.stats.Missing++
+		m.flush = nil
+		return nil
+	}
 	if _, ok := e.Shard(); ok {
 		m.flush = append(m.flush, e)
 		return nil

@@ -58,6 +58,9 @@ func (s *State) Recover(last uint64, owned flow.ShardSet) error {
 			s.logger.Info("snapshot loaded", "file", path, "slice", s.Log.Closed, "took", time.Since(begin))
 			return nil
 		}
+		if errors.Is(err, errNotExtended) { // nothing is wrong with the snapshot
+			return fmt.Errorf("snapshot %s: %w", path, err)
+		}
 		if !s.cfg.Rebuild && !errors.Is(err, graph.ErrTooLarge) {
 			return fmt.Errorf("snapshot %s: %w; start with --rebuild to set it aside and replay the log", path, err)
 		}
@@ -82,10 +85,31 @@ func (s *State) load(path string, last uint64) error {
 		return err
 	}
 	if p.Log.At > last {
-		return fmt.Errorf("its position %d is after the end of the log, %d", p.Log.At, last)
+		if err := s.extend(p, last); err != nil {
+			return err
+		}
 	}
 	s.expire(&p, p.Log.Closed) // it may have been written with more memory
 	s.Part, s.saved = p, p.Log.Closed
+	return nil
+}
+
+// errNotExtended occurs when a log that was rolled back cannot be written.
+var errNotExtended = errors.New("the log ends before it and cannot be extended")
+
+// extend makes a log that ends with message last reach up to a snapshot.
+func (s *State) extend(p Part, last uint64) (err error) {
+	extended := false
+	if s.Extend != nil {
+		extended, err = s.Extend(p.Log.At, p.Log.Closed)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNotExtended, err)
+	}
+	if !extended {
+		return fmt.Errorf("its position %d is after the end of the log, %d", p.Log.At, last)
+	}
+	s.logger.Warn("the log has lost its newest messages, and the snapshot has their contacts", "messages", p.Log.At-last)
 	return nil
 }
 
