@@ -107,7 +107,8 @@ type LogConfig struct {
 	// GiB).
 	MaxBytes int64 `yaml:"max_bytes"`
 	// Sync makes every acknowledged flush survive a power loss, by an fsync
-	// each. Default: true.
+	// each. A NATS server of your own needs sync_interval: always instead, and
+	// the start warns of that unless this is false. Default: true.
 	Sync bool `yaml:"sync"`
 	// Replicas is the number of copies of the log; more than 1 needs a NATS
 	// cluster behind url. Default: 1.
