@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/internal/smallfile"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -56,7 +57,7 @@ func (c *client) connect() error {
 	}
 	how := &config.DefaultHTTPClientConfig
 	if c.login != "" {
-		if err := textfile.CheckSize(c.login); err != nil {
+		if err := smallfile.CheckSize(c.login); err != nil {
 			return fmt.Errorf("--http-config %w", err)
 		}
 		read, _, err := config.LoadHTTPConfigFile(c.login)

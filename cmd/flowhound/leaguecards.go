@@ -14,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/internal/atomicfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -70,7 +71,7 @@ const maxCardFile = 16 << 20
 
 // readSavedText returns the text of a file in UTF-8, also if Windows saved it.
 func readSavedText(path string) ([]byte, error) {
-	b, err := textfile.ReadFile(path, maxCardFile)
+	b, err := smallfile.Read(path, maxCardFile)
 	if err != nil {
 		return nil, err
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/textfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 func newRevealCommand() *cobra.Command {
@@ -255,7 +255,7 @@ type revealRequest struct {
 }
 
 func readRequest(path string) (*revealRequest, error) {
-	b, err := textfile.ReadFile(path, maxAnswer) // the console saves an answer of the API
+	b, err := smallfile.Read(path, maxAnswer) // the console saves an answer of the API
 	if err != nil {
 		return nil, fmt.Errorf("request: %w", err)
 	}

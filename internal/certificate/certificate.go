@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/flowhound/flowhound/internal/textfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 // Files names the PEM files of a server that speaks TLS 1.3. The zero value means
@@ -47,7 +47,7 @@ func (f Files) Check() error {
 
 // Load reads the files.
 func (f Files) Load() (*tls.Config, error) {
-	if err := textfile.CheckSize(f.Certificate, f.Key, f.ClientCA); err != nil {
+	if err := smallfile.CheckSize(f.Certificate, f.Key, f.ClientCA); err != nil {
 		return nil, fmt.Errorf("certificate: %w", err)
 	}
 	pair, err := tls.LoadX509KeyPair(f.Certificate, f.Key)

@@ -24,6 +24,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
+	"github.com/flowhound/flowhound/internal/smallfile"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -78,7 +79,7 @@ func read(path string) ([]byte, error) {
 	if info.IsDir() || info.Size() > MaxFileSize {
 		return nil, fmt.Errorf("configuration %s: not a file of at most %d bytes", path, MaxFileSize)
 	}
-	data, err := textfile.ReadFile(path, MaxFileSize) // a pipe has no size
+	data, err := smallfile.Read(path, MaxFileSize) // a pipe has no size
 	if err != nil {
 		return nil, fmt.Errorf("configuration: %w", err)
 	}

@@ -9,7 +9,7 @@ import (
 // floors are all packages: each imports only those of lower floors.
 var floors = [][]string{
 	0: {
-		"internal/again", "internal/atomicfile", "internal/certificate", "internal/fill", "internal/flow", "internal/huge", "internal/memory", "internal/prefetch", "internal/parallel", "internal/config", "internal/cover", "internal/crash", "internal/lifecycle", "internal/metric", "internal/lint", "internal/peer", "internal/profile", "internal/textfile",
+		"internal/again", "internal/atomicfile", "internal/certificate", "internal/fill", "internal/flow", "internal/huge", "internal/memory", "internal/prefetch", "internal/parallel", "internal/config", "internal/cover", "internal/crash", "internal/lifecycle", "internal/metric", "internal/lint", "internal/peer", "internal/profile", "internal/smallfile", "internal/textfile",
 		"collector/input/udp", "collector/template/lru", "collector/template", "collector/decode/sequence",
 	},
 	1: {
@@ -34,7 +34,9 @@ var floors = [][]string{
 // beside are the imports within a floor, each with its reason.
 var beside = map[string]string{
 	"internal/config → internal/textfile":         "reads files as Notepad saves them",
-	"internal/certificate → internal/textfile":    "refuses files that are too large",
+	"internal/smallfile → internal/textfile":      "its reader with a limit",
+	"internal/config → internal/smallfile":        "refuses files that are too large",
+	"internal/certificate → internal/smallfile":   "refuses files that are too large",
 	"collector/template → collector/template/lru": "the store that the cache is made of",
 	"collector/decode → collector/decode/packet":  "the formats' constants and fixed structures",
 	"detector/graph/edgelist → detector/graph":    "reads files into a graph's view",

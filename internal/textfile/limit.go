@@ -5,14 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/mikelolasagasti/xz"
 )
-
-// MaxSettings bounds a file of settings or credentials, in bytes.
-const MaxSettings = 1 << 20
 
 // A packed file may unpack to anyFile bytes, and maxRatio more for each byte that it has. Logs
 // shrink to a tenth or a hundredth, and gzip to a thousandth at best.
@@ -39,31 +35,6 @@ func (l *limited) Read(b []byte) (n int, err error) {
 		n--
 	}
 	return n, fmt.Errorf("larger than the limit of %d MiB", l.limit>>20)
-}
-
-// ReadFile returns the bytes of a file, and an error with its path if they are more than limit.
-func ReadFile(path string, limit int64) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	b, err := io.ReadAll(Limit(f, limit))
-	if err != nil && int64(len(b)) == limit {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return b, err
-}
-
-// CheckSize refuses files of more than [MaxSettings] before a library reads them whole. What else
-// is wrong with them, that library says.
-func CheckSize(paths ...string) error {
-	for _, path := range paths {
-		if info, err := os.Stat(path); err == nil && info.Size() > MaxSettings {
-			return fmt.Errorf("%s: larger than the limit of %d MiB", path, MaxSettings>>20)
-		}
-	}
-	return nil
 }
 
 // LineError puts the error of a [bufio.Scanner] for a line that is too long into words.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/federation/identity"
-	"github.com/flowhound/flowhound/internal/textfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 // exchangePort is where a detector that was invited listens for the others, unless
@@ -84,7 +84,7 @@ func (c *Config) follow(own *identity.Identity) error {
 // Join accepts an invitation, a file, for the machine with this configuration.
 func (c Config) Join(file string) error {
 	c.settle()
-	invitation, err := textfile.ReadFile(file, textfile.MaxSettings)
+	invitation, err := smallfile.Read(file, smallfile.MaxSettings)
 	if err != nil {
 		return fmt.Errorf("invitation: %w", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v2" // as in exporter-toolkit
 
-	"github.com/flowhound/flowhound/internal/textfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 // noLogin in http.web_config says that somebody else asks who comes.
@@ -77,7 +77,7 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	if path == "" {
 		return w, nil
 	}
-	text, err := textfile.ReadFile(path, textfile.MaxSettings)
+	text, err := smallfile.Read(path, smallfile.MaxSettings)
 	if err != nil {
 		return w, fmt.Errorf("http.web_config: %w", err)
 	}

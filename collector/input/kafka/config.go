@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/flowhound/flowhound/internal/textfile"
+	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 // Config are the settings of flow messages that goflow2 wrote into Kafka.
@@ -126,12 +126,12 @@ func (t TLS) load() (*tls.Config, error) {
 	if t == (TLS{}) {
 		return nil, nil
 	}
-	if err := textfile.CheckSize(t.Certificate, t.Key); err != nil {
+	if err := smallfile.CheckSize(t.Certificate, t.Key); err != nil {
 		return nil, fmt.Errorf("kafka: %w", err)
 	}
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if t.CA != "" {
-		pem, err := textfile.ReadFile(t.CA, textfile.MaxSettings)
+		pem, err := smallfile.Read(t.CA, smallfile.MaxSettings)
 		if err != nil {
 			return nil, fmt.Errorf("kafka: ca: %w", err)
 		}
@@ -154,7 +154,7 @@ func (s SASL) load() (sasl.Mechanism, error) {
 	if s.Mechanism == "" {
 		return nil, nil
 	}
-	password, err := textfile.ReadFile(s.PasswordFile, textfile.MaxSettings)
+	password, err := smallfile.Read(s.PasswordFile, smallfile.MaxSettings)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: password: %w", err)
 	}
