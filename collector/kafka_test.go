@@ -12,6 +12,7 @@ import (
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 	"github.com/netsampler/goflow2/v2/producer"
 	protoproducer "github.com/netsampler/goflow2/v2/producer/proto"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -130,6 +131,22 @@ func TestKafkaGivesTheContactsOfUDP(t *testing.T) {
 	}
 }
 
+// committed returns the sum of a group's offsets.
+func committed(t *testing.T, cluster *kfake.Cluster, group string) (sum int64) {
+	t.Helper()
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	offsets, err := kadm.NewClient(client).FetchOffsets(t.Context(), group)
+	if err != nil {
+		t.Fatal(err)
+	}
+	offsets.Each(func(o kadm.OffsetResponse) { sum += max(o.At, 0) })
+	return sum
+}
+
 // The offset moves only behind what the log has: after a kill -9 everything
 // that was not committed comes again, and nothing is missing.
 func TestKafkaCountsAtLeastOnce(t *testing.T) {
@@ -151,15 +168,17 @@ func TestKafkaCountsAtLeastOnce(t *testing.T) {
 	if got := flows(paired(t, log.read(t).contacts)); got != n {
 		t.Errorf("%d flows in the log, want %d: the first start had told none", got, n)
 	}
+	if got := committed(t, cluster, r.cfg.Kafka.Group); got != n {
+		t.Errorf("the group's offsets add up to %d, want %d", got, n)
+	}
 
 	r = open()
 	produce(t, cluster, values[:1])
 	r.eventually("the new record", func() bool { return r.metric("records_total") >= 1 })
-	time.Sleep(200 * time.Millisecond)
-	if got := r.metric("records_total"); got != 1 {
-		t.Errorf("%v records after everything was committed, want the new one", got)
-	}
 	r.stop()
+	if got := flows(paired(t, log.read(t).contacts)); got != n+1 {
+		t.Errorf("%d flows in the log after everything was committed, want %d and the new one", got, n)
+	}
 	r.conserved()
 }
 
@@ -197,15 +216,14 @@ func TestKafkaReadsDroppedFlushesAgain(t *testing.T) {
 	r.eventually("a flush of the first records", func() bool { return r.metric("records_total") == 100 && r.publisher.Busy() })
 	produce(t, cluster, values[100:])
 	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedFlushes > 0 })
-	for i := range byte(20) { // UDP does not wait, and pushes Kafka's flushes out
-		for j := range byte(100) {
-			r.sources[0].feed(r.v5("192.0.2.200", record{src: flowAddr(10, 77, i, j), dst: "10.8.8.8"}))
+	fed := 0
+	r.eventually("a dropped flush of Kafka's", func() bool { // UDP does not wait, and pushes them out
+		for range 100 {
+			fed++
+			r.sources[0].feed(r.v5("192.0.2.200", record{src: flowAddr(10, 77+byte(fed>>16), byte(fed>>8), byte(fed)), dst: "10.8.8.8"}))
 		}
-		time.Sleep(110 * time.Millisecond)
-	}
-	if r.read().publish.DroppedRecords == 0 {
-		t.Fatal("no flush of Kafka's was dropped")
-	}
+		return r.kafka.Stats().Rewinds > 0
+	})
 	r.log.SetFault(nil)
 	// A small queue may drop what is read again once more, and once more after
 	// that: what counts is that the log gets every contact in the end.

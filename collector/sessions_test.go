@@ -14,6 +14,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -202,15 +203,16 @@ func TestSessionsWaitForTheLog(t *testing.T) {
 		sent <- nil
 	}()
 	r.eventually("a flush that waits", func() bool { return r.read().publish.QueuedContacts >= 20_000 })
-	time.Sleep(300 * time.Millisecond) // what was in hand is flushed
-	before := r.metric("records_total")
-	time.Sleep(300 * time.Millisecond)
-	if after := r.metric("records_total"); after != before {
-		t.Errorf("%v records taken while the log does not answer", after-before)
+	// One batch may be in hand: what one read of 64 kB brings.
+	inHand := float64(140_000 * (1 << 16) / len(slices.Concat(messages...)))
+	before, due := r.metric("records_total"), r.metric("merged_flushes_total")
+	r.eventually("three more flushes that are due", func() bool { return r.metric("merged_flushes_total") >= due+3 })
+	if after := r.metric("records_total"); after > before+2*inHand || after == 140_000 {
+		t.Errorf("%v records taken, and then %v while the log does not answer", before, after-before)
 	}
 	r.sources[0].feed(r.v5("192.0.2.200", record{src: "10.9.9.9", dst: "10.8.8.8"}))
-	if after := r.metric("records_total"); after != before+1 {
-		t.Errorf("UDP gave %v records, want 1", after-before)
+	if got := r.read().decoders[0].Records; got != 1 {
+		t.Errorf("UDP gave %d records, want 1", got)
 	}
 	r.log.SetFault(nil)
 	r.eventually("all of the session", func() bool { return r.metric("records_total") == 140_000+1 })

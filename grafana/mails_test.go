@@ -2,82 +2,100 @@ package grafana_test
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
-// What comes in a day from an appliance, by a Prometheus with our rules and an Alertmanager
-// with the manual's configuration: one mail for each case, in a sentence and with a link, until
-// somebody judged it. The day takes a minute.
+// What comes in a day from an appliance, by our rules and the manual's configuration of Alertmanager:
+// one mail for each case, in a sentence and with a link, until somebody judged it. No part of it goes
+// by the machine's clock.
 func TestMails(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs an appliance, Prometheus and Alertmanager, about two minutes")
+		t.Skip("runs an appliance, Prometheus and Alertmanager, about a minute")
 	}
 	peer.Need(t, "prometheus")
 	peer.Need(t, "prometheus-alertmanager")
 	d := &day{scrapes: newScrapes(t, nil)}
 	d.live()
-	// Prometheus and Alertmanager go by the machine's clock: if it stalls for a second, they
-	// miss most of an hour. Then the same day is played again, slower. Wrong metrics, rules or
-	// routes fail at every pace.
-	var err error
-	for _, minute := range []time.Duration{25 * time.Millisecond, 50 * time.Millisecond, 75 * time.Millisecond} {
-		t.Run(minute.String()+" a minute", func(t *testing.T) { // its programs end with it
-			d.t = t
-			if err = d.checkMails(d.replay(minute)); err != nil {
-				t.Log(err)
-			}
-		})
-		if err == nil {
-			return
-		}
-	}
-	t.Errorf("wrong at every pace, at the slowest: %v", err)
+	d.checkAlerts()
+	d.checkMails()
 }
 
-// checkMails says how what came in the day differs from what should.
-func (d *day) checkMails(post *post) error {
+// checkAlerts lets promtool go through the day, minute by minute. Alertmanager mails when an alert
+// begins, so each must begin once, and none may end but by a restart or a verdict.
+func (d *day) checkAlerts() {
+	const now, before = `ALERTS{alertstate="firing"}`, `ALERTS{alertstate="firing"} offset 1m`
+	times := func(is, not string) string {
+		return fmt.Sprintf(`sum by (alertname, case) (count_over_time((%s unless %s)[2d:1m]))`, is, not)
+	}
+	of := func(alert, number string) string {
+		return fmt.Sprintf(`alertname="FlowHound%s", case=%q`, alert, number)
+	}
+	const down, silent = `alertname="FlowHoundDown"`, `alertname="FlowHoundExporterSilent"`
+	d.want(times(now, before), 1, of("NewBotnet", d.strange), of("NewBotnet", d.botnet), down, silent, of("BotnetGrows", d.botnet))
+	d.want(times(before, now), 1, of("NewBotnet", d.botnet), down)
+	d.want(fmt.Sprintf(`group by (alertname, case) (%s offset %dm)`, now, d.minute-d.at.unjudged), 1, of("NewBotnet", d.strange), of("NewBotnet", d.botnet), silent)
+	d.check()
+}
+
+// checkMails shows the turns of the day to a Prometheus, each until its Alertmanager has told of it.
+func (d *day) checkMails() {
+	post, am := startPost(d.t), peer.FreeTCP(d.t)
+	config := filepath.Join(d.t.TempDir(), "alertmanager.yml")
+	d.configure(config, post, "24h")
+	start(d.t, "alertmanager", exec.Command(peer.Need(d.t, "prometheus-alertmanager"), "--config.file="+config, "--storage.path="+d.t.TempDir(),
+		"--web.listen-address="+am, "--cluster.listen-address="), "http://"+am+"/-/ready")
+	rules, err := filepath.Abs("alerts.yml")
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	var minute atomic.Int64
+	minute.Store(int64(d.at.strange))
+	address := d.serve(&minute)
+	runPrometheus(d.t, map[string]string{"15s": "1s", "alerts.yml": rules, "# alerting:": "alerting:", "127.0.0.1:9093": am, "127.0.0.1:8470": address})
+
 	strange := "Case " + d.strange + ": 100 hosts exchange little data on TCP 6881 with many partners each: this may be the control traffic of a botnet"
-	wanted := []string{
-		strange,
-		"Case " + d.botnet + ": 300 hosts exchange little data on TCP 7999 with many partners each: this looks like the control traffic of a botnet",
-		"FlowHound at " + d.address + " does not answer.",
-		"Exporter edge has sent nothing to " + d.address + " for a quarter of an hour.",
-		"Case " + d.botnet + ", a confirmed botnet: 13 more hosts since yesterday", // FlowHoundBotnetGrows
-		strange, // nobody judged it for a day
+	botnet := "Case " + d.botnet + ": 300 hosts exchange little data on TCP 7999 with many partners each: this looks like the control traffic of a botnet"
+	grows := "Case " + d.botnet + ", a confirmed botnet: 13 more hosts since yesterday"
+	ended := []string{"resolved FlowHoundNewBotnet " + d.botnet}
+	turn := func(at int, ended []string, subjects ...string) received {
+		d.t.Helper()
+		minute.Store(int64(at))
+		got := post.await(d.t, func(r received) bool { return len(r.subjects) >= len(subjects) && len(r.ended) >= len(ended) })
+		if !slices.Equal(got.subjects, subjects) || !slices.Equal(got.ended, ended) {
+			d.t.Fatalf("minute %d: got mails %q and ends %q, want %q and %q", at, got.subjects, got.ended, subjects, ended)
+		}
+		return got
 	}
-	for deadline := time.Now().Add(20 * time.Second); len(post.received().mails) < len(wanted) && time.Now().Before(deadline); {
-		time.Sleep(post.minute)
-	}
-	got := post.received()
-	var subjects []string
-	for _, m := range got.mails {
-		d.t.Log(m.at, m.subject)
-		subjects = append(subjects, m.subject)
-	}
-	if !slices.Equal(subjects, wanted) {
-		return fmt.Errorf("got mails %q, want %q", subjects, wanted)
-	}
+	turn(d.at.strange, nil, strange)
+	got := turn(d.at.botnet, nil, strange, botnet)
 	const sign = "For a botnet: its hosts exchange little data.\n"
-	if begin := fmt.Sprintf("%s\nhttp://%s/case?number=%s\n\n%s", wanted[1], d.address, d.botnet, sign); !strings.HasPrefix(got.mails[1].text, begin) {
-		return fmt.Errorf("got mail\n%s\nwant it to begin with\n%s", got.mails[1].text, begin)
+	if begin := fmt.Sprintf("%s\nhttp://%s/case?number=%s\n\n%s", botnet, address, d.botnet, sign); !strings.HasPrefix(got.texts[1], begin) {
+		d.t.Errorf("got mail\n%s\nwant it to begin with\n%s", got.texts[1], begin)
 	}
-	// Who is told of an end hears of none but by a verdict.
-	ended := []string{"resolved FlowHoundDown", "resolved FlowHoundNewBotnet " + d.botnet}
-	if !slices.Equal(got.ended, ended) {
-		return fmt.Errorf("ended: got %q, want %q", got.ended, ended)
+	turn(d.at.judged, ended, strange, botnet)
+	turn(d.at.grown, ended, strange, botnet, grows)
+
+	// A day later, the case that nobody judged is mailed again.
+	d.configure(config, post, "1s")
+	resp, err := http.Post("http://"+am+"/-/reload", "", nil)
+	if err != nil {
+		d.t.Fatal(err)
 	}
-	return nil
+	resp.Body.Close()
+	got = post.await(d.t, func(r received) bool { return slices.Contains(r.subjects[3:], strange) })
+	if slices.Contains(got.subjects[3:], botnet) {
+		d.t.Errorf("the judged case is mailed again: %q", got.subjects)
+	}
 }
 
 // day is what a Prometheus sees of an appliance in a day.
@@ -86,7 +104,8 @@ type day struct {
 	a               *appliance
 	lab, edge       *router
 	strange, botnet string // numbers of cases
-	address         string // of the appliance as Prometheus sees it
+
+	at struct{ strange, botnet, unjudged, judged, grown int } // the minutes of its turns
 }
 
 // live lets the day happen.
@@ -107,8 +126,10 @@ collector: {listen: [LISTEN], flush: 200ms, grace: 0s, exporters: [{name: lab, f
 	d.lab.appear(sharing, 150)
 	d.strange = d.lab.appear(strange, 100)
 	d.pass(2, use, sharing, strange)
+	d.at.strange = d.minute
 	d.botnet = d.lab.appear(bots(300), 300)
 	d.pass(4, use, sharing, strange, bots(300)) // 0:20
+	d.at.botnet = d.minute
 	d.pass(2, use, sharing, strange, bots(320)) // 1:00
 	d.goOn(3 * 60)
 	d.pass(6, use, sharing, strange) // 4:20, the botnet is quiet for an hour
@@ -118,10 +139,13 @@ collector: {listen: [LISTEN], flush: 200ms, grace: 0s, exporters: [{name: lab, f
 	d.a.restart(d.t)
 	d.pass(3, use, sharing, strange, bots(320)) // 6:00, and edge is silent
 	d.goOn(3*60 + 30)
+	d.at.unjudged = d.minute
 	d.a.judge(d.t, d.botnet, "botnet") // 10:00
 	d.a.restart(d.t)
 	d.pass(3, use, sharing, strange, bots(320))
+	d.at.judged = d.minute
 	d.pass(3, use, sharing, strange, bots(333)) // 10:30
+	d.at.grown = d.minute
 	d.goOn(15 * 60)
 }
 
@@ -137,28 +161,9 @@ func (d *day) pass(times int, traffic ...[]flow.Record) {
 	}
 }
 
-// replay plays the day to a Prometheus, and returns what its Alertmanager sends. A minute of
-// the day takes as long as is given.
-func (d *day) replay(minute time.Duration) *post {
-	post := startPost(d.t, minute)
-	config := d.configure(post)
-	am := peer.FreeTCP(d.t)
-	start(d.t, "alertmanager", exec.Command(peer.Need(d.t, "prometheus-alertmanager"), "--config.file="+config, "--storage.path="+d.t.TempDir(),
-		"--web.listen-address="+am, "--cluster.listen-address="), "http://"+am+"/-/ready")
-	rules := filepath.Join(d.t.TempDir(), "alerts.yml")
-	if err := os.WriteFile(rules, []byte(faster(d.rules, minute)), 0o600); err != nil {
-		d.t.Fatal(err)
-	}
-	d.address = d.serve(post)
-	runPrometheus(d.t, map[string]string{"15s": (5 * minute).String(), "alerts.yml": rules, "# alerting:": "alerting:", "127.0.0.1:9093": am,
-		"127.0.0.1:8470": d.address}, "--rules.alert.resend-delay=2s")
-	time.Sleep(time.Duration(d.minute-firstMinute) * minute)
-	return post
-}
-
-// configure returns the manual's configuration of Alertmanager, with our mail server and a
-// day that passes faster.
-func (d *day) configure(post *post) (file string) {
+// configure writes the manual's configuration of Alertmanager, with our mail server, without its
+// usual delays, and with another length of the day.
+func (d *day) configure(file string, post *post, length string) {
 	manual, err := os.ReadFile("../docs/manual/alerts.md")
 	if err != nil {
 		d.t.Fatal(err)
@@ -166,30 +171,16 @@ func (d *day) configure(post *post) (file string) {
 	_, text, _ := strings.Cut(string(manual), "```yaml\n# alertmanager.yml\n")
 	text, _, _ = strings.Cut(text, "```")
 	for old, now := range map[string]string{
-		"mail.isp.example:25": post.smtp + "\n        require_tls: false",
-		"repeat_interval:":    "group_wait: 30s\n  group_interval: 5m\n  repeat_interval:", // as by default
-		"    email_configs:":  fmt.Sprintf("    webhook_configs: [{url: %q}]\n    email_configs:", post.http),
+		"mail.isp.example:25":  post.smtp + "\n        require_tls: false",
+		"repeat_interval: 24h": "group_wait: 10ms\n  group_interval: 200ms\n  repeat_interval: " + length,
+		"    email_configs:":   fmt.Sprintf("    webhook_configs: [{url: %q}]\n    email_configs:", post.http),
 	} {
 		if !strings.Contains(text, old) {
 			d.t.Fatalf("the manual's configuration of Alertmanager has no %s", old)
 		}
 		text = strings.Replace(text, old, now, 1)
 	}
-	file = filepath.Join(d.t.TempDir(), "alertmanager.yml")
-	if err := os.WriteFile(file, []byte(faster(text, post.minute)), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		d.t.Fatal(err)
 	}
-	return file
-}
-
-var duration = regexp.MustCompile(`(\[|for: |_wait: |_interval: )(\d+)([smhd])\b`)
-
-// faster makes the durations in a configuration as much shorter as the day is.
-func faster(text string, minute time.Duration) string {
-	return duration.ReplaceAllStringFunc(text, func(found string) string {
-		parts := duration.FindStringSubmatch(found)
-		n, _ := strconv.Atoi(parts[2])
-		unit := map[string]time.Duration{"s": minute / 60, "m": minute, "h": 60 * minute, "d": 24 * 60 * minute}[parts[3]]
-		return fmt.Sprintf("%s%dms", parts[1], max(1, (time.Duration(n)*unit).Milliseconds()))
-	})
 }

@@ -16,34 +16,28 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
 
 // received is what came of an Alertmanager.
 type received struct {
-	mails []message
-	ended []string // which notifications by webhook said that something ended
-}
-
-type message struct {
-	at            string // time of the day
-	subject, text string
+	subjects, texts []string // of the mails
+	ended           []string // which notifications by webhook said that something ended
 }
 
 // post takes mails and notifications.
 type post struct {
 	smtp, http string
-	begin      func() time.Time // of the day: when it is asked for first
-	minute     time.Duration    // how long one of the day takes
 
 	mu  sync.Mutex // guards what follows
 	all received
 }
 
-func startPost(t *testing.T, minute time.Duration) *post {
+func startPost(t *testing.T) *post {
 	t.Helper()
-	p := &post{begin: sync.OnceValue(time.Now), minute: minute}
+	p := new(post)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -64,10 +58,20 @@ func startPost(t *testing.T, minute time.Duration) *post {
 	return p
 }
 
-func (p *post) received() received {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return received{slices.Clone(p.all.mails), slices.Clone(p.all.ended)}
+// await waits until what was received fulfils a condition, and returns it.
+func (p *post) await(t *testing.T, ok func(received) bool) received {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		p.mu.Lock()
+		r := received{slices.Clone(p.all.subjects), slices.Clone(p.all.texts), slices.Clone(p.all.ended)}
+		p.mu.Unlock()
+		if ok(r) {
+			return r
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("waited a minute for more than the mails %q and the ends %q", r.subjects, r.ended)
+		}
+	}
 }
 
 // serveMail is as much of SMTP (RFC 5321) as a client needs to leave a mail.
@@ -101,9 +105,8 @@ func (p *post) serveMail(c net.Conn) {
 			text, _ := io.ReadAll(part)
 			_, _ = io.Copy(io.Discard, m.Body)
 			subject, _ := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
-			minutes := int(time.Since(p.begin()) / p.minute)
 			p.mu.Lock()
-			p.all.mails = append(p.all.mails, message{fmt.Sprintf("%02d:%02d", minutes/60, minutes%60), subject, string(text)})
+			p.all.subjects, p.all.texts = append(p.all.subjects, subject), append(p.all.texts, string(text))
 			p.mu.Unlock()
 		}
 	}
@@ -124,10 +127,10 @@ func (p *post) serveHook(_ http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serve serves what the only appliance told at each minute of the day, and returns the address.
-func (s *scrapes) serve(p *post) string {
+// serve serves what the only appliance told at a minute of the day, and returns the address.
+func (s *scrapes) serve(minute *atomic.Int64) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		at := firstMinute + 1 + int(time.Since(p.begin())/p.minute)
+		at := int(minute.Load())
 		now, text := float64(time.Now().UnixMilli())/1000, &strings.Builder{}
 		for series, values := range s.series {
 			if at >= len(values) || math.IsNaN(values[at]) {
@@ -135,10 +138,6 @@ func (s *scrapes) serve(p *post) string {
 			}
 			v := values[at]
 			name, labels, _ := strings.Cut(series, "{")
-			if name == "up" && v == 0 {
-				w.WriteHeader(http.StatusServiceUnavailable)
-				return
-			}
 			if strings.HasSuffix(name, "_timestamp_seconds") && v != 0 { // it keeps its age
 				v += now - float64(at*60)
 			}

@@ -134,15 +134,26 @@ func (r *leagueRound) end(t *testing.T, mayFail ...int) {
 	}
 }
 
-// awaitEdge waits until the operator's graph does not grow any more.
+// awaitEdge waits until all that the operator was sent is ranked: for an epoch whose slice ended after
+// the collector's last record.
 func (b *leagueBox) awaitEdge() {
 	b.t.Helper()
-	links, since := 0, time.Now()
+	records, since := uint64(0), time.Now()
 	b.await("whole graph", time.Minute, func() bool {
-		if e := b.state().Roles.Detector.Epoch; e != nil && e.Links != links {
-			links, since = e.Links, time.Now()
+		var s struct {
+			Roles struct {
+				Collector struct{ Records uint64 }
+				Detector  api.Status
+			}
 		}
-		return links > 0 && time.Since(since) > 9*time.Second
+		if err := json.Unmarshal(b.get("/api/v1/status"), &s); err != nil {
+			b.t.Fatal(err)
+		}
+		if s.Roles.Collector.Records != records {
+			records, since = s.Roles.Collector.Records, time.Now()
+		}
+		e := s.Roles.Detector.Epoch
+		return records > 0 && e != nil && e.End.After(since)
 	})
 }
 
@@ -259,7 +270,8 @@ func lie(honest, liar *leagueBox, n *traffic.Network, bots map[string]bool) (acc
 	}
 	honest.send(honest.t.Context(), "10.0.1.1", slices.Values(seen))
 	liar.send(liar.t.Context(), "10.0.3.1", slices.Values(invented))
-	liar.awaitEdge() // the other one's is whole by then, too
+	liar.awaitEdge()
+	honest.awaitEdge()
 	return accused
 }
 

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -16,7 +18,7 @@ import (
 // Bounds on one datagram of any contents.
 const (
 	maxAlloc = 64 << 10
-	maxTime  = 50 * time.Millisecond
+	maxCPU   = 50 * time.Millisecond // of the thread: waiting for a busy machine does not count
 )
 
 // bomb is a datagram, or a sequence of them, that hurt other collectors.
@@ -119,10 +121,21 @@ func v5Counts(r record5) (packets [][]byte) {
 	return packets
 }
 
-// TestBombs: each datagram stays within its bounds of time and allocation,
+// threadCPU returns the CPU time that this thread has used.
+func threadCPU(t *testing.T) time.Duration {
+	var used unix.Timespec
+	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &used); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(used.Nano())
+}
+
+// TestBombs: each datagram stays within its bounds of CPU time and allocation,
 // and does not keep the good parts of its datagram, nor an honest exporter,
 // from being decoded.
 func TestBombs(t *testing.T) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
 	honest, data := benchPackets(10, 24)
 	for _, b := range bombs() {
 		x := newTester(t, decode.Config{})
@@ -133,16 +146,16 @@ func TestBombs(t *testing.T) {
 			p = append(make([]byte, 0, len(p)+16), p...)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			start := time.Now()
+			start := threadCPU(t)
 			recs = x.d.Decode(recs[:0], exporterA, p, now)
-			took := time.Since(start)
+			took := threadCPU(t) - start
 			runtime.ReadMemStats(&after)
 			// The runtime allocates a little of its own meanwhile.
 			if n := after.TotalAlloc - before.TotalAlloc; n > maxAlloc {
 				t.Errorf("%s, datagram %d of %d bytes: allocated %d bytes, want at most %d", b.name, i, len(p), n, maxAlloc)
 			}
-			if took > maxTime {
-				t.Errorf("%s, datagram %d: took %v, want at most %v", b.name, i, took, maxTime)
+			if took > maxCPU {
+				t.Errorf("%s, datagram %d: took %v of CPU, want at most %v", b.name, i, took, maxCPU)
 			}
 			got += len(recs)
 			stats := x.d.Stats()

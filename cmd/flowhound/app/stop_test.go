@@ -70,7 +70,11 @@ func TestStopDuringRanking(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	time.Sleep(200 * time.Millisecond) // they are in the collector's memory, or its socket
+	for end := time.Now().Add(time.Minute); a.Collector().Status().Records < records; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the collector has %d of %d records", a.Collector().Status().Records, records)
+		}
+	}
 	signals <- syscall.SIGTERM
 	if err := <-ended; err == nil || !strings.Contains(err.Error(), "stop detector: not done after 3s") {
 		t.Errorf("got %v, want the part that did not stop", err)

@@ -4,15 +4,18 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"go.uber.org/goleak"
 )
 
@@ -322,25 +325,44 @@ func TestSASL(t *testing.T) {
 	}
 	cfg := b.config()
 	cfg.SASL = SASL{"plain", "stranger", password}
+	var logins atomic.Int32
+	b.ControlKey(kmsg.SASLAuthenticate.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		logins.Add(1)
+		return nil, nil, false // the broker answers as ever
+	})
 	r := start(t, cfg)
-	time.Sleep(time.Second)
+	// One that is let in keeps its few connections.
+	r.eventually("logins again and again", func() bool { return logins.Load() >= 8 })
+	r.end()
 	if n, _ := r.count(1, 5); n != 0 {
 		t.Errorf("a stranger read %d messages", n)
 	}
 }
 
-// A broker that is away is waited for, without spinning.
+// A broker that hangs up is waited for, without spinning, and the consumer still ends.
 func TestBrokerAway(t *testing.T) {
-	cfg := Config{Brokers: []string{"127.0.0.1:1"}, Topic: topic, Group: "g"}
-	r := start(t, cfg)
-	time.Sleep(1500 * time.Millisecond)
-	if s := r.Stats(); s.FetchErrors > 10 || s.Messages != 0 {
-		t.Errorf("%+v", s)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
 	}
+	var calls atomic.Int64
+	var accepting sync.WaitGroup
+	defer accepting.Wait()
+	defer l.Close()
+	accepting.Go(func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			calls.Add(1)
+			_ = c.Close()
+		}
+	})
 	begin := time.Now()
+	r := start(t, Config{Brokers: []string{l.Addr().String()}, Topic: topic, Group: "g"})
+	r.eventually("a second try", func() bool { return r.Stats().FetchErrors >= 2 })
 	r.end()
-	if took := time.Since(begin); took > closeTime+2*time.Second {
-		t.Errorf("closing took %v", took)
+	// The slower the machine, the more is allowed.
+	s, polls := r.Stats(), 1+int64(time.Since(begin)/pollTime)
+	if int64(s.FetchErrors) > polls || calls.Load() > 20*polls || s.Messages != 0 {
+		t.Errorf("%d connections in the time of %d polls: %+v", calls.Load(), polls, s)
 	}
 }
 

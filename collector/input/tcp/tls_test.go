@@ -8,11 +8,13 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"io"
 	"math/big"
 	"net"
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/certificate"
@@ -172,20 +174,22 @@ func TestServerOnlyTLS(t *testing.T) {
 
 // A peer that connects and says nothing holds its place for a bounded time.
 func TestHandshakeTime(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for HandshakeTime")
-	}
 	ours := newAuthority(t, "ours")
 	cfg := testConfig()
 	cfg.TLS = files(t, t.TempDir(), ours.issue(time.Now().Add(time.Hour)), nil)
 	r := start(t, cfg, nil)
-	begin := time.Now()
-	_ = r.dial()
-	time.Sleep(HandshakeTime - 100*time.Millisecond)
-	r.eventually("the end", func() bool { return r.Stats().Refused[RefusedHandshake] == 1 })
-	if took := time.Since(begin); took > HandshakeTime+2*time.Second {
-		t.Errorf("held for %v", took)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		conn, silent := net.Pipe()
+		defer silent.Close()
+		begin := time.Now()
+		agreed := (&session{server: r.Server, conn: conn}).agree(t.Context())
+		if held := time.Since(begin); agreed || held != HandshakeTime {
+			t.Errorf("got %v after %v, want a refusal after %v", agreed, held, HandshakeTime)
+		}
+		if _, err := silent.Read(make([]byte, 1)); err != io.EOF {
+			t.Errorf("the peer reads %v, want the end of the connection", err)
+		}
+	})
 }
 
 // Reload changes certificate and client CA for the connections that follow;
