@@ -179,3 +179,21 @@ func TestRestOfCoreTakesNoBotnet(t *testing.T) {
 		}
 	}
 }
+
+// A small swarm is no part of a large botnet that two of its members are in.
+func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
+	const swarm, size, bots = 1000, 40, 2000
+	for seed := range uint64(3) {
+		n := newTown(t, 30_000, 600, seed)
+		for x := range size {
+			for range 40 {
+				n.talk(swarm+x, swarm+n.rng.IntN(size))
+			}
+		}
+		n.infect(botnet.Chord, swarm+size-2, bots)
+		groups := n.groups()
+		if len(groups) == 0 || within(groups[0], swarm+size, bots-2) < bots*95/100 || within(groups[0], swarm, size-2) > 0 {
+			t.Fatalf("seed %d: the first of %d groups is not the botnet without the swarm", seed, len(groups))
+		}
+	}
+}
