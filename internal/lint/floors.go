@@ -45,6 +45,7 @@ var beside = map[string]string{
 	"detector/api → detector/league":              "answers with what a league may know",
 	"cmd/flowhound → cmd/internal/traffic":        "has it as testbench traffic",
 	"testbench/traffic → testbench/botnet":        "plants a botnet in the traffic",
+	"testbench/accuracy → testbench/edge":         "adds web traffic and scanning to its networks",
 }
 
 // floorOf returns the floor of the package in dir, -1 if it has none.
