@@ -153,6 +153,6 @@ func TestRequestLimits(t *testing.T) {
 			t.Errorf("got %s and %d bytes, %.200q, want %d and %q", resp.Status, len(text), text, status, want)
 		}
 	}
-	f(strings.Repeat(" ", 4<<20+1), http.StatusRequestEntityTooLarge, "larger than the limit of 4 MiB")
+	f(strings.Repeat(" ", 4<<20+1), http.StatusRequestEntityTooLarge, "too large: the limit is 4 MiB")
 	f(`{"`+strings.Repeat("x", 3<<20)+`": 1}`, http.StatusBadRequest, "unknown field")
 }

@@ -148,7 +148,7 @@ func writeError(w http.ResponseWriter, err error) {
 	case errors.As(err, &withCode):
 		code = withCode.code
 	case errors.As(err, &tooLarge):
-		code, err = http.StatusRequestEntityTooLarge, errors.New("body: larger than the limit of "+strconv.Itoa(maxBody>>20)+" MiB")
+		code, err = http.StatusRequestEntityTooLarge, errors.New("request body too large: the limit is "+strconv.Itoa(maxBody>>20)+" MiB")
 	}
 	text := err.Error()
 	if len(text) > maxError { // it quotes the request; its end says what is wanted
