@@ -142,6 +142,7 @@ type program struct {
 
 const costConfig = `state_dir: %s
 slice: %v
+window: %v
 http: {listen: "%s"}
 collector: {listen: ["%s"], flush: %v, grace: %v, customers: [%s], exporters: [{name: edge, from: [127.0.0.2]}]}
 `
@@ -154,7 +155,7 @@ func (c CostConfig) start(ctx context.Context, dir string, customers netip.Prefi
 	}
 	p := &program{http: free.Addr().String(), netFlow: free.Addr().(*net.TCPAddr).AddrPort()}
 	file, speed := filepath.Join(dir, "flowhound.yaml"), time.Duration(c.Speed)
-	config := fmt.Appendf(nil, costConfig, filepath.Join(dir, "state"), 5*time.Minute/speed, p.http, p.netFlow,
+	config := fmt.Appendf(nil, costConfig, filepath.Join(dir, "state"), 5*time.Minute/speed, 24*time.Hour/speed, p.http, p.netFlow,
 		(10 * time.Second / speed).Round(time.Millisecond), 30*time.Second/speed, customers)
 	if err := errors.Join(free.Close(), os.WriteFile(file, config, 0o600)); err != nil {
 		return nil, err

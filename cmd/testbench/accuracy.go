@@ -28,7 +28,8 @@ flags it measures the table of docs/accuracy.md, which takes half an hour. Flags
 single cells instead: every overlay on every background.
 
 Subscribers also get what the probe filters leave of a day of background scanning and web
-traffic. That day is played once, in some minutes, as testbench edge plays it.
+traffic. That day is played once, in some minutes, as testbench edge plays it. Networks
+with more than 16,384 subscribers, as flat has, get none of it.
 
 The table has for each row the worst of several draws: the share of the bots in the group with
 most of them, their share of its hosts and its place in the list, and the groups in which bots

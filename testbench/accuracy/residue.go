@@ -11,8 +11,8 @@ import (
 	"github.com/flowhound/flowhound/testbench/edge"
 )
 
-// Bounds of the subscribers of a played day. Of a network with more, the others have neither web
-// traffic nor probes.
+// Bounds of the subscribers of a played day. A network with more gets none of it: those who did
+// would be a group.
 const (
 	leastPlayed = 256
 	mostPlayed  = 16_384
@@ -25,9 +25,9 @@ var residues struct {
 	of map[int]*edge.Residue
 }
 
-// residueFor returns the residue of a day with enough subscribers, up to mostPlayed.
+// residueFor returns the residue of a day with enough subscribers.
 func residueFor(subscribers int) (r *edge.Residue, err error) {
-	played := min(max(1<<bits.Len(uint(subscribers-1)), leastPlayed), mostPlayed)
+	played := max(1<<bits.Len(uint(subscribers-1)), leastPlayed)
 	residues.Lock()
 	defer residues.Unlock()
 	if r = residues.of[played]; r != nil {
@@ -46,6 +46,9 @@ func residueFor(subscribers int) (r *edge.Residue, err error) {
 // withResidue returns a view with the web traffic and the background scanning of its subscribers.
 // The outside hosts of these come after the view's own.
 func (n *network) withResidue(v *graph.View) (*graph.View, error) {
+	if len(n.subscribers) > mostPlayed {
+		return v, nil
+	}
 	r, err := residueFor(len(n.subscribers))
 	if err != nil {
 		return nil, err
@@ -57,8 +60,7 @@ func (n *network) withResidue(v *graph.View) (*graph.View, error) {
 		}
 	}
 	first := graph.Vertex(v.Len())
-	subscribers := n.subscribers[:min(len(n.subscribers), len(r.Of))]
-	for i, x := range subscribers {
+	for i, x := range n.subscribers {
 		for _, p := range r.Of[i] {
 			y := uint32(first + p.Vertex())
 			if p.Has(graph.Out) && n.sees(graph.Vertex(x)) {
@@ -70,7 +72,7 @@ func (n *network) withResidue(v *graph.View) (*graph.View, error) {
 		}
 	}
 	all := graph.FromLinks(v.Len()+r.Outside, src, dst)
-	for i, x := range subscribers {
+	for i, x := range n.subscribers {
 		for _, p := range r.Of[i] {
 			setLayer(all, graph.Vertex(x), first+p.Vertex(), p.Layer())
 			setLayer(all, first+p.Vertex(), graph.Vertex(x), p.Layer())
