@@ -85,6 +85,19 @@ func TestMeasureAtAnEdge(t *testing.T) {
 	}
 }
 
+// One bot in 20 is a subscriber, with some 400 web servers. These are found with the others.
+func TestBusySubscribers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays a day of 256 subscribers, about 3 s")
+	}
+	for draw := range uint64(8) {
+		c := Cell{Background: "nop2p", Hosts: 5000, Overlay: botnet.Chord, Bots: 300, Sampling: 1, Draw: draw + 1}
+		if r := measure(t, c); r.Bots.Found < .97 || r.Bots.Pure < .99 {
+			t.Errorf("%v, draw %d: got %+v, want 97 %% found and 99 %% pure", c, c.Draw, r.Bots)
+		}
+	}
+}
+
 // Victims and a harmless DHT are no part of the botnet, and known bots are not found.
 func TestMeasureOthers(t *testing.T) {
 	c := small()
