@@ -179,7 +179,6 @@ func TestStores(t *testing.T) {
 // everything that was acknowledged is there once and in its order, for new readers
 // and for one that reads all the time. A collector elsewhere does not notice.
 func TestGrow(t *testing.T) {
-	t.Parallel()
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))

@@ -120,7 +120,6 @@ func TestFlippedByteInSmallLog(t *testing.T) {
 
 // A box of three whose disk lost something takes its copy anew, and can lead with it.
 func TestClusterMendsDamage(t *testing.T) {
-	t.Parallel()
 	b := newBoxes(t)
 	logs := b.openAll()
 	l, cfg := logs[1], logs[1].cfg

@@ -87,7 +87,6 @@ func fullDisk(dir string) error {
 }
 
 func TestFullDisk(t *testing.T) {
-	t.Parallel()
 	dir := t.TempDir()
 	p := start(t, &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,

@@ -13,7 +13,6 @@ import (
 // The log changes over to three boxes after the last write that is under way, and
 // after every message of it is there.
 func TestChangeOver(t *testing.T) {
-	t.Parallel()
 	b := newBoxes(t)
 	cfg := testConfig(b.dirs[0])
 	open(t, cfg).Close()

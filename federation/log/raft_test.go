@@ -39,7 +39,6 @@ func (b *boxes) openAll() (logs [clusterSize]*Log) {
 // A damaged Raft snapshot stops a box's copy of the log. That box says so, a reader that the
 // cluster has put there goes on, and the box's next start takes a new copy.
 func TestDamagedRaftSnapshot(t *testing.T) {
-	t.Parallel()
 	b := newBoxes(t)
 	logs := b.openAll()
 	last := uint64(0)
