@@ -7,6 +7,9 @@ import (
 
 // Background scanning hides no botnet and makes no case, and with prefixes it costs little.
 func TestScanningChangesLittle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays two hours five times, about 10 s")
+	}
 	c := DefaultConfig()
 	c.Subscribers, c.Hours, c.Share, c.Scanning, c.ScanRate = 1024, 2, .03, 1, 10
 	r, err := Measure(t.Context(), c)
