@@ -129,34 +129,40 @@ func (l *Log) ownAppend(ctx context.Context, last uint64, m wire.Message) (uint6
 func (l *Log) Last(ctx context.Context, key string) (wire.Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
-	e, err := ask(ctx, func(ctx context.Context) (wire.Entry, error) { return l.last(ctx, key) })
+	// The parts of a large message may take longer than one question.
+	e, err := ask(ctx, func(question context.Context) (wire.Entry, error) {
+		seq, m, err := l.last(question, key)
+		if err != nil || m == nil {
+			return wire.Entry{}, err
+		}
+		return l.join(ctx, seq, m)
+	})
 	if err != nil {
 		return wire.Entry{}, fmt.Errorf("log: newest message of %s: %w", key, err)
 	}
 	return e, nil
 }
 
-func (l *Log) last(ctx context.Context, key string) (e wire.Entry, err error) {
+// last returns the newest message under key without its parts, nil if there is none.
+func (l *Log) last(ctx context.Context, key string) (seq uint64, m jetstream.Msg, err error) {
 	config := consumerOf([]string{key})
 	config.DeliverPolicy = jetstream.DeliverLastPolicy
 	consumer, err := l.leadersConsumer(ctx, config)
 	if err != nil || consumer.CachedInfo().NumPending == 0 {
-		return e, err
+		return 0, nil, err
 	}
 	batch, err := consumer.Fetch(1, jetstream.FetchContext(ctx))
 	if err != nil {
-		return e, err
+		return 0, nil, err
 	}
-	for m := range batch.Messages() {
+	for m = range batch.Messages() {
 		meta, err := m.Metadata()
 		if err != nil {
-			return e, err
+			return 0, nil, err
 		}
-		if e, err = l.join(ctx, meta.Sequence.Stream, m); err != nil {
-			return e, err
-		}
+		seq = meta.Sequence.Stream
 	}
-	return e, batch.Error()
+	return seq, m, batch.Error()
 }
 
 // leadersConsumer creates a consumer on the server that leads the stream. A
