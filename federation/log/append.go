@@ -148,8 +148,12 @@ func (l *Log) last(ctx context.Context, key string) (seq uint64, m jetstream.Msg
 	config := consumerOf([]string{key})
 	config.DeliverPolicy = jetstream.DeliverLastPolicy
 	consumer, err := l.leadersConsumer(ctx, config)
-	if err != nil || consumer.CachedInfo().NumPending == 0 {
+	if err != nil {
 		return 0, nil, err
+	}
+	defer l.discard(consumer)
+	if consumer.CachedInfo().NumPending == 0 {
+		return 0, nil, nil
 	}
 	batch, err := consumer.Fetch(1, jetstream.FetchContext(ctx))
 	if err != nil {
@@ -163,22 +167,4 @@ func (l *Log) last(ctx context.Context, key string) (seq uint64, m jetstream.Msg
 		seq = meta.Sequence.Stream
 	}
 	return seq, m, batch.Error()
-}
-
-// leadersConsumer creates a consumer on the server that leads the stream. A
-// cluster makes it anywhere, and there the newest messages may be missing.
-func (l *Log) leadersConsumer(ctx context.Context, config jetstream.ConsumerConfig) (jetstream.Consumer, error) {
-	for {
-		info, err := l.info(ctx)
-		if err != nil {
-			return nil, err
-		}
-		consumer, err := l.stream.CreateConsumer(ctx, config)
-		if err != nil {
-			return nil, err
-		}
-		if at := consumer.CachedInfo().Cluster; at == nil || at.Leader == info.Cluster.Leader {
-			return consumer, nil
-		}
-	}
 }
