@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -118,31 +119,85 @@ func TestFlippedByteInSmallLog(t *testing.T) {
 	}
 }
 
-// A box of three whose disk lost something takes its copy anew, and can lead with it.
+// keepWriting appends messages, each with its own sequence as payload, until the returned
+// function is called. That returns the last one that was acknowledged.
+func keepWriting(t *testing.T, l *Log, last uint64) (stop func() uint64) {
+	ctx, end := limit(t), make(chan struct{})
+	var writing sync.WaitGroup
+	writing.Go(func() {
+		pace := time.NewTicker(20 * time.Millisecond)
+		defer pace.Stop()
+		for ctx.Err() == nil {
+			<-pace.C
+			seq, err := l.Append(ctx, last, messagesOf(fmt.Sprint("close ", last+1))...)
+			if err != nil { // in doubt: the same call finds out
+				continue
+			}
+			last = seq
+			select {
+			case <-end:
+				return
+			default:
+			}
+		}
+	})
+	stop = sync.OnceValue(func() uint64 { close(end); writing.Wait(); return last })
+	t.Cleanup(func() { stop() })
+	return stop
+}
+
+// wantWhole reads up to a message, and fails at a gap.
+func wantWhole(t *testing.T, r *reader, last uint64) {
+	t.Helper()
+	defer r.endFetch()
+	for ctx, seq := limit(t), r.next; seq <= last; seq++ {
+		if e, err := r.read(ctx); e.Seq != seq || err != nil {
+			t.Fatalf("got message %d, %v, want %d", e.Seq, err, seq)
+		}
+	}
+}
+
+// A box of three whose disk lost something costs no reader a message. It takes its copy anew
+// while another box writes, and can lead with it.
 func TestClusterMendsDamage(t *testing.T) {
 	b := newBoxes(t)
 	logs := b.openAll()
 	l, cfg := logs[1], logs[1].cfg
-	written := uint64(fill(t, logs[0], 20))
-	whole := func() bool {
+	filled := uint64(fill(t, logs[0], 20))
+	has := func(l *Log, last uint64) bool {
 		here, err := l.here()
-		return err == nil && here.Msgs == written && here.LastSeq == written && l.Lost() == 0
+		return err == nil && here.Msgs >= last && here.Msgs == here.LastSeq && l.Lost() == 0
 	}
 	// The leader calls a copy current that still lags, and damage at its end is no loss.
-	eventually(t, "a whole copy", whole)
+	eventually(t, "a whole copy", func() bool { return has(l, filled) })
 	l.Close()
 	flip(t, cfg.store(), "1.blk")
 	crashed(t, cfg.store()) // with its index the server reads no file that nobody asks for
 
-	said := new(peer.Said)
-	l, err := openWith(limit(t), cfg, Deps{Logger: slog.New(slog.NewTextHandler(said, nil))}, patience{heal: time.Second, again: time.Second})
+	l, err := openWith(limit(t), cfg, quiet(), patience{heal: time.Hour}) // it does not mend yet
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(l.Close)
-	eventually(t, "a loss", func() bool { return strings.Contains(said.String(), "the log has lost messages") })
-	written = addLarge(t, logs[0], written) // while it is mended
-	eventually(t, "a whole copy again", whole)
+	eventually(t, "a loss", func() bool { return l.Lost() > 0 })
+	r := &reader{log: logs[0], next: 1}
+	eventually(t, "a consumer on the damaged copy", func() bool { // the cluster chooses by chance
+		return r.attach(limit(t)) == nil && r.consumer.CachedInfo().Cluster.Leader == b.cluster[1]
+	})
+	wantWhole(t, r, filled)
+
+	said, stop := new(peer.Said), keepWriting(t, logs[0], filled)
+	l.Close()
+	if l, err = openWith(limit(t), cfg, Deps{Logger: slog.New(slog.NewTextHandler(said, nil))}, patience{heal: time.Second, again: time.Second}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(l.Close)
+	eventually(t, "a repair", func() bool { return strings.Contains(said.String(), "takes its copy of the log anew") })
+	eventually(t, "a whole copy again", func() bool { return has(l, filled+1) })
+	written := stop()
+	eventually(t, "all that was acknowledged in every copy", func() bool {
+		return has(logs[0], written) && has(l, written) && has(logs[2], written)
+	})
 	b.complete(l)
 	logs[0].Close() // of the others one is left: whichever leads, this copy counts
 	eventually(t, "this box leads", func() bool {
@@ -158,6 +213,9 @@ func TestClusterMendsDamage(t *testing.T) {
 	})
 	got := all(t, l, 1)
 	if n := uint64(len(got)); n != written || got[n-1].Seq != written {
-		t.Errorf("got %d messages, want all %d", n, written)
+		t.Fatalf("got %d messages, want all %d", n, written)
+	}
+	for _, e := range got[filled:] {
+		want(t, "payload", string(e.Payload), fmt.Sprint(e.Seq))
 	}
 }

@@ -68,6 +68,7 @@ type reader struct {
 	cancel    context.CancelFunc // ends batch
 	fruitful  bool               // batch had a message
 	stalled   bool               // a copy did not have the next message: the leader's is read
+	lacking   []string           // servers whose copies do not have the next message: the others' are read
 	pause     time.Duration      // before the next attach
 }
 
@@ -83,6 +84,8 @@ func (r *reader) read(ctx context.Context) (wire.Entry, error) {
 		case m, ok := <-r.batch.Messages():
 			if !ok {
 				r.fetched(ctx)
+			} else if r.detour(ctx, m) {
+				continue
 			} else if seq := r.accept(m); seq != 0 {
 				e, err := r.log.join(ctx, seq, m)
 				if err == nil {
@@ -152,7 +155,10 @@ func (r *reader) attach(ctx context.Context) error {
 	config := consumerOf(r.keys)
 	config.DeliverPolicy, config.OptStartSeq = jetstream.DeliverByStartSequencePolicy, r.next
 	create := r.log.stream.CreateConsumer
-	if r.stalled {
+	switch {
+	case len(r.lacking) > 0:
+		create = r.untriedConsumer
+	case r.stalled || len(r.keys) > 0: // with keys a gap does not show; a damaged box gives up the lead
 		create = r.log.leadersConsumer
 	}
 	r.consumer, err = create(ctx, config)
@@ -181,7 +187,9 @@ func (r *reader) fetched(ctx context.Context) {
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
 		r.drop(err)
 	} else if !r.fruitful && r.behindLeader(ctx) {
-		r.stalled = true
+		if r.stalled = true; len(r.lacking) > 0 {
+			r.lacks()
+		}
 		r.drop(errors.New("the leader has messages that this copy does not deliver"))
 	}
 }
@@ -216,7 +224,7 @@ func (r *reader) accept(m jetstream.Msg) (seq uint64) {
 		r.log.gaps.add(r.next, meta.Sequence.Stream)
 	}
 	r.next = meta.Sequence.Stream + 1
-	r.pause, r.fruitful = 0, true
+	r.pause, r.fruitful, r.lacking = 0, true, nil
 	return meta.Sequence.Stream
 }
 
