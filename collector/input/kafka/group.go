@@ -3,6 +3,10 @@ package kafka
 import (
 	"context"
 	"errors"
+	"io"
+	"net"
+	"syscall"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -66,5 +70,15 @@ func (l logger) Log(_ kgo.LogLevel, message string, keyvals ...any) {
 			l.c.log("kafka: "+message, err)
 			return
 		}
+	}
+}
+
+var _ kgo.HookBrokerConnect = logger{}
+
+// OnBrokerConnect logs a broker that hangs up during the handshake, as some do on a wrong login.
+// The client takes that for an outage, and says nothing until it has tried for 30 s.
+func (l logger) OnBrokerConnect(_ kgo.BrokerMetadata, _ time.Duration, conn net.Conn, err error) {
+	if conn != nil && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)) {
+		l.c.log("kafka hangs up during the login, trying again: check kafka.sasl and kafka.tls", err)
 	}
 }

@@ -95,7 +95,7 @@ func Open(cfg Config, log *slog.Logger) (*Consumer, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.way = append(way, kgo.WithLogger(logger{c}))
+	c.way = append(way, kgo.WithLogger(logger{c}), kgo.WithHooks(logger{c}))
 	c.member = slices.Concat(c.way, cfg.membership(), []kgo.Opt{
 		kgo.OnPartitionsAssigned(c.assign), kgo.OnPartitionsRevoked(c.revoke), kgo.OnPartitionsLost(c.lose),
 		kgo.AutoCommitCallback(c.autoCommitted)})
