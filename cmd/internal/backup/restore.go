@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -75,19 +77,43 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r p
 	if err != nil {
 		return nil, fmt.Errorf("state directory %s: %w", m.Dir, err)
 	}
-	s := restore{Restored{Manifest: manifest}, m, root, in}
+	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: in}
 	interrupted := CheckFinished(m.Dir) != nil // then the state may be half of each, and must not start
 	if err := s.stage(ctx); err != nil {
-		if !interrupted {
-			err = errors.Join(err, root.RemoveAll(stagingName))
-		}
-		return nil, err
+		return nil, s.abandon(err, interrupted)
 	}
 	if err := s.swap(old, r.Time); err != nil {
 		return nil, err
 	}
-	s.finishKeys(r)
-	return &s.Restored, nil
+	if err := s.finishKeys(r); err != nil {
+		return nil, err
+	}
+	return &s.Restored, errors.Join(root.RemoveAll(stagingName), s.settle("."))
+}
+
+// abandon frees the space of a staging that failed with err. The directory itself stays unless
+// the state from before is whole.
+func (s *restore) abandon(err error, interrupted bool) error {
+	if s.imported {
+		err = fmt.Errorf("%w; the server at log.url has a part of the log: remove its streams before the next restore", err)
+	}
+	if s.imported || interrupted {
+		return errors.Join(err, s.emptyStaging())
+	}
+	return errors.Join(err, s.root.RemoveAll(stagingName))
+}
+
+// emptyStaging returns when an empty staging directory is on disk. One that is there is never
+// removed on the way: it keeps appliances from starting.
+func (s *restore) emptyStaging() error {
+	if err := s.root.MkdirAll(stagingName, 0o700); err != nil {
+		return err
+	}
+	entries, err := fs.ReadDir(s.root.FS(), stagingName)
+	for _, e := range entries {
+		err = errors.Join(err, s.root.RemoveAll(path.Join(stagingName, e.Name())))
+	}
+	return errors.Join(err, s.settle("."))
 }
 
 // claim keeps appliances and other restores out of a state directory.
@@ -124,8 +150,9 @@ func stateIn(root *os.Root, dir string) (names []string, err error) {
 type restore struct {
 	Restored
 	Machine
-	root *os.Root
-	in   io.ReadSeeker
+	root     *os.Root
+	in       io.ReadSeeker
+	imported bool // a server elsewhere has been written to
 }
 
 // each passes the members of the archive to use.
@@ -139,7 +166,7 @@ func (s *restore) each(ctx context.Context, use func(name string, content io.Rea
 
 // stage makes the new state in the staging directory, and returns when it is on disk.
 func (s *restore) stage(ctx context.Context) error {
-	if err := errors.Join(s.root.RemoveAll(stagingName), s.root.Mkdir(stagingName, 0o700)); err != nil {
+	if err := s.emptyStaging(); err != nil {
 		return err
 	}
 	err := s.each(ctx, func(name string, content io.Reader) error {
@@ -199,7 +226,10 @@ func (s *restore) importLog(ctx context.Context) (err error) {
 		return err
 	}
 	defer l.Close()
-	if err := l.Import(ctx, *s.Manifest.Log, func(yield func(wire.Entry, error) bool) { s.messages(ctx, yield) }); err != nil {
+	if err := l.Import(ctx, *s.Manifest.Log, func(yield func(wire.Entry, error) bool) {
+		s.imported = cfg.URL != ""
+		s.messages(ctx, yield)
+	}); err != nil {
 		return err
 	}
 	return s.each(ctx, func(name string, content io.Reader) error {
@@ -253,10 +283,7 @@ func (s *restore) swap(old []string, now time.Time) error {
 			return err
 		}
 	}
-	if err := s.move(staged, stagingName, "."); err != nil {
-		return err
-	}
-	return errors.Join(s.root.RemoveAll(stagingName), s.settle("."))
+	return s.move(staged, stagingName, ".")
 }
 
 func (s *restore) move(names []string, from, to string) error {
@@ -268,25 +295,31 @@ func (s *restore) move(names []string, from, to string) error {
 	return s.settle(to)
 }
 
+// errThere occurs when the place of a key holder's file has another one.
+var errThere = errors.New("is there already; keep it if it is the same or newer")
+
 // finishKeys brings the keys to where the configuration has them, and notes the restore in the
-// audit file. The state is whole by now, so what goes wrong is a warning.
-func (s *restore) finishKeys(r pseudonym.Request) {
+// audit file. Other files in that place and a missing audit line are warnings.
+func (s *restore) finishKeys(r pseudonym.Request) error {
 	if s.Files[keysName] == "" {
-		return
+		return nil
 	}
-	if err := s.placeKeys(); err != nil {
+	if err := s.placeKeys(); errors.Is(err, errThere) {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("keys and audit file of the backup are in %s, not beside %s: %v", s.Dir, s.Keys, err))
-		return
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("move keys and audit file to %s: %w", s.Keys, err)
 	}
 	if err := pseudonym.Note(s.audit(), r, "restored the backup of "+s.Time.Format(time.RFC3339)); err != nil {
 		s.Warnings = append(s.Warnings, "the restore left no audit line: "+err.Error())
 	}
+	return nil
 }
 
 // placeKeys moves the key file and the audit chain out of the state directory, if the
 // configuration has them elsewhere. It overwrites nothing.
 func (s *restore) placeKeys() error {
-	places := map[string]string{}
+	places, placed := map[string]string{}, []string(nil)
 	for name := range s.Files {
 		to := filepath.Join(filepath.Dir(s.Keys), name)
 		if name == keysName {
@@ -295,10 +328,19 @@ func (s *restore) placeKeys() error {
 		if !isKeyHolders(name) || sameFile(to, filepath.Join(s.Dir, name)) {
 			continue
 		}
+		if hasSum(to, s.Files[name]) { // as after an interrupted restore
+			placed = append(placed, name)
+			continue
+		}
 		if _, err := os.Lstat(to); err == nil {
-			return fmt.Errorf("%s is there already; keep it if it is the same or newer", to)
+			return fmt.Errorf("%s %w", to, errThere)
 		}
 		places[name] = to
+	}
+	for _, name := range placed {
+		if err := s.root.Remove(name); err != nil {
+			return err
+		}
 	}
 	for name, to := range places {
 		content, err := s.root.ReadFile(name)
@@ -317,4 +359,19 @@ func (s *restore) placeKeys() error {
 		}
 	}
 	return nil
+}
+
+// hasSum reports whether there is a regular file at path with a SHA-256.
+func hasSum(path, want string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	sum := sha256.New()
+	_, err = io.Copy(sum, f)
+	return err == nil && hex.EncodeToString(sum.Sum(nil)) == want
 }
