@@ -3,9 +3,11 @@ package grafana_test
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -95,6 +97,28 @@ func (d *day) checkMails() {
 	got = post.await(d.t, func(r received) bool { return slices.Contains(r.subjects[3:], strange) })
 	if slices.Contains(got.subjects[3:], botnet) {
 		d.t.Errorf("the judged case is mailed again: %q", got.subjects)
+	}
+	d.checkTroubleMails(post, am)
+}
+
+// checkTroubleMails shows a silent exporter and an appliance that is down to another Prometheus,
+// whose rules do not wait: checkAlerts has seen to that. Other mails may come meanwhile.
+func (d *day) checkTroubleMails(post *post, am string) {
+	rules := filepath.Join(d.t.TempDir(), "alerts.yml")
+	if err := os.WriteFile(rules, []byte(regexp.MustCompile(`(?m)^ +for: \w+\n`).ReplaceAllString(d.rules, "")), 0o600); err != nil {
+		d.t.Fatal(err)
+	}
+	var minute atomic.Int64
+	minute.Store(int64(d.at.unjudged))
+	broken := httptest.NewServer(http.NotFoundHandler())
+	d.t.Cleanup(broken.Close)
+	up, down := d.serve(&minute), broken.Listener.Addr().String()
+	runPrometheus(d.t, map[string]string{"15s": "1s", "alerts.yml": rules, "# alerting:": "alerting:", "127.0.0.1:9093": am, "127.0.0.1:8470": up + ", " + down})
+	for _, subject := range []string{
+		"FlowHound at " + down + " does not answer.",
+		"Exporter edge has sent nothing to " + up + " for a quarter of an hour.",
+	} {
+		post.await(d.t, func(r received) bool { return slices.Contains(r.subjects, subject) })
 	}
 }
 
