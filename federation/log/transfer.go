@@ -98,7 +98,9 @@ func (l *Log) Import(ctx context.Context, x Extent, entries iter.Seq2[wire.Entry
 	}
 	for e, err := range entries {
 		if err == nil && e.Seq >= x.First {
-			err = w.write(ctx, e, e.Seq == x.Last)
+			if err = w.write(ctx, e, e.Seq == x.Last); err != nil {
+				err = l.explain(err)
+			}
 		}
 		if err != nil {
 			return fmt.Errorf("log: import message %d: %w", w.at+1, err)
