@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -29,7 +30,9 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 	v := verdictRequest{Verdict: wire.Verdict{Case: number}}
 	decoder := json.NewDecoder(r.Body)
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&v); err != nil {
+	if err := decoder.Decode(&v); errors.As(err, new(*http.MaxBytesError)) {
+		return err
+	} else if err != nil {
 		return &apiError{http.StatusBadRequest, `body: want {"is": "harmless", "reason": "…"}: ` + err.Error()}
 	}
 	v.Family = strings.ToLower(v.Family) // as phones begin a word with a capital
