@@ -61,7 +61,11 @@ func (s *scanner) weigh(n network, hosts []graph.Vertex) Group {
 			part.add(&n, x)
 		}
 		for _, x := range hosts[lo:hi] {
-			part.ends += in.among(n.Of(x))
+			for _, p := range n.Of(x) {
+				if p.Vertex() < x && in.has(p.Vertex()) {
+					part.link(p)
+				}
+			}
 		}
 		parts[lo/step] = part
 	})

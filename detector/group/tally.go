@@ -41,6 +41,12 @@ func newTallies(hosts, workers int, layers func(x graph.Vertex) uint8) tallies {
 // of returns the tallies of a host, by layer. Some may be 0.
 func (t *tallies) of(x graph.Vertex) []tally { return t.list[t.first[x]:t.first[x+1]] }
 
+// closed reports whether a host has no peer in the layer Open.
+func (t *tallies) closed(x graph.Vertex) bool {
+	list := t.of(x)
+	return len(list) == 0 || list[0].layer != graph.Open || list[0].all == 0
+}
+
 // set sets the tallies of a host.
 func (t *tallies) set(x graph.Vertex, p *peers) {
 	list := t.of(x)
