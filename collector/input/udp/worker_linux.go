@@ -21,8 +21,9 @@ const rounds = 8
 
 // Worker receives from its own socket of each address.
 type Worker struct {
-	sockets []*socket
-	polls   []unix.PollFd // of the event, then of the sockets
+	sockets  []*socket
+	polls    []unix.PollFd // of the event, then of the sockets
+	interval time.Duration // between two reads, at least; see intervalFor
 
 	running  sync.Mutex // held by Receive
 	stopping atomic.Bool
@@ -67,6 +68,7 @@ func newWorker(i int, sockets []*socket) (*Worker, error) {
 	}
 	w := &Worker{
 		event:    event,
+		interval: time.Millisecond,
 		polls:    []unix.PollFd{{Fd: int32(event), Events: unix.POLLIN}},
 		headers:  make([]mmsghdr, BatchSize),
 		iovecs:   make([]unix.Iovec, BatchSize),
@@ -78,6 +80,7 @@ func newWorker(i int, sockets []*socket) (*Worker, error) {
 	for _, k := range sockets {
 		if k.worker == i {
 			w.sockets = append(w.sockets, k)
+			w.interval = min(w.interval, intervalFor(k.buffer))
 			w.polls = append(w.polls, unix.PollFd{Fd: int32(k.fd), Events: unix.POLLIN})
 		}
 	}
@@ -107,6 +110,7 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	defer context.AfterFunc(ctx, w.wake)()
+	var due time.Time // of the next read
 	for !w.stopping.Load() {
 		_, err := unix.Poll(w.polls, int(time.Second/time.Millisecond))
 		if errors.Is(err, unix.EINTR) {
@@ -122,16 +126,38 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 			// What woke us may be the end of an earlier call's context.
 			w.calm()
 		}
+		if wait := time.Until(due); wait > 0 {
+			// Not time.Sleep, which would wake a second thread to wake this one.
+			_ = unix.Nanosleep(new(unix.NsecToTimespec(int64(wait))), nil) // a signal only ends it early
+		}
+		due = time.Now().Add(w.interval)
 		for i, k := range w.sockets {
 			if w.polls[i+1].Revents == 0 {
 				continue
 			}
-			if err := w.drain(k, handle); err != nil {
+			emptied, err := w.drain(k, handle)
+			if err != nil {
 				return err
+			}
+			if !emptied {
+				due = time.Time{}
 			}
 		}
 	}
 	return nil
+}
+
+// intervalFor returns how long datagrams may gather in a buffer between two reads. A wake-up costs
+// more than decoding a datagram, so a worker that keeps up should not wake for each. It is a
+// millisecond at most, and none if 10 Gbit/s would fill a quarter of the buffer sooner than a timer
+// can tell.
+func intervalFor(buffer int) time.Duration {
+	const bytesPerMicrosecond, timerSlack = 1250, 100 * time.Microsecond
+	d := time.Duration(buffer/4/bytesPerMicrosecond) * time.Microsecond
+	if d < timerSlack {
+		return 0
+	}
+	return min(d, time.Millisecond)
 }
 
 // wake makes Receive look whether it is to end.
@@ -165,18 +191,18 @@ func (w *Worker) stop() {
 
 // drain reads what waits in a socket: until a batch is not full, as then the
 // queue was empty.
-func (w *Worker) drain(k *socket, handle func([]Packet)) error {
+func (w *Worker) drain(k *socket, handle func([]Packet)) (emptied bool, err error) {
 	for range rounds {
 		n, err := w.receive(k)
 		if err != nil {
-			return err
+			return false, err
 		}
 		w.give(handle)
 		if n < BatchSize {
-			break
+			return true, nil
 		}
 	}
-	return nil
+	return false, nil
 }
 
 // empty reads what waits in the sockets that end with this process. A sender
