@@ -1,6 +1,7 @@
 package contact
 
 import (
+	"encoding/binary"
 	"math/bits"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -117,6 +118,28 @@ func (t *table[K]) has(p *pending[K], slice flow.Slice) bool {
 		}
 	}
 	return false
+}
+
+// drain calls f with each used slot, in their order, and frees it. As in add, the slots of a pass are
+// asked for before the first of them is read.
+func (t *table[K]) drain(f func(*slot[K])) {
+	const lowBits = 0x0101010101010101 // each tag has its lowest bit set
+	var used [wide + 8]uint32
+	for i := 0; t.used > 0; {
+		n := 0
+		for ; n < min(wide, t.used); i += 8 {
+			for set := binary.LittleEndian.Uint64(t.tags[i:]) & lowBits; set != 0; set &= set - 1 {
+				used[n] = uint32(i + bits.TrailingZeros64(set)/8)
+				prefetch.Value(&t.slots[used[n]])
+				n++
+			}
+		}
+		for _, at := range used[:n] {
+			f(&t.slots[at])
+			t.slots[at], t.tags[at] = slot[K]{}, 0
+		}
+		t.used -= n
+	}
 }
 
 // room reports whether n more contacts fit.

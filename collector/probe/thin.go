@@ -1,6 +1,9 @@
 package probe
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/huge"
+)
 
 // attempt is what became of a connection that a customer opened.
 type attempt uint8
@@ -58,7 +61,7 @@ type target struct {
 
 func (t *thinner) prepare() {
 	if t.budgets == nil {
-		t.budgets, t.targets = make([]budget, 1<<budgetBits), make([]target, 1<<targetBits)
+		t.budgets, t.targets = huge.Make[budget](1<<budgetBits), huge.Make[target](1<<targetBits)
 	}
 }
 
