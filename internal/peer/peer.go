@@ -3,8 +3,6 @@
 package peer
 
 import (
-	"net"
-	"net/netip"
 	"os"
 	"os/exec"
 	"testing"
@@ -31,24 +29,11 @@ func Missing(t testing.TB, why string) {
 	t.Skip(why)
 }
 
-// FreeTCP returns a TCP address on loopback that nobody uses, as host:port.
-func FreeTCP(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+// Size returns full, or short under -short. The race detector slows computation tenfold and
+// finds no more in a large input, so make race takes the short one and make test the full one.
+func Size[T any](full, short T) T {
+	if testing.Short() {
+		return short
 	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
-// FreeUDP returns a UDP address on loopback that nobody uses.
-func FreeUDP(t testing.TB) netip.AddrPort {
-	t.Helper()
-	c, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	return netip.MustParseAddrPort(c.LocalAddr().String())
+	return full
 }
