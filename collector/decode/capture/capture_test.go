@@ -11,7 +11,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -384,43 +385,44 @@ func TestOracleTshark(t *testing.T) {
 		"netflow9_test_h3c":       "tshark 4.0 reads one record of 16 that goflow2 reads",
 		"ipfix_test_ixia":         "tshark 4.0 reads none of three that goflow2 reads",
 	}
-	compared := 0
-	for _, w := range index(t) {
-		if skip[w.group] != "" || w.flows+w.counters+w.others > 0 || w.source == "tcpdump" {
-			continue
-		}
-		var datagrams [][]byte
+	// tshark takes long to start, so it reads all groups at once. Each has an exporter of its
+	// own, which keeps their templates apart.
+	groups := slices.DeleteFunc(index(t), func(w want) bool {
+		return skip[w.group] != "" || w.flows+w.counters+w.others > 0 || w.source == "tcpdump"
+	})
+	var datagrams [][]byte
+	var groupOf []int // by datagram
+	for i, w := range groups {
 		for _, file := range w.files {
 			messages, err := capture.Messages(file)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, m := range messages {
-				datagrams = append(datagrams, ipUDP(m))
+				d := ipUDP(m)
+				be.PutUint32(d[12:], 198<<24|18<<16|uint32(i))
+				datagrams, groupOf = append(datagrams, d), append(groupOf, i)
 			}
-		}
-		path := write(t, map[string][]byte{"f.pcap": pcap(binary.LittleEndian, 0xa1b2c3d4, 1, datagrams...)}, "f.pcap")[0]
-		out, err := exec.Command(tshark, "-r", path, "-V").Output()
-		if err != nil {
-			t.Fatalf("%s: tshark: %v", w.group, err)
-		}
-		got := uint64(0)
-		for line := range strings.Lines(string(out)) {
-			line = strings.TrimSpace(line)
-			if _, n, ok := strings.Cut(line, "Flow "); ok && strings.HasPrefix(line, "Flow ") || strings.HasPrefix(line, "pdu ") {
-				if strings.HasPrefix(line, "pdu ") {
-					n = strings.TrimPrefix(line, "pdu ")
-				}
-				n, _, _ = strings.Cut(n, "/")
-				if _, err := strconv.Atoi(strings.TrimSpace(n)); err == nil {
-					got++
-				}
-			}
-		}
-		compared++
-		if got != w.records+w.options {
-			t.Errorf("%s: tshark sees %d records, INDEX.md %d", w.group, got, w.records+w.options)
 		}
 	}
-	t.Logf("compared %d groups", compared)
+	path := write(t, map[string][]byte{"f.pcap": pcap(binary.LittleEndian, 0xa1b2c3d4, 1, datagrams...)}, "f.pcap")[0]
+	out, err := exec.Command(tshark, "-n", "-r", path, "-V").Output()
+	if err != nil {
+		t.Fatalf("tshark: %v", err)
+	}
+	frames := regexp.MustCompile(`(?m)^Frame \d+:`).Split(string(out), -1)[1:]
+	if len(frames) != len(datagrams) {
+		t.Fatalf("tshark shows %d frames, want %d", len(frames), len(datagrams))
+	}
+	record := regexp.MustCompile(`(?m)^ *(Flow|pdu) \d+(/.*)?$`)
+	got := make([]uint64, len(groups))
+	for i, frame := range frames {
+		got[groupOf[i]] += uint64(len(record.FindAllString(frame, -1)))
+	}
+	for i, w := range groups {
+		if got[i] != w.records+w.options {
+			t.Errorf("%s: tshark sees %d records, INDEX.md %d", w.group, got[i], w.records+w.options)
+		}
+	}
+	t.Logf("compared %d groups", len(groups))
 }
