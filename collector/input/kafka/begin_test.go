@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -170,8 +171,20 @@ func TestBrokerLostCommittedMessages(t *testing.T) {
 	lost.offsets[0] = kgo.EpochOffset{Epoch: lost.offsets[0].Epoch, Offset: 1000}
 	r.Commit(lost)
 	r.end()
+	// The fake has no new epoch for what is written after a loss, so the consumer must notice it before.
+	var rewound atomic.Bool
+	b.ControlKey(kmsg.Fetch.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		for _, topic := range request.(*kmsg.FetchRequest).Topics {
+			for _, p := range topic.Partitions {
+				if p.Partition == 0 && p.FetchOffset == 100 {
+					rewound.Store(true)
+				}
+			}
+		}
+		return nil, nil, false // the broker answers as ever
+	})
 	r = start(t, b.byDefault())
-	time.Sleep(time.Second) // the fake has no new epoch for what is written after a loss
+	r.eventually("a fetch from the end", rewound.Load)
 	b.sendTo(10, 0)
 	r.all(101, 110)
 	if n, _ := r.count(1, 100); n != 0 {

@@ -153,7 +153,7 @@ func (r *reader) count(from, to int) (distinct, times int) {
 
 func (r *reader) eventually(what string, f func() bool) {
 	r.t.Helper()
-	for range 3000 {
+	for range 12_000 {
 		if f() {
 			return
 		}

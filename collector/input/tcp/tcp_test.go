@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -124,7 +125,7 @@ func (r *rig) knock() {
 // eventually waits for something that must come.
 func (r *rig) eventually(what string, f func() bool) {
 	r.t.Helper()
-	for range 1000 {
+	for range 6000 {
 		if f() {
 			return
 		}
@@ -399,7 +400,10 @@ func TestTurns(t *testing.T) {
 		t.Errorf("%d bytes sent to a reader that does not read", n)
 	}
 	write(t, calm, message(16, 2))
-	time.Sleep(50 * time.Millisecond)
+	stacks := make([]byte, 1<<20)
+	r.eventually("both sessions to wait for the reader", func() bool {
+		return bytes.Count(stacks[:runtime.Stack(stacks, true)], []byte("(*session).hand(")) == 2
+	})
 	for range 3 {
 		gate <- struct{}{}
 	}

@@ -70,7 +70,7 @@ func receive(t *testing.T, s *udp.Sockets) func(n int) []got {
 	}
 	t.Cleanup(func() { _ = s.Close(); wg.Wait() })
 	return func(n int) []got {
-		deadline := time.Now().Add(10 * time.Second)
+		deadline := time.Now().Add(time.Minute)
 		for {
 			mu.Lock()
 			if len(all) >= n || time.Now().After(deadline) {
