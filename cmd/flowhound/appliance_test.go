@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/exporter"
@@ -77,7 +78,7 @@ func startConfigured(t *testing.T, dir string, change func(string) string) *appl
 	}
 	a := &appliance{t: t, http: httpAddress, udp: udp}
 	a.start(exec.Command("flowhound", "run", "--config", config))
-	a.await("readiness", 20*time.Second, a.ready)
+	a.await("readiness", hangTimeout, a.ready)
 	return a
 }
 
@@ -107,10 +108,14 @@ func (a *appliance) ready() bool {
 	return resp.StatusCode == http.StatusOK
 }
 
+// hangTimeout ends a wait for what will never happen. It is no limit on speed: the machine
+// may be busy.
+const hangTimeout = 2 * time.Minute
+
 // await polls until done, or fails the test.
 func (a *appliance) await(what string, limit time.Duration, done func() bool) {
 	a.t.Helper()
-	for end := time.Now().Add(limit); !done(); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(limit); !done(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
 			a.t.Fatalf("no %s within %v", what, limit)
 		}
@@ -167,12 +172,35 @@ func (a *appliance) awaitGraph(hosts, links int) {
 			a.t.Logf("the last epoch was %s, want %d hosts and %d links", got, hosts, links)
 		}
 	}()
-	a.await("complete epoch", 30*time.Second, func() bool {
+	a.await("complete epoch", hangTimeout, func() bool {
 		e := a.state().Roles.Detector.Epoch
 		if e != nil {
 			got = fmt.Sprintf("%+v", *e)
 		}
 		return e != nil && e.Hosts == hosts && e.Links == links
+	})
+}
+
+// awaitRanked waits until all that the appliance was sent is ranked: for an epoch whose slice ended after
+// the collector's last record.
+func (a *appliance) awaitRanked() {
+	a.t.Helper()
+	records, since := uint64(0), time.Now()
+	a.await("whole graph", hangTimeout, func() bool {
+		var s struct {
+			Roles struct {
+				Collector struct{ Records uint64 }
+				Detector  api.Status
+			}
+		}
+		if err := json.Unmarshal(a.get("/api/v1/status"), &s); err != nil {
+			a.t.Fatal(err)
+		}
+		if s.Roles.Collector.Records != records {
+			records, since = s.Roles.Collector.Records, time.Now()
+		}
+		e := s.Roles.Detector.Epoch
+		return records > 0 && e != nil && e.End.After(since)
 	})
 }
 

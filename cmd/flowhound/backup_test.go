@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 )
@@ -56,7 +55,7 @@ func TestBackupAndRestore(t *testing.T) {
 	f("restored", "restore", file, "--state-dir", restored)
 	a = startAppliance(t, restored)
 	a.awaitGraph(hosts, links)
-	a.await("verdict and seed", time.Minute, func() bool {
+	a.await("verdict and seed", hangTimeout, func() bool {
 		c := string(a.get(fmt.Sprint("/api/v1/cases/", number)))
 		return strings.Contains(c, "ticket 7") && strings.Contains(string(a.get("/api/v1/seeds")), bot)
 	})

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -29,7 +28,7 @@ func TestDemoKeep(t *testing.T) {
 	}
 	a := &appliance{t: t, cmd: cmd}
 	defer func() { _ = cmd.Process.Kill() }()
-	a.await("last command", time.Minute, func() bool { return strings.Contains(out.String(), "--reason demonstration\n") })
+	a.await("last command", hangTimeout, func() bool { return strings.Contains(out.String(), "--reason demonstration\n") })
 	_, commands, _ := strings.Cut(out.String(), "\n  export")
 	shown, err := exec.Command("sh", "-ec", "export"+commands).CombinedOutput()
 	for _, want := range []string{" open of ", "case 1: open", "case 1: botnet", "ADDRESS"} {

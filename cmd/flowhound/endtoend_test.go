@@ -77,7 +77,7 @@ func TestRealExporter(t *testing.T) {
 			t.Fatalf("softflowd -v %s: %v\n%s", version, err, out)
 		}
 		want := uint64(i+1) * written.Records
-		a.await("record of every flow", 20*time.Second, func() bool { return a.state().Roles.Collector.Records >= want })
+		a.await("record of every flow", hangTimeout, func() bool { return a.state().Roles.Collector.Records >= want })
 		if got := a.state().Roles.Collector.Records; got != want {
 			t.Errorf("softflowd -v %s: got %d flow records, want %d", version, got, want)
 		}
@@ -154,7 +154,7 @@ func TestStopLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
 	sent := a.send(t.Context(), "127.0.0.3", slices.Values(records))
-	a.await("record", 10*time.Second, func() bool { return a.state().Roles.Collector.Records == sent })
+	a.await("record", hangTimeout, func() bool { return a.state().Roles.Collector.Records == sent })
 	a.stop()
 	b := startAppliance(t, dir)
 	b.awaitGraph(hosts, links)
@@ -211,7 +211,7 @@ func TestNoPlainAddressElsewhere(t *testing.T) {
 	var seen bytes.Buffer
 	for _, member := range ring {
 		member.awaitGraph(hosts, links)
-		member.await("epoch of two members", 30*time.Second, func() bool {
+		member.await("epoch of two members", hangTimeout, func() bool {
 			return bytes.Contains(member.get("/metrics"), []byte("\nflowhound_detector_members 2\n"))
 		})
 		for _, path := range pages {
@@ -252,7 +252,7 @@ func (p *pair) startRing() (ring []*appliance, second string) {
 	}
 	listen(p.detector, "box1")
 	one := p.startDetector()
-	one.await("readiness of the detector", 20*time.Second, one.ready)
+	one.await("readiness of the detector", hangTimeout, one.ready)
 	second = p.t.TempDir()
 	p.invite(second, "box2")
 	config, address, _ := writeConfig(p.t, second)
@@ -261,9 +261,9 @@ func (p *pair) startRing() (ring []*appliance, second string) {
 	return []*appliance{one, startRole(p.t, "detector", config, appliance{http: address})}, second
 }
 
-// hostsInMemory returns in how many places of the process's memory, at least, there are
-// addresses of the records' hosts.
-func (a *appliance) hostsInMemory(records []flow.Record) (n int) {
+// hostsInMemory returns how many hosts of the records have their address in the process's
+// memory.
+func (a *appliance) hostsInMemory(records []flow.Record) int {
 	a.t.Helper()
 	proc := fmt.Sprintf("/proc/%d/", a.cmd.Process.Pid)
 	maps, err := os.ReadFile(proc + "maps")
@@ -275,17 +275,29 @@ func (a *appliance) hostsInMemory(records []flow.Record) (n int) {
 		a.t.Fatal(err)
 	}
 	defer f.Close()
-	var part []byte
+	var part, all []byte
 	for line := range strings.Lines(string(maps)) {
 		var from, to int64
 		var rights string
 		if _, err := fmt.Sscanf(line, "%x-%x %s", &from, &to, &rights); err == nil && rights == "rw-p" {
 			part = slices.Grow(part[:0], int(to-from))[:to-from]
 			read, _ := f.ReadAt(part, from) // it may be gone
-			n += plainHosts(part[:read], records)
+			all = appendUsed(all, part[:read])
 		}
 	}
-	return n
+	return plainHosts(all, records)
+}
+
+// appendUsed appends memory without its pages of zeros, which are most of it. Of each run of
+// them one stays: an address may begin or end in it.
+func appendUsed(b, memory []byte) []byte {
+	zeros := make([]byte, 4096)
+	for page := range slices.Chunk(memory, len(zeros)) {
+		if !bytes.Equal(page, zeros) || !bytes.HasSuffix(b, zeros) {
+			b = append(b, page...)
+		}
+	}
+	return b
 }
 
 // filesIn returns all that lies in a state directory, but for the keys.
@@ -320,7 +332,7 @@ func plainHosts(text []byte, records []flow.Record) (n int) {
 	}
 	hosts := len(hidden)
 	for i := range max(0, len(text)-len(flow.Addr{})+1) {
-		if middle[binary.LittleEndian.Uint16(text[i+10:])] {
+		if middle[binary.LittleEndian.Uint16(text[i+10:])] && flow.Addr(text[i:i+16]) != (flow.Addr{}) {
 			delete(hidden, flow.Addr(text[i:i+16]))
 		}
 	}

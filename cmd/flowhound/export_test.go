@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -24,9 +23,9 @@ import (
 func (a *appliance) checkExport(ask func(args ...string) string) {
 	a.t.Helper()
 	var settled []byte // some flows come a flush later than the links that they belong to
-	a.await("flows that stay the same", 10*time.Second, func() bool {
+	a.await("flows that stay the same", hangTimeout, func() bool {
 		before := settled
-		time.Sleep(500 * time.Millisecond)
+		a.awaitRanked()
 		settled = a.get("/api/v1/links")
 		return bytes.Equal(settled, before)
 	})

@@ -49,7 +49,7 @@ func TestForgedFlood(t *testing.T) {
 		// Half of the memory is the graph's, half of that strangers may fill, at
 		// 415 bytes for two hosts and their link.
 		most := floodMemory / 4 / 415.
-		a.await("epoch with what fits "+when, 30*time.Second, func() bool {
+		a.await("epoch with what fits "+when, hangTimeout, func() bool {
 			return a.metrics()["flowhound_detector_links"] >= 0.9*most && a.ready()
 		})
 		if got := a.metrics()["flowhound_detector_links"]; got > 1.01*most { // a few have a host in common

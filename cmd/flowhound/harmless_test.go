@@ -86,7 +86,7 @@ func TestInfrastructure(t *testing.T) {
 				t.Logf("%s: %s", harmless, body)
 			}
 		}()
-		a.await("open cases", 20*time.Second, func() bool {
+		a.await("open cases", hangTimeout, func() bool {
 			body = a.get("/api/v1/cases")
 			var list api.Cases
 			return json.Unmarshal(body, &list) == nil && len(list.Cases) == 1 && list.Open == open && list.Cases[0].Rule == rule

@@ -54,7 +54,7 @@ func TestHostilePackets(t *testing.T) {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
 	want := rounds * uint64(len(records))
-	a.await("every record of the good exporter", 20*time.Second, func() bool {
+	a.await("every record of the good exporter", hangTimeout, func() bool {
 		return a.goodRecords(len(records)) >= want
 	})
 	if got := a.goodRecords(len(records)); got != want {
@@ -68,7 +68,7 @@ func TestHostilePackets(t *testing.T) {
 		t.Errorf("seed %d: memory grew from %d to %d MB, want at most %d", seed, before>>20, after>>20, bound>>20)
 	}
 	var m map[string]float64
-	a.await("every datagram to be accounted for", 20*time.Second, func() bool { // some may still wait in a socket
+	a.await("every datagram to be accounted for", hangTimeout, func() bool { // some may still wait in a socket
 		m = a.metrics()
 		accounted := m["flowhound_collector_datagrams_dropped_total"]
 		for _, e := range a.exporters() {

@@ -134,29 +134,6 @@ func (r *leagueRound) end(t *testing.T, mayFail ...int) {
 	}
 }
 
-// awaitEdge waits until all that the operator was sent is ranked: for an epoch whose slice ended after
-// the collector's last record.
-func (b *leagueBox) awaitEdge() {
-	b.t.Helper()
-	records, since := uint64(0), time.Now()
-	b.await("whole graph", time.Minute, func() bool {
-		var s struct {
-			Roles struct {
-				Collector struct{ Records uint64 }
-				Detector  api.Status
-			}
-		}
-		if err := json.Unmarshal(b.get("/api/v1/status"), &s); err != nil {
-			b.t.Fatal(err)
-		}
-		if s.Roles.Collector.Records != records {
-			records, since = s.Roles.Collector.Records, time.Now()
-		}
-		e := s.Roles.Detector.Epoch
-		return records > 0 && e != nil && e.End.After(since)
-	})
-}
-
 // Three operators and a searcher, each in a network of its own, find a botnet that none of them
 // sees alone, and it is a case like any other. Then one of them is killed, one is cut off, and one
 // invents links: the others find what they can, and accuse nobody wrongly.
@@ -164,6 +141,7 @@ func TestLeague(t *testing.T) {
 	if !namespace.Inside(t) {
 		return
 	}
+	t.Setenv("GOGC", "400") // saves seven processes CPU time; no check here is about memory
 	c, err := traffic.Background("isp", 100_000)
 	if err != nil {
 		t.Fatal(err)
@@ -234,9 +212,9 @@ func (b *leagueBox) checkVerdict(number string) {
 	b.t.Helper()
 	alarm := regexp.MustCompile(`case_alarm_hosts\{case="` + number + `",.*\} [1-9]`)
 	calls := func() bool { return alarm.Match(b.get("/metrics")) }
-	b.await("an alarm for case "+number, 30*time.Second, calls)
+	b.await("an alarm for case "+number, hangTimeout, calls)
 	b.run("judge", number, "botnet")
-	b.await("the end of the alarm", 30*time.Second, func() bool { return !calls() })
+	b.await("the end of the alarm", hangTimeout, func() bool { return !calls() })
 }
 
 // lie lets some harmless customers of one operator talk with hosts that nobody shares, and has another
@@ -270,8 +248,8 @@ func lie(honest, liar *leagueBox, n *traffic.Network, bots map[string]bool) (acc
 	}
 	honest.send(honest.t.Context(), "10.0.1.1", slices.Values(seen))
 	liar.send(liar.t.Context(), "10.0.3.1", slices.Values(invented))
-	liar.awaitEdge()
-	honest.awaitEdge()
+	liar.awaitRanked()
+	honest.awaitRanked()
 	return accused
 }
 
@@ -302,7 +280,7 @@ func (b *leagueBox) grouped() map[string]string {
 func (b *leagueBox) checkWord(accused map[string]bool, operator string) {
 	b.t.Helper()
 	drawn := map[string]int{}
-	b.await("a harmless customer in a case", time.Minute, func() bool {
+	b.await("a harmless customer in a case", hangTimeout, func() bool {
 		for a, number := range b.grouped() {
 			if accused[a] {
 				drawn[number]++
@@ -337,7 +315,7 @@ func (r *leagueRound) without(t *testing.T, name string) {
 func (b *leagueBox) checkCase(bots map[string]bool, says string, customers int) (number string) {
 	b.t.Helper()
 	var found api.ListedCase
-	b.await("a case with "+says, 30*time.Second, func() bool {
+	b.await("a case with "+says, hangTimeout, func() bool {
 		var all api.Cases
 		if err := json.Unmarshal([]byte(b.run("cases", "--output", "json")), &all); err != nil {
 			b.t.Fatal(err)
@@ -397,7 +375,7 @@ func leagueBoxes(t *testing.T, wires *namespace.Network, n *traffic.Network) (bo
 		}
 	}
 	for _, b := range boxes[:operators] {
-		b.awaitEdge()
+		b.awaitRanked()
 	}
 	for _, b := range boxes {
 		for _, other := range boxes {
@@ -411,7 +389,7 @@ func leagueBoxes(t *testing.T, wires *namespace.Network, n *traffic.Network) (bo
 
 // networks writes the file with an operator's networks.
 func (b *leagueBox) networks(n *traffic.Network, operator int) string {
-	var text string
+	var text []byte
 	for x := range uint32(n.Config.Hosts) {
 		if ownerOf(n, x) == operator {
 			a := n.Addr(x)
@@ -419,11 +397,11 @@ func (b *leagueBox) networks(n *traffic.Network, operator int) string {
 			if a.Is6() {
 				bits = 64
 			}
-			text += netip.PrefixFrom(a, bits).Masked().String() + "\n"
+			text = fmt.Appendln(text, netip.PrefixFrom(a, bits).Masked())
 		}
 	}
 	path := filepath.Join(b.dir, "networks.txt")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+	if err := os.WriteFile(path, text, 0o600); err != nil {
 		b.t.Fatal(err)
 	}
 	return path
@@ -440,7 +418,7 @@ func (b *leagueBox) start(i int) {
 		b.t.Fatal(err)
 	}
 	b.appliance.start(b.cmd("run", "--config", path))
-	b.await("readiness", 30*time.Second, func() bool { return b.cmd("cases").Run() == nil || strings.Contains(b.log.String(), "ready") })
+	b.await("readiness", hangTimeout, func() bool { return b.cmd("cases").Run() == nil || strings.Contains(b.log.String(), "ready") })
 }
 
 // A card that PowerShell or Notepad saved in UTF-16 is taken.

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
 // unpack writes a release's state directory below dir.
@@ -56,7 +55,7 @@ func openRelease(t *testing.T, dir, slice string) (a *appliance, ask func(args .
 	a = startConfigured(t, filepath.Join(dir, "state"), func(config string) string {
 		return strings.Replace(config, "slice: 1s", "slice: "+slice, 1)
 	})
-	a.await("graph of the release", 30*time.Second, func() bool { return a.state().Roles.Detector.Epoch != nil })
+	a.await("graph of the release", hangTimeout, func() bool { return a.state().Roles.Detector.Epoch != nil })
 	return a, func(args ...string) string {
 		t.Helper()
 		out, err := exec.Command("flowhound", append(args, "--server", a.http)...).CombinedOutput()

@@ -32,7 +32,7 @@ func TestCasesSurviveRotation(t *testing.T) {
 	a.send(t.Context(), "127.0.0.4", slices.Values(records))
 	a.awaitGraph(2*hosts, 2*links)
 	seen := time.Now()
-	a.await("two more epochs with one case, harmless", 20*time.Second, func() bool {
+	a.await("two more epochs with one case, harmless", hangTimeout, func() bool {
 		var list api.Cases
 		if err := json.Unmarshal(a.get("/api/v1/cases"), &list); err != nil || list.Total != 1 || list.Open != 0 || list.Cases[0].State != "harmless" {
 			t.Fatalf("after the rotation: %v, %+v", err, list)

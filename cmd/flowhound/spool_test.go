@@ -118,7 +118,7 @@ func (p *pair) tap() *peer.Wire {
 
 func (p *pair) startCollector() *appliance {
 	c := startRole(p.t, "collector", p.collector, p.pop)
-	c.await("readiness of the collector", 20*time.Second, c.ready)
+	c.await("readiness of the collector", hangTimeout, c.ready)
 	return c
 }
 
@@ -160,22 +160,22 @@ func TestSpool(t *testing.T) {
 		if sent := a.sendAt(context.Background(), 500, "127.0.0.2", slices.Values(rs)); sent != uint64(len(rs)) {
 			t.Fatalf("sent %d of %d records", sent, len(rs))
 		}
-		a.await("record", 10*time.Second, func() bool { return a.state().Roles.Collector.Records == before+uint64(len(rs)) })
+		a.await("record", hangTimeout, func() bool { return a.state().Roles.Collector.Records == before+uint64(len(rs)) })
 	}
 	send(pop, 0)
-	pop.await("spooled flush", 5*time.Second, func() bool { return pop.spool().Spool.WaitingMessages > 100 })
+	pop.await("spooled flush", hangTimeout, func() bool { return pop.spool().Spool.WaitingMessages > 100 })
 	if s := pop.spool(); !s.Ready || s.Spool.RemoteUp {
 		t.Errorf("without a detector: got %+v, want ready, and a remote log that is not up", s)
 	}
 	ring := p.startDetector()
-	ring.await("readiness of the detector", 20*time.Second, ring.ready)
-	pop.await("refusal", 20*time.Second, func() bool {
+	ring.await("readiness of the detector", hangTimeout, ring.ready)
+	pop.await("refusal", hangTimeout, func() bool {
 		return strings.Contains(pop.spool().Spool.Reason, "flowhound invite")
 	})
 	pop.stop()
 	p.admit(p.popDir)
 	pop = p.startCollector()
-	pop.await("empty spool", 20*time.Second, func() bool { s := pop.spool().Spool; return s.RemoteUp && s.WaitingMessages == 0 })
+	pop.await("empty spool", hangTimeout, func() bool { s := pop.spool().Spool; return s.RemoteUp && s.WaitingMessages == 0 })
 
 	killed := make(chan struct{})
 	go func() { // in the middle of the traffic
@@ -186,20 +186,20 @@ func TestSpool(t *testing.T) {
 	}()
 	send(pop, 1)
 	<-killed
-	pop.await("messages that wait while the detector is away", 20*time.Second, func() bool {
+	pop.await("messages that wait while the detector is away", hangTimeout, func() bool {
 		s := pop.spool()
 		return s.Ready && !s.Spool.RemoteUp && s.Spool.WaitingMessages > 0
 	})
 	// A kill loses what no flush has taken yet.
 	flush := pop.state().Roles.Collector.Flush
-	pop.await("two flushes", 20*time.Second, func() bool { return pop.state().Roles.Collector.Flush >= flush+2 })
+	pop.await("two flushes", hangTimeout, func() bool { return pop.state().Roles.Collector.Flush >= flush+2 })
 	pop.kill()
 	pop = p.startCollector()
 	ring = p.startDetector()
 	send(pop, 2)
-	ring.await("readiness of the detector", 20*time.Second, ring.ready)
+	ring.await("readiness of the detector", hangTimeout, ring.ready)
 	ring.awaitGraph(hosts, links)
-	pop.await("empty spool", 20*time.Second, func() bool { return pop.spool().Spool.WaitingMessages == 0 })
+	pop.await("empty spool", hangTimeout, func() bool { return pop.spool().Spool.WaitingMessages == 0 })
 	if missing := ring.state().Roles.Detector.Missing; missing != 0 {
 		t.Errorf("%d messages are missing in the log", missing)
 	}
@@ -208,7 +208,7 @@ func TestSpool(t *testing.T) {
 	}
 	for _, want := range []string{"flowhound_log_spool_remote_up 1", "flowhound_log_spool_lag_seconds 0"} {
 		// A flush may be on its way just now.
-		pop.await(want, 20*time.Second, func() bool { return strings.Contains(string(pop.get("/metrics")), want+"\n") })
+		pop.await(want, hangTimeout, func() bool { return strings.Contains(string(pop.get("/metrics")), want+"\n") })
 	}
 	pop.stop()
 	ring.stop()
@@ -219,10 +219,10 @@ func TestSpool(t *testing.T) {
 func TestSpoolNameConflict(t *testing.T) {
 	p := newPair(t)
 	ring := p.startDetector()
-	ring.await("readiness of the detector", 20*time.Second, ring.ready)
+	ring.await("readiness of the detector", hangTimeout, ring.ready)
 	p.admit(p.popDir)
 	first := p.startCollector()
-	first.await("connection", 20*time.Second, func() bool { s := first.spool().Spool; return s.RemoteUp && s.WaitingMessages == 0 })
+	first.await("connection", hangTimeout, func() bool { s := first.spool().Spool; return s.RemoteUp && s.WaitingMessages == 0 })
 	text, err := os.ReadFile(p.collector)
 	if err != nil {
 		t.Fatal(err)

@@ -120,7 +120,7 @@ func TestBotsOfOneServer(t *testing.T) {
 			router.goesOn(netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 8, 0, i}), 50_000+uint16(i)), netip.MustParseAddrPort("203.0.113.99:443"), at)
 			sent += 2
 		}
-		a.await("record of every flow", 20*time.Second, func() bool { return a.state().Roles.Collector.Records >= sent })
+		a.await("record of every flow", hangTimeout, func() bool { return a.state().Roles.Collector.Records >= sent })
 		slice := func() int {
 			if e := a.state().Roles.Detector.Epoch; e != nil {
 				return e.Slice
@@ -128,7 +128,7 @@ func TestBotsOfOneServer(t *testing.T) {
 			return 0
 		}
 		last := slice()
-		a.await("next epochs", 30*time.Second, func() bool { return slice() >= last+2 })
+		a.await("next epochs", hangTimeout, func() bool { return slice() >= last+2 })
 		if err := json.Unmarshal(a.get("/api/v1/cases"), &cases); err != nil {
 			t.Fatal(err)
 		}

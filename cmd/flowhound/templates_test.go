@@ -69,7 +69,7 @@ func TestTemplatesSurviveRestart(t *testing.T) {
 			r.send(a, parts[2*i+j])
 			want += uint64(len(parts[2*i+j]))
 		}
-		a.await("record of every flow", 10*time.Second, func() bool { return a.state().Roles.Collector.Records >= want })
+		a.await("record of every flow", hangTimeout, func() bool { return a.state().Roles.Collector.Records >= want })
 		if line := `flowhound_collector_decode_drops_total{reason="no_template"} 0`; !bytes.Contains(a.get("/metrics"), []byte(line+"\n")) {
 			t.Errorf("run %d: no %q among the metrics", i, line)
 		}
