@@ -29,7 +29,7 @@ import (
 // all collectors of a ring need.
 var program = sync.OnceValues(func() (string, error) {
 	path := filepath.Join(scratch, "flowhound")
-	if out, err := exec.Command("go", "build", "-o", path, "../cmd/flowhound").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", path, "../cmd/flowhound").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, out)
 	}
 	if out, err := exec.Command(path, "keys", "create", "--key", keyFile()).CombinedOutput(); err != nil {
@@ -47,6 +47,8 @@ func TestMain(m *testing.M) {
 	if scratch, err = os.MkdirTemp("", "grafana"); err != nil {
 		panic(err)
 	}
+	// With heaps as small as here, appliances and promtool spend most CPU time on garbage collection.
+	_ = os.Setenv("GOGC", "400")
 	code := m.Run()
 	_ = os.RemoveAll(scratch)
 	os.Exit(code)
@@ -232,7 +234,7 @@ func start(t *testing.T, name string, cmd *exec.Cmd, probe string) (stop func())
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		select {
 		case <-ended:
-		case <-time.After(20 * time.Second):
+		case <-time.After(time.Minute):
 			_ = cmd.Process.Kill()
 			<-ended
 		}
@@ -242,7 +244,7 @@ func start(t *testing.T, name string, cmd *exec.Cmd, probe string) (stop func())
 			t.Logf("%s said:\n%s", name, output.String())
 		}
 	})
-	for range 300 {
+	for range 1200 {
 		resp, err := http.Get(probe)
 		if err == nil {
 			_ = resp.Body.Close()

@@ -32,7 +32,7 @@ func TestManyExporters(t *testing.T) {
 	}
 	a := startAppliance(t, "run", config.String())
 	prom := startPrometheus(t, a.http)
-	for _, missing := range eventually(t, 30*time.Second, func() []string {
+	for _, missing := range eventually(t, 2*time.Minute, func() []string {
 		return unanswered(t, prom, map[string]string{"samples": `count(flowhound_collector_exporter_records_total) == 4000`})
 	}) {
 		t.Error(missing)
@@ -71,7 +71,7 @@ func TestQueriesReturnData(t *testing.T) {
 	if len(wanted) < 50 {
 		t.Fatalf("got %d queries, want those of some 40 panels and 19 rules", len(wanted))
 	}
-	empty := eventually(t, 90*time.Second, func() []string {
+	empty := eventually(t, 3*time.Minute, func() []string {
 		lab.export(traffic)
 		edge.export(traffic[:1000])
 		return unanswered(t, prom, wanted)
@@ -178,7 +178,7 @@ type prometheus struct{ url string }
 type rule struct{ Name, Query, Type, Health, LastError string }
 
 func (p *prometheus) get(path string, query url.Values, into any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url+path+"?"+query.Encode(), nil)
 	if err != nil {

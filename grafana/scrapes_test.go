@@ -173,9 +173,12 @@ func (s *scrapes) check() {
 	}
 }
 
+// scraper asks for no compression, which would cost more than all the rest of a scrape.
+var scraper = &http.Client{Transport: &http.Transport{DisableCompression: true}}
+
 // metrics returns the series that an appliance serves, nil if it does not answer.
 func (a *appliance) metrics() map[string]float64 {
-	resp, err := http.Get("http://" + a.http + "/metrics")
+	resp, err := scraper.Get("http://" + a.http + "/metrics")
 	if err != nil {
 		return nil
 	}
@@ -198,7 +201,9 @@ func (a *appliance) metrics() map[string]float64 {
 // the value of a series, or the sum of a metric over its labels.
 func (a *appliance) wait(t *testing.T, what string, ok func(sum func(metric string) float64) bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	const longest = 2 * time.Minute
+	// A scrape takes milliseconds of CPU time: the longer the wait, the rarer they are.
+	for begin := time.Now(); time.Since(begin) < longest; time.Sleep(min(2*time.Millisecond+time.Since(begin)/4, 100*time.Millisecond)) {
 		metrics := a.metrics()
 		if metrics != nil && ok(func(metric string) (sum float64) {
 			for series, v := range metrics {
@@ -211,7 +216,7 @@ func (a *appliance) wait(t *testing.T, what string, ok func(sum func(metric stri
 			return
 		}
 	}
-	t.Fatalf("waited a minute for %s", what)
+	t.Fatalf("waited %v for %s", longest, what)
 }
 
 // await waits until a metric is more than a value.
