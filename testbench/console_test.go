@@ -27,11 +27,11 @@ func TestConsole(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := viewer{b, t, "http://" + demo.Appliance.HTTPAddress() + "/"}
+	v.look("routers", "All 3 routers are heard") // first: minutes after the last flow they count as silent
 	v.look("", "Case 1")
 	v.look("?level=probably+harmless&sort=hosts", "probably harmless")
 	v.look("case?number=1", "Members")
 	v.look("host?pseudonym="+demo.Suspects[0].Pseudonym, "What would clear it")
-	v.look("routers", "All 3 routers are heard")
 	v.look("health", "FlowHound works on new data")
 	if *shots != "" {
 		v.shoot()
@@ -70,6 +70,9 @@ func (v *viewer) look(path, text string) {
 			v.Screen(width, 1080, scheme)
 			v.open(path, text)
 			v.check(fmt.Sprintf("/%s, %d pixels, %s", path, width, scheme))
+			if testing.Short() { // the appliance serves the same page for each screen
+				return
+			}
 		}
 	}
 }

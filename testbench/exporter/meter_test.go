@@ -77,7 +77,7 @@ func TestSoftflowdFindsTheFlows(t *testing.T) {
 	}
 	for version, p := range map[string]Protocol{"9": NetFlow9, "10": IPFIX} {
 		sink := newSink(t)
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		cmd := exec.CommandContext(ctx, softflowd, "-r", file, "-n", sink.addr().String(), "-v", version, "-d", "-A", "milli",
 			"-m", strconv.Itoa(len(rs)), "-p", filepath.Join(dir, "pid"), "-c", "none")

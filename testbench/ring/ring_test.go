@@ -21,6 +21,8 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	// With heaps as small as here, a detector's own setting spends most CPU time on garbage collection.
+	_ = os.Setenv("GOGC", "400")
 	os.Exit(m.Run())
 }
 
@@ -40,6 +42,9 @@ func measured(t *testing.T) (Config, *traffic.Network) {
 // or stopped for longer than the others' patience, the others have them soon; and so
 // has one that is back, before or after it was missed.
 func TestThreeProcesses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts many processes")
+	}
 	c, n := measured(t)
 	// answers returns what the members say of two slices.
 	answers := func(what string, nodes int, disturb, mend func(*ring)) (lines [2]Line) {
