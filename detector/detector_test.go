@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // Wherever a detector is killed, its successor over the same log and directory
@@ -42,6 +43,9 @@ func TestKilledAnywhereSameScores(t *testing.T) {
 	}
 	dir := t.TempDir()
 	for control := 1; control <= full.controls(); control++ {
+		if control%peer.Size(1, 15) != 0 && control != full.controls() {
+			continue
+		}
 		d := boot(t, full.prefix(control), dir, testConfig())
 		settled(t, d)
 		switch compared := control%5 == 0 || control == full.controls(); {
@@ -122,7 +126,7 @@ func TestCorruptSnapshot(t *testing.T) {
 			t.Fatalf("%s: the refused snapshot was changed (%v)", what, err)
 		}
 	}
-	step := max(1, len(whole)/150)
+	step := max(1, len(whole)/peer.Size(150, 10))
 	for i := 0; i < len(whole); i += step {
 		b := bytes.Clone(whole)
 		b[i] ^= 0x10

@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/fill"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // rig is a detector with a botnet as case 1, in a bubble of testing/synctest.
@@ -149,7 +150,7 @@ func (r *rig) request(rng *rand.Rand, m wire.Message) {
 // No sequence of requests, of messages that others put into the log, and of restarts hangs or
 // crashes a detector, or keeps it from starting.
 func FuzzControlMessages(f *testing.F) {
-	for seed := range uint64(5) {
+	for seed := range peer.Size[uint64](5, 2) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {

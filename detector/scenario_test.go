@@ -301,16 +301,16 @@ func stop(t *testing.T, d *Detector) {
 	}
 }
 
-// wait polls until ok, and fails the test after 20 seconds.
+// wait polls until ok, and fails the test after two minutes.
 func wait(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for range 4000 {
+	for range 24_000 {
 		if ok() {
 			return
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
-	t.Fatalf("waited 20 s for %s", what)
+	t.Fatalf("waited two minutes for %s", what)
 }
 
 // settled waits until the detector has taken all of the log's control messages

@@ -119,6 +119,9 @@ func many(seed, groups, members int) (gs []Group) {
 
 // The memory is bounded whatever groups come, and the newest have their cases.
 func TestBounds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("millions of members in one goroutine")
+	}
 	f := func(groups, members, left int) {
 		t.Helper()
 		c := New(day)

@@ -21,6 +21,7 @@ import (
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/fill"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // Whatever another member sends in a round, the epoch ends with an error or with a result that the
@@ -34,7 +35,7 @@ func FuzzRingMessages(f *testing.F) {
 			rounds = append(rounds, i)
 		}
 	}
-	for seed := range uint64(3 * len(rounds)) {
+	for seed := range uint64(peer.Size(3, 1) * len(rounds)) {
 		f.Add(seed)
 	}
 	f.Add(uint64(747)) // fewer known bots than are listed

@@ -30,6 +30,9 @@ func potential(points, centres []Point) float64 { return newAssignment(points, 1
 // The centres of k-means|| are as good as those of k-means++, which looks at all points
 // for each centre (Bahmani 2012, table 1).
 func TestPotential(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a median of 20 runs")
+	}
 	points, weights := blobs(3000), slices.Repeat([]float64{1}, 3000)
 	for i := range 8 { // far from all others: who draws points evenly misses them
 		for f := range points[i] {

@@ -132,6 +132,9 @@ func naive(log []wire.Entry) []string {
 // Wherever the log begins, and wherever the machine dies and is set back to a
 // saved state, each Close sees what the definition says.
 func TestIsTheDefinition(t *testing.T) {
+	if testing.Short() {
+		t.Skip("150 simulations in one goroutine")
+	}
 	var all Stats
 	restarts := 0
 	for seed := range uint64(150) {

@@ -385,6 +385,9 @@ func (r *round) boast(named, others int) {
 // Next to an operator that claims far more hosts than it has, the customers of all others look close
 // together. No such group is said to be there without its word, and a botnet is still found.
 func TestBoasting(t *testing.T) {
+	if testing.Short() {
+		t.Skip("four searches among up to a million hosts")
+	}
 	f := func(bots, named, others int) {
 		t.Helper()
 		w := newWorld(1, 3, bots)

@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // randomLog returns a log of contacts among 300 hosts and the ends of n slices. Of the
@@ -161,7 +162,7 @@ func every(n, from int) (shards flow.ShardSet) {
 func TestSomeShards(t *testing.T) {
 	const slices = 20
 	first := ""
-	for _, former := range []int{0, slices / 2, slices} {
+	for _, former := range peer.Size([]int{0, slices / 2, slices}, []int{slices / 2}) {
 		log := randomLog(rand.New(rand.NewPCG(3, 4)), slices, former)
 		got := someShards(t, log)
 		if first = cmp.Or(first, got); got != first {
@@ -202,7 +203,7 @@ func someShards(t *testing.T, log []wire.Entry) string {
 // all evidence: although the log has dropped the beginning of the window, and although
 // one owner died long before the other, so that its checkpoints are older.
 func TestTakeOver(t *testing.T) {
-	for _, former := range []int{0, 33} {
+	for _, former := range peer.Size([]int{0, 33}, []int{33}) {
 		takeOver(t, randomLog(rand.New(rand.NewPCG(5, 6)), 40, former))
 	}
 }
