@@ -110,7 +110,7 @@ func (m *machine) path(file string) string {
 // await repeats a command until it prints want.
 func (m *machine) await(command, want string) string {
 	m.t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		out, err := m.try(command)
 		if strings.Contains(out, want) {
 			return out

@@ -210,7 +210,7 @@ func TestExampleConfiguration(t *testing.T) {
 func buildProgram(t *testing.T, dir string) (bin string) {
 	t.Helper()
 	bin = filepath.Join(dir, "flowhound")
-	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", bin, "../cmd/flowhound")
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", bin, "../cmd/flowhound")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)

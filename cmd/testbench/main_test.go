@@ -19,8 +19,11 @@ func TestMain(m *testing.M) {
 // The scripts in testdata/script show commands as a user types them, beside those
 // of the flowhound that the tree builds.
 func TestScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an end-to-end test")
+	}
 	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "../flowhound").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", bin, "../flowhound").CombinedOutput(); err != nil {
 		t.Fatalf("build flowhound: %v\n%s", err, out)
 	}
 	testscript.Run(t, testscript.Params{

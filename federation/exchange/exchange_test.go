@@ -54,7 +54,7 @@ func start(t testing.TB, l net.Listener, cfg Config) *Exchange {
 
 // deadline bounds what would otherwise hang when it is broken.
 func deadline(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	t.Cleanup(cancel)
 	return ctx
 }

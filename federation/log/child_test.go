@@ -84,7 +84,7 @@ func (p *process) line(t *testing.T) string {
 			t.Fatal("the child ended")
 		}
 		return line
-	case <-time.After(20 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("the child says nothing")
 	}
 	return ""

@@ -132,7 +132,7 @@ func TestForwardRemoteAway(t *testing.T) {
 	f := startForwarder(t, local, ring.pop())
 	p := startPop(t, local)
 	p.flushes(t, 10)
-	time.Sleep(20 * time.Millisecond)
+	eventually(t, "the forwarder fails", func() bool { s := f.Status(limit(t)); return s.Reason != "" && s.LagSeconds > 0 })
 	s := f.Status(limit(t))
 	if s.RemoteUp || s.Reason == "" || strings.Contains(s.Reason, "127.0.0.1") || s.WaitingMessages < 11 || s.LagSeconds <= 0 {
 		t.Errorf("status without a remote log: %+v", s)

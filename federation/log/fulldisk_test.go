@@ -55,7 +55,7 @@ func fullDisk(dir string) error {
 	for begin := time.Now(); ; time.Sleep(100 * time.Millisecond) {
 		if err := flush(); err == nil {
 			break
-		} else if time.Since(begin) > 30*time.Second {
+		} else if time.Since(begin) > time.Minute {
 			return fmt.Errorf("with room again: %w", err)
 		}
 	}

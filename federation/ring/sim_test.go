@@ -343,6 +343,9 @@ func (s *sim) settled() {
 // need, and a while later the ring is whole again.
 func TestSimulation(t *testing.T) {
 	first, last := uint64(1), *seedsFlag
+	if testing.Short() {
+		last = min(last, 10)
+	}
 	if *seedFlag != 0 {
 		first, last = *seedFlag, *seedFlag
 	}

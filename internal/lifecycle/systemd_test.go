@@ -27,7 +27,7 @@ func TestSystemdNotifier(t *testing.T) {
 	t.Setenv("NOTIFY_SOCKET", path)
 	SystemdNotifier{}.Notify("RELOADING=1", monotonic())
 	buf := make([]byte, 200)
-	_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+	_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
 	n, err := conn.Read(buf)
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,9 @@ var checks = map[string]func(*Tree) []string{
 }
 
 func TestTree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("parses the whole tree in one goroutine")
+	}
 	tree, err := Load(os.DirFS("../.."))
 	if err != nil {
 		t.Fatal(err)
