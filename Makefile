@@ -17,8 +17,23 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo deve
 METRIC  := github.com/flowhound/flowhound/internal/metric
 LDFLAGS := -s -w -buildid= -X $(METRIC).version=$(VERSION)
 
+# Everything is compiled as the released binary is, so that the build, the tests, the
+# programs that they build and the linters share Go's build cache, also between clones.
+export CGO_ENABLED := 0
+export GOFLAGS     := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+
+# With fewer garbage collections the compiler needs a sixth less CPU time.
+COMPILE := -toolexec 'env GOGC=400'
+
+# These packages take longest and wait for processes and timeouts most of that time. They
+# start first, and more packages run at once than there are cores; not so under the race
+# detector, where the log's own timeouts leave less margin.
+SLOW  := ./cmd/flowhound ./grafana ./testbench/ring ./federation/log ./league ./detector
+CORES := $(shell getconf _NPROCESSORS_ONLN)
+
 ifeq ($(CI),true)
 export FLOWHOUND_REQUIRE_TOOLS := 1
+UNCACHED := -count=1
 endif
 
 .PHONY: help build run demo test race fuzz hostile bench lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages install clean
@@ -27,7 +42,7 @@ help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
 
 build: ## build bin/flowhound, one static binary
-	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=false -ldflags '$(LDFLAGS)' -o bin/flowhound ./cmd/flowhound
+	$(GO) build $(COMPILE) -buildvcs=false -ldflags '$(LDFLAGS)' -o bin/flowhound ./cmd/flowhound
 
 run: build ## build and start the appliance: UDP 2055, 4739, 6343, http://127.0.0.1:8470/
 	bin/flowhound run $(ARGS)
@@ -36,11 +51,11 @@ demo: build ## watch FlowHound find a botnet in an ISP's traffic, on loopback
 	bin/flowhound demo $(ARGS)
 
 test: deps ## vet, unit tests, tree lint, end-to-end tests with real peers
-	$(GO) vet ./...
-	$(GO) test -timeout 10m ./...
+	$(GO) vet $(COMPILE) ./...
+	$(GO) test $(COMPILE) $(UNCACHED) -vet=off -p $$(($(CORES) + 2)) -timeout 30m $(SLOW) ./...
 
-race: ## the unit tests under the race detector, without the end-to-end ones
-	$(GO) test -race -short -timeout 20m ./...
+race: ## the unit tests under the race detector, with small inputs and without the end-to-end ones
+	CGO_ENABLED=1 $(GO) test $(COMPILE) $(UNCACHED) -race -short -vet=off -timeout 30m $(SLOW) ./...
 
 fuzz: ## run every fuzz target for TIME (10s)
 	@.ci/fuzz $(TIME)
@@ -65,7 +80,7 @@ api: bin/apidiff ## compare the packages that others import with the releases
 TOOLS := bin/staticcheck bin/revive bin/depguard bin/govulncheck bin/nfpm bin/image bin/sbom bin/apidiff
 $(TOOLS) &: $(wildcard internal/tools/go.* internal/tools/*/*.go)
 	@mkdir -p bin
-	$(GO) -C internal/tools build -o $(CURDIR)/bin/ tool
+	$(GO) -C internal/tools build $(COMPILE) -o $(CURDIR)/bin/ tool
 	@touch $(TOOLS)
 
 generate: ## write docs/configuration.md, docs/metrics.md and docs/words.md from the source
@@ -109,7 +124,7 @@ kernel: ## build bin/kernel: ebpf_exporter, and programs that tell what Linux kn
 	clang -target bpf -mcpu=v3 -g -O2 -Wall -Werror -ffile-prefix-map=$(CURDIR)/= -idirafter /usr/include/$$(gcc -print-multiarch) \
 	  -c systemd/kernel/bpf/flowhound.bpf.c -o bin/kernel/flowhound.bpf.o
 	CGO_ENABLED=1 CGO_CFLAGS='-O2 -I$(CURDIR)/systemd/kernel/compat' CGO_LDFLAGS='-lbpf -lelf -lz' \
-	  $(GO) -C systemd/kernel build -trimpath -buildvcs=false -tags netgo,osusergo \
+	  $(GO) -C systemd/kernel build $(COMPILE) -buildvcs=false -tags netgo,osusergo \
 	  -ldflags '-s -w -buildid= -extldflags "-static"' -o $(CURDIR)/bin/kernel/ tool
 	cp systemd/kernel/bpf/flowhound.yaml systemd/kernel/flowhound-kernel.* bin/kernel
 
