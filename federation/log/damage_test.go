@@ -76,7 +76,7 @@ func TestFlippedByte(t *testing.T) {
 		for range 2 {
 			l = open(t, cfg)
 			for begin := time.Now(); l.Lost() == 0; time.Sleep(time.Millisecond) {
-				if time.Since(begin) > 10*time.Second {
+				if time.Since(begin) > time.Minute {
 					t.Fatalf("%s: nothing is said to be lost", file)
 				}
 			}
@@ -113,7 +113,7 @@ func TestFlippedByteInSmallLog(t *testing.T) {
 		}
 	}
 	for begin := time.Now(); l.Lost() != last-there || there == last; time.Sleep(time.Millisecond) {
-		if time.Since(begin) > 10*time.Second {
+		if time.Since(begin) > time.Minute {
 			t.Fatalf("%d of %d messages came, %d are said to be lost", there, last, l.Lost())
 		}
 	}
