@@ -35,6 +35,8 @@ func TestWebMakesNoGroup(t *testing.T) {
 		n := newTown(t, 0, hosts, seed)
 		for range 5 * hosts {
 			n.talk(n.rng.IntN(hosts), n.rng.IntN(hosts))
+			n.talk(n.rng.IntN(hosts), n.hosts) // with whom nobody else talks
+			n.hosts++
 		}
 		if groups := Find(Input{View: n.surfing(subscribers)}).Groups; len(groups) > 0 {
 			t.Errorf("seed %d: a random graph has a group of %d hosts", seed, len(groups[0].Hosts))
