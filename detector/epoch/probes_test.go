@@ -140,3 +140,48 @@ func TestProbersOfNeighbours(t *testing.T) {
 	f(part{Hosts: 1, Probers: &probers{}}, true)
 	f(struct{ Hosts, Links int }{1, 1}, false)
 }
+
+// Behind the collector's filter nothing is left of a scanner that it did not recognise but the logins
+// at open ports. Their targets are no group. Bots that call each other as briefly are one.
+func TestLoginsMakeNoGroup(t *testing.T) {
+	const open, outside = 40, 60
+	f := func(mutual bool) *Epoch {
+		rng, g := rand.New(rand.NewPCG(6, 6)), graph.New(graph.DefaultConfig())
+		call := func(from, to int, port uint16, bytes uint64) {
+			c := flow.Contact{
+				Local: edgeHost(from), Remote: edgeHost(to), Slice: 9, Proto: 6, Flags: flow.TCPSyn | flow.TCPAck | flow.TCPPsh, Port: port,
+				Out: flow.Counters{Flows: 1, Bytes: bytes}, In: flow.Counters{Flows: 1, Bytes: bytes},
+				Bits: flow.BitOut | flow.BitIn | flow.BitAnswered | flow.BitCustomer,
+			}
+			if to < edgeCustomers {
+				c.Bits ^= flow.BitCustomer | flow.BitRemoteCustomer
+			}
+			g.Apply(1, []flow.Contact{c, c.Flip()})
+		}
+		for x := range edgeCustomers {
+			for range 20 {
+				call(x, 2000+rng.IntN(5000), 5222, 9000)
+			}
+		}
+		for s := range outside {
+			for i, x := range rng.Perm(open)[:20] {
+				if mutual && i%2 == 0 {
+					call(x, edgeCustomers+s, 7547, 700)
+				} else {
+					call(edgeCustomers+s, x, 7547, 700)
+				}
+			}
+		}
+		e, err := Compute(Window{View: g.Freeze()}, DefaultConfig(), time.Now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+	if e := f(false); len(e.Groups) > 0 {
+		t.Errorf("logins: got a group of %d hosts, want none", len(e.Groups[0].Members))
+	}
+	if e := f(true); len(e.Groups) != 1 || len(e.Groups[0].Members) != open+outside {
+		t.Errorf("calls both ways: got %d groups, want one of %d hosts", len(e.Groups), open+outside)
+	}
+}

@@ -11,7 +11,9 @@ const (
 	// unanswered links are probes.
 	Prober Probing = iota + 1
 	// Scanner is a prober with 100 unanswered links or more. The brief connections that it opens
-	// are probes too: it has found an open port.
+	// are probes too: it has found an open port. So is an outside host with failedEach brief
+	// connections to customers for each other link, or with nothing else: the collector has dropped
+	// its unanswered probes.
 	Scanner
 )
 
@@ -28,17 +30,21 @@ func (v *View) Probing(x Vertex) Probing {
 	if v.marks == nil {
 		return 0
 	}
-	failed, others := 0, 0
+	failed, logins, others, outside := 0, 0, 0, !v.Has(x, Customer)
 	for i, p := range v.Of(x) {
 		switch m := v.marksOf(x, i); {
 		case active(p, m) == Out, p&peerDirs == Out:
 			failed++
+		case outside && m&briefOut != 0 && v.Has(p.Vertex(), Customer):
+			logins++
 		case p.Layer() != Ping: // whoever answers a ping has no part in anything
 			others++
 		}
 	}
 	switch {
-	case failed == 0 || failed < failedEach*others:
+	case logins > 1 && failed+logins >= failedEach*others:
+		return Scanner
+	case failed == 0 || failed < failedEach*(others+logins):
 		return 0
 	case failed < many:
 		return Prober
