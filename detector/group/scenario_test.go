@@ -197,3 +197,34 @@ func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
 		}
 	}
 }
+
+// A file sharer who knows one bot stays out of the botnet when its swarm is split off.
+func TestOneLinkIsNoMember(t *testing.T) {
+	const swarm, size, bots, casual = 1000, 40, 2000, 10
+	for seed := range uint64(3) {
+		n := newTown(t, 30_000, 600, seed)
+		for x := range size {
+			for range 40 {
+				n.talk(swarm+x, swarm+n.rng.IntN(size))
+			}
+		}
+		n.infect(botnet.Chord, swarm+size-2, bots)
+		for range casual { // who know one bot of the swarm, and one other member
+			n.talk(n.hosts, swarm+size-1)
+			n.talk(n.hosts, swarm+n.rng.IntN(size-2))
+			n.hosts++
+		}
+		v := graph.FromLinks(n.hosts, n.src, n.dst)
+		for _, g := range Find(Input{View: v}).Groups {
+			in := newHostSet(v.Len())
+			for _, x := range g.Hosts {
+				in.add(x)
+			}
+			for _, x := range g.Hosts {
+				if links := in.among(v.Of(x)); links < 2 {
+					t.Errorf("seed %d: host %d has %d links into its group of %d hosts, want 2 or more", seed, x, links, len(g.Hosts))
+				}
+			}
+		}
+	}
+}
