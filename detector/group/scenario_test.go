@@ -180,17 +180,24 @@ func TestRestOfCoreTakesNoBotnet(t *testing.T) {
 	}
 }
 
+// swarmBesideBotnet returns a town with a swarm of size hosts from swarm on. Its last two are the
+// first of the bots.
+func swarmBesideBotnet(t *testing.T, swarm, size, bots int, seed uint64) *town {
+	n := newTown(t, 30_000, 600, seed)
+	for x := range size {
+		for range 40 {
+			n.talk(swarm+x, swarm+n.rng.IntN(size))
+		}
+	}
+	n.infect(botnet.Chord, swarm+size-2, bots)
+	return n
+}
+
 // A small swarm is no part of a large botnet that two of its members are in.
 func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
 	const swarm, size, bots = 1000, 40, 2000
 	for seed := range uint64(3) {
-		n := newTown(t, 30_000, 600, seed)
-		for x := range size {
-			for range 40 {
-				n.talk(swarm+x, swarm+n.rng.IntN(size))
-			}
-		}
-		n.infect(botnet.Chord, swarm+size-2, bots)
+		n := swarmBesideBotnet(t, swarm, size, bots, seed)
 		groups := n.groups()
 		if len(groups) == 0 || within(groups[0], swarm+size, bots-2) < bots*95/100 || within(groups[0], swarm, size-2) > 0 {
 			t.Fatalf("seed %d: the first of %d groups is not the botnet without the swarm", seed, len(groups))
@@ -202,13 +209,7 @@ func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
 func TestOneLinkIsNoMember(t *testing.T) {
 	const swarm, size, bots, casual = 1000, 40, 2000, 10
 	for seed := range uint64(3) {
-		n := newTown(t, 30_000, 600, seed)
-		for x := range size {
-			for range 40 {
-				n.talk(swarm+x, swarm+n.rng.IntN(size))
-			}
-		}
-		n.infect(botnet.Chord, swarm+size-2, bots)
+		n := swarmBesideBotnet(t, swarm, size, bots, seed)
 		for range casual { // who know one bot of the swarm, and one other member
 			n.talk(n.hosts, swarm+size-1)
 			n.talk(n.hosts, swarm+n.rng.IntN(size-2))
