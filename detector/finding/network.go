@@ -62,36 +62,6 @@ func (w *Window) isVisit(x graph.Vertex, l graph.Layer) bool {
 	return graph.IsVisit(l, w.Peers(x), w.Serves(x))
 }
 
-// SeesReplies reports whether a reply to a customer would be in the flows. Only then is a missing
-// one evidence; for TCP the customer's own flags tell instead. Its TCP links decide, and those of all
-// customers if it has few.
-func (w *Window) SeesReplies(x graph.Vertex) bool {
-	const enough, inTwenty = 20, 19
-	own := w.Activity.Counts(x)
-	two, one := uint64(own.TwoWay), uint64(own.OneWay)
-	return two >= inTwenty*one && (two >= enough || w.TwoWay > 0 && w.TwoWay >= inTwenty*w.OneWay)
-}
-
-// OneDirection reports whether the window has flows of one direction only: hardly a host that sends
-// also receives.
-func (w *Window) OneDirection() bool { return 20*w.Receivers < w.Senders }
-
-// LacksReplies reports whether the flows show that replies to a host are missing from them, so that a
-// missing one says nothing. Where they show neither, this and [Window.SeesReplies] are both false.
-func (w *Window) LacksReplies(x graph.Vertex) bool {
-	return w.servers != nil && (w.servers[x]&oneWayBit != 0 || w.OneWay > w.TwoWay || w.OneDirection())
-}
-
-// Scans reports whether an owned host called 100 hosts that did not answer, as far as that can be known.
-func (w *Window) Scans(x graph.Vertex) bool {
-	return w.View.Has(x, graph.ScansBySyn) || w.View.Has(x, graph.Scans) && !w.LacksReplies(x)
-}
-
-// Unanswered reports whether it is known that nobody answered a host on a link.
-func (w *Window) Unanswered(caller graph.Vertex, l *graph.Link) bool {
-	return !l.Answered && (l.Syn || l.Rate == 0 && !w.LacksReplies(caller))
-}
-
 // Connections returns how many connections a link of a host had: each has a flow for each direction
 // that is seen. A long one counts each time that its router exports it.
 func (w *Window) Connections(x graph.Vertex, l *graph.Outbound) uint64 {
@@ -150,7 +120,7 @@ func (w *Window) surveyHost(x graph.Vertex, sum *totals) server {
 	if w.View.Has(x, graph.Serves) {
 		s |= servesBit
 	}
-	if c.OneWay > 1 && 4*c.OneWay > c.TwoWay {
+	if c.OneWay > 1 && manyOneWay(uint64(c.OneWay), uint64(c.TwoWay)) {
 		s |= oneWayBit
 	}
 	t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay)}

@@ -57,6 +57,8 @@ type Outbound struct {
 	Answered bool
 	// Syn says that a TCP SYN was seen. Without one, a link that is not answered may only lack flags.
 	Syn bool
+	// Heard says that the peer sent anything, be it a refusal.
+	Heard bool
 }
 
 // Bulk reports whether it is a link as the habit [Bulk] asks for.
@@ -209,6 +211,7 @@ func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	return Outbound{
 		Peer: peer, Last: wide(oldest, p.seen[dir]), Flows: flows, Bytes: uint32(min(bytes, math.MaxUint32)), Port: p.port, Proto: p.proto,
 		Rate: p.sampling(), Opened: p.ends>>openedShift>>dir&1 != 0, Answered: p.answered() && !refuses || replied, Syn: p.rate&synBit != 0,
+		Heard: p.live(1 - dir),
 	}
 }
 

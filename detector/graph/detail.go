@@ -160,7 +160,7 @@ func burstOf(c *flow.Contact, gen flow.Generation) Burst {
 	last := min(max(c.LastMS, 0), lastMS)
 	b := Burst{
 		FirstMS: min(max(c.FirstMS, 0), last), LastMS: last, Packets: c.Out.Packets, Bytes: c.Out.Bytes, Syns: c.Burst.Syns, Sockets: c.Burst.Sockets,
-		Slice: c.Slice, Proto: c.Proto, Rate: min(c.Rate, flow.MaxRate), Backward: c.Sender() == flow.BitIn,
+		Slice: c.Slice, Proto: c.Proto, Rate: min(c.Rate, flow.UnknownRate), Backward: c.Sender() == flow.BitIn,
 	}
 	sent := c.OutFlow
 	if b.Backward {
@@ -240,7 +240,7 @@ func (d *Detail) worth() (worth uint64) {
 		}
 		switch {
 		case b.Packets == 0:
-		case b.Proto != udp:
+		case b.Proto != udp && (b.Proto != tcp || d.Flags != 0):
 			worth = max(worth, rare+min(b.Packets, rare))
 		case back < sent/10:
 			minutes := 1 + uint64(b.LastMS-b.FirstMS)/minuteMS
@@ -253,7 +253,7 @@ func (d *Detail) worth() (worth uint64) {
 // possible reports whether contacts can lead to a saved detail.
 func (d *Detail) possible() bool {
 	possible := func(b *Burst) bool {
-		return 0 <= b.FirstMS && b.FirstMS <= b.LastMS && b.LastMS <= lastMS && b.Rate <= flow.MaxRate
+		return 0 <= b.FirstMS && b.FirstMS <= b.LastMS && b.LastMS <= lastMS && b.Rate <= flow.UnknownRate
 	}
 	return possible(&d.Newest) && possible(&d.Largest)
 }

@@ -60,7 +60,7 @@ func (p *pair) noteOpening(l *lookup) {
 	}
 	flags *= c.Flags
 	p.ends |= opened<<openedShift<<(l.loServes/loServesBit&1) | flags&flow.TCPAck/flow.TCPAck*ackBit
-	rate := max(uint32(p.sampling()), min(uint32(c.Rate), uint32(flow.MaxRate)))
+	rate := max(uint32(p.sampling()), min(uint32(c.Rate), uint32(flow.UnknownRate)))
 	p.rate = uint8(rate) | p.rate&synBit | flags&flow.TCPSyn/flow.TCPSyn*synBit
 }
 
@@ -69,6 +69,12 @@ func (p *pair) sampling() flow.Rate { return flow.Rate(p.rate &^ synBit) }
 // answered reports whether the called host took part. A TCP ACK of either host shows that, so that
 // one direction is enough.
 func (p *pair) answered() bool { return p.bits&answeredBit != 0 || p.ends&ackBit != 0 }
+
+// established reports whether a pair had a TCP connection. Without flags, the collector tells that by the
+// sizes of its packets.
+func (p *pair) established() bool {
+	return p.ends&ackBit != 0 || p.proto == tcp && p.rate&synBit == 0 && p.bits&answeredBit != 0
+}
 
 // refused returns the live directions that carried nothing but refusals.
 func (p *pair) refused() uint8 { return p.ends & refusedBits >> refusedShift & p.bits }

@@ -69,6 +69,9 @@ func (ps *pairs) noteFlows(local uint32, l *lookup) {
 	if c.OutFlow.Second|c.InFlow.Second == 0 || c.Skipped != (flow.Skipped{}) { // that one went to another target
 		return
 	}
+	if c.Bare() && (p.answered() || p.bits&liveBits == liveBits) { // may be a reset by the address's next holder
+		return
+	}
 	sent := [2]*flow.LastFlow{&c.OutFlow, &c.InFlow}
 	if l.lo != &c.Local {
 		sent[forward], sent[backward] = sent[backward], sent[forward]

@@ -136,7 +136,7 @@ const sampledBoth = 6
 // the same time.
 func (c *Counts) addWays(p *pair) {
 	switch flows, bytes := p.unpack(); {
-	case p.ends&(ackBit|detailBit) != ackBit || bytes == 0 || p.sampling() > 0 && flows < sampledBoth:
+	case !p.established() || p.ends&detailBit != 0 || bytes == 0 || p.sampling() > 0 && flows < sampledBoth:
 	case p.bits&liveBits == liveBits:
 		atomic.AddUint32(&c.TwoWay, 1)
 	case p.live(p.calling()):

@@ -212,7 +212,7 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 
 // restoreOpening adds to the pair at a place how its contacts began, its detail and its flows.
 func (ps *pairs) restoreOpening(local uint32, saved *SavedPair) error {
-	if saved.Opened > 3 || saved.Rate > flow.MaxRate || saved.Detail != nil && !saved.Detail.possible() {
+	if saved.Opened > 3 || saved.Rate > flow.UnknownRate || saved.Detail != nil && !saved.Detail.possible() {
 		return fmt.Errorf("opening bits %#x, rate %d, or its detail: out of range", saved.Opened, saved.Rate)
 	}
 	p := &ps.entries[local]

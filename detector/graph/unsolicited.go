@@ -22,7 +22,21 @@ func (g *Graph) solicited(c *flow.Contact) bool {
 	}
 	ps := &g.pairs[l.lo.Shard]
 	local, ok := ps.find(l.hash, l.refLo, l.refHi)
-	return ok && ps.entries[local].bits&^ps.entries[local].refused()&reversed(l.bits) != 0
+	if !ok {
+		return false
+	}
+	p := &ps.entries[local]
+	sent := p.bits
+	if !p.mayHaveAsked(c.Proto) {
+		sent &^= p.refused()
+	}
+	return sent&reversed(l.bits) != 0
+}
+
+// mayHaveAsked reports whether the refusals of a pair may be requests that wait for a reply in a protocol.
+// Contacts do not tell a ping from an ICMP error, nor a SYN from a reset where flags are missing.
+func (p *pair) mayHaveAsked(proto uint8) bool {
+	return p.proto == proto && proto != udp
 }
 
 // await lets a contact wait for the end of the slice.

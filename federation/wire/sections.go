@@ -32,7 +32,7 @@ var errSection = errors.New("a section does not fit the contacts")
 
 // markOf has no branch: its numbers are wider than a byte, which no conditional move takes.
 func markOf(c *flow.Contact) byte {
-	mark := min(uint32(c.Rate), uint32(flow.MaxRate))
+	mark := min(uint32(c.Rate), uint32(flow.UnknownRate))
 	if c.Opened {
 		mark |= openedMark
 	}
@@ -75,7 +75,7 @@ func readMarks(out []flow.Contact, b []byte) error {
 		return errSection
 	}
 	for i, mark := range b {
-		out[i].Rate, out[i].Opened = flow.Rate(min(uint32(mark&^openedMark), uint32(flow.MaxRate))), mark&openedMark != 0
+		out[i].Rate, out[i].Opened = flow.Rate(min(uint32(mark&^openedMark), uint32(flow.UnknownRate))), mark&openedMark != 0
 	}
 	return nil
 }

@@ -41,7 +41,8 @@ func (c *Contact) Unsolicited() bool {
 	default:
 		return false
 	}
-	return sent.mostPackets() <= ProbePackets*uint64(sent.Flows) && (c.Proto != protoTCP || c.Flags&TCPPsh == 0) && !c.Uncounted()
+	established := c.Flags&TCPPsh != 0 || c.Flags == 0 && c.Bits&BitAnswered != 0
+	return sent.mostPackets() <= ProbePackets*uint64(sent.Flows) && (c.Proto != protoTCP || !established) && !c.Uncounted()
 }
 
 // mostPackets returns the packets, or as many as fit into the bytes if the exporter counts only these.
@@ -55,12 +56,13 @@ func (c *Counters) mostPackets() uint64 {
 
 // Refusals returns the directions of a contact, as BitOut and BitIn, that carried nothing but
 // TCP resets or ICMP errors. ICMP without a reply counts as such: a contact has no ICMP type.
+// So does an unsampled contact that is [Contact.Bare].
 func (c *Contact) Refusals() uint8 {
 	const both = BitOut | BitIn
 	switch {
 	case c.Bits&BitAnswered != 0:
 		return 0
-	case c.Proto == protoICMP, c.Proto == protoICMP6, c.Proto == protoTCP && c.Flags == TCPRst:
+	case c.Proto == protoICMP, c.Proto == protoICMP6, c.Proto == protoTCP && c.Flags == TCPRst, c.Bare() && c.Rate == 0:
 		return c.Bits & both
 	case c.Bits&both != both || c.Out.Flows == 0 || c.In.Flows == 0:
 		return 0

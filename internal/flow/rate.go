@@ -6,8 +6,16 @@ import "math/bits"
 // greater Rate is sparser.
 type Rate uint8
 
-// MaxRate stands for 1:245,760 and all beyond.
-const MaxRate Rate = 126
+const (
+	// MaxRate stands for 1:229,376 and all beyond.
+	MaxRate Rate = 125
+	// UnknownRate is the greatest Rate. It stands for flows that are sampled at a rate that nobody has
+	// stated. Their counters are multiplied by a common rate, so that a transfer still looks like one. A
+	// rule that accuses by volume must count their samples instead.
+	UnknownRate Rate = 126
+
+	assumedN = 1024
+)
 
 // RateOf returns the rate 1:n.
 func RateOf(n uint32) Rate {
@@ -21,5 +29,24 @@ func (r Rate) N() uint64 {
 	if r < 16 {
 		return uint64(r) + 1
 	}
+	if r == UnknownRate {
+		return assumedN
+	}
 	return (uint64(r&7) + 9) << (r>>3 - 1)
+}
+
+// AtLeast returns how many packets a sampled one stands for at least.
+func (r Rate) AtLeast() uint64 {
+	if r == UnknownRate {
+		return 1
+	}
+	return r.N()
+}
+
+// Rate returns the sampling rate of a record.
+func (r *Record) Rate() Rate {
+	if r.RateAssumed {
+		return UnknownRate
+	}
+	return RateOf(r.Sampling)
 }

@@ -7,7 +7,8 @@ const NeverSure = math.MaxUint32
 
 // SentMS returns a time at which the source sent a packet of the record, as Unix milliseconds. ok is
 // false if there is none, or if the record is a reply that any holder of the address would send to
-// its former holder's peers: a TCP reset, an ICMP error or an echo reply.
+// its former holder's peers: a TCP reset, an ICMP error or an echo reply. A record that is
+// [Record.Bare] may be such a reset, which only the other flows of its two hosts can tell.
 func (r *Record) SentMS() (ms int64, ok bool) {
 	const bareTCP = 60 // bytes of a reset at most
 	switch {
@@ -16,7 +17,7 @@ func (r *Record) SentMS() (ms int64, ok bool) {
 	case r.Proto == protoICMP, r.Proto == protoICMP6:
 		ok = !r.ICMPError() && !r.echoes()
 	case r.TCPFlags == 0 && r.Proto == protoTCP && !r.Uncounted: // the exporter has no flags
-		ok = r.Bytes > bareTCP*max(r.Packets, 1)
+		ok = r.Flagless() || r.Bytes > bareTCP*max(r.Packets, 1)
 	default:
 		ok = r.TCPFlags&(TCPSyn|TCPRst|TCPPsh|TCPFin) != TCPRst || r.Proto != protoTCP
 	}

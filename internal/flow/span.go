@@ -8,6 +8,6 @@ type Span struct {
 	Exporter netip.Addr
 	End      int
 	// Trusted says that they came on a way that strangers cannot write into, as Kafka is.
-	// Exporter does not matter then.
+	// Their exporter has no limit of its own then.
 	Trusted bool
 }

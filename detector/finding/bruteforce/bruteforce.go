@@ -94,7 +94,7 @@ func count(w *finding.Window, x graph.Vertex, links []graph.Outbound) tally {
 	for _, l := range links {
 		connections := w.Connections(x, &l)
 		switch t.rate = max(t.rate, l.Rate); {
-		case !l.Answered && l.Syn && !w.Serves(l.Peer):
+		case w.Answered(x, &l) == finding.AnswerNo && !w.Serves(l.Peer):
 			t.silent++
 		case !l.Answered || l.Bytes == 0:
 		case isAttempt(l.Port, uint64(l.Bytes)/connections, l.Rate):

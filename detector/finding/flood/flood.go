@@ -51,6 +51,7 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 		s := &all[i]
 		var newest flow.OwnFlow // of all floods of this victim
 		for _, b := range s.Bursts {
+			b = counted(b)
 			f := burst{b, s, w.SeesReplies(x), w.Serves(s.Peer) && w.Peers(s.Peer) >= graph.Popular}
 			what := f.kind()
 			if what == "" {
@@ -67,10 +68,19 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	return hit
 }
 
+// counted returns a burst with no more packets than it surely had. Where the sampling rate is unknown,
+// those are its samples.
+func counted(b graph.Burst) graph.Burst {
+	assumed := b.Rate.N() / b.Rate.AtLeast()
+	b.Packets = max(b.Packets/assumed, 1)
+	b.Bytes /= assumed
+	return b
+}
+
 // manySockets reports whether there are about 90 pairs of ports or more.
 func (b *burst) manySockets() bool { return bits.OnesCount32(b.Sockets) >= 30 }
 
-func (b *burst) samples() uint64 { return b.Packets / b.Rate.N() }
+func (b *burst) samples() uint64 { return b.Packets / b.Rate.AtLeast() }
 
 func (b *burst) took() time.Duration {
 	return max(time.Second, time.Duration(b.LastMS-b.FirstMS)*time.Millisecond)
@@ -80,7 +90,7 @@ func (b *burst) took() time.Duration {
 // deviations below their estimate.
 func (b *burst) reaches(v volume) bool {
 	packets := float64(b.Packets)
-	if n := float64(b.Rate.N()); n > 1 {
+	if n := float64(b.Rate.AtLeast()); n > 1 {
 		root := max(math.Sqrt(packets/n)-2, 0)
 		packets = root * root * n
 	}
@@ -89,7 +99,9 @@ func (b *burst) reaches(v volume) bool {
 
 func (b *burst) say(what string) string {
 	text := "sent "
-	if b.Rate > 0 {
+	if b.Rate == flow.UnknownRate {
+		text += "more than "
+	} else if b.Rate > 0 {
 		text += "about "
 	}
 	text += finding.Count(b.Packets) + " " + what + " packets"

@@ -15,6 +15,8 @@ func (b *burst) kind() string {
 		return "TCP SYN"
 	case b.Proto == finding.TCP && b.isACK():
 		return "TCP ACK"
+	case b.Proto == finding.TCP && b.isBare():
+		return "empty TCP"
 	case b.Proto == finding.UDP && b.isUDP():
 		return "UDP"
 	case (b.Proto == finding.ICMP || b.Proto == finding.ICMP6) && b.isICMP():
@@ -25,14 +27,27 @@ func (b *burst) kind() string {
 
 // isSYN reports whether connections are begun and never completed. The victim may answer.
 func (b *burst) isSYN() bool {
-	least := small
-	if b.popular { // its clients retry when it is down
-		least = large
-	}
 	const headers = 80                                                                                            // bytes
 	outnumber := b.pair.Back > 0 && 2*b.pair.Back < b.pair.Packets && b.pair.Flags&(flow.TCPPsh|flow.TCPFin) == 0 // unlike a download's ACKs
 	halfOpen := b.pair.Flags&flow.TCPAck == 0 || (outnumber || 4*uint64(b.Syns) >= b.samples()) && b.Bytes/b.Packets <= headers
-	return b.Opened && b.Syns > 0 && halfOpen && b.reaches(least)
+	return b.Opened && b.Syns > 0 && halfOpen && b.reaches(b.leastSYNs())
+}
+
+func (b *burst) leastSYNs() volume {
+	if b.popular { // its clients retry when it is down
+		return large
+	}
+	return small
+}
+
+// isBare reports whether an exporter without TCP flags shows a flood: packets without data from more
+// sockets than a download has, to a service with which no connection was established. A host that is
+// flooded itself repeats each SYN-ACK at most five times, so it sends fewer than ten packets for one.
+func (b *burst) isBare() bool {
+	noConnection := b.pair.Flags == 0 && !b.pair.Answered
+	isClient := b.Port > 0
+	fewReplies := b.seesReplies && 10*b.pair.Back < b.pair.Packets
+	return noConnection && isClient && fewReplies && b.Rate == 0 && b.manySockets() && b.reaches(b.leastSYNs())
 }
 
 // isACK reports whether bare ACKs come from more sockets than any download has, with no request among

@@ -136,9 +136,9 @@ func (o *observer) beacons(all []trait, x graph.Vertex) []trait {
 	return all
 }
 
-// silent reports whether the flows would show an answer on a link that has none.
+// silent reports whether the flows would show an answer on a link that has none. Pings have no service.
 func (o *observer) silent(x graph.Vertex, l *graph.Outbound) bool {
-	return l.Syn || l.Proto == finding.UDP && o.SeesReplies(x)
+	return flow.HasPorts(l.Proto) && o.Answered(x, l) == finding.AnswerNo
 }
 
 // services appends the sweeps and the ports of a host.

@@ -78,7 +78,7 @@ func pings(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 			hit.Count, hit.Last, rate = hit.Count+1, l.Last, max(rate, l.Rate)
 		}
 	}
-	if hit.Count >= manySampled && hit.Count*rate.N() >= many {
+	if hit.Count >= manySampled && hit.Count*rate.AtLeast() >= many {
 		hit.Text, hit.Weight = "pinged "+finding.Count(hit.Count)+" addresses once each"+finding.IfSampled(rate)+"; replies are not exported", hintWeight
 		hit.Flow = w.SteadyFlow(x, w.LinksThat(x, pinged))
 	}
@@ -96,7 +96,7 @@ func unanswered(links []graph.Outbound) (n int) {
 
 // walkAll returns the tests of a host's services, and how many of these are unusual.
 func walkAll(w *finding.Window, x graph.Vertex) (walks map[finding.Service]*walk, unusual int) {
-	walks, links, seesReplies := map[finding.Service]*walk{}, w.Activity.Links(x), w.SeesReplies(x)
+	walks, links := map[finding.Service]*walk{}, w.Activity.Links(x)
 	for i := range links {
 		l := &links[i]
 		s := finding.ServiceOf(l)
@@ -105,7 +105,7 @@ func walkAll(w *finding.Window, x graph.Vertex) (walks map[finding.Service]*walk
 				unusual++
 			}
 		}
-		walks[s].add(l, isSilent(w, l, seesReplies))
+		walks[s].add(l, isSilent(w, x, l))
 	}
 	for _, sent := range w.Activity.Sent(x) {
 		if k := walks[finding.ServiceOf(&sent.Outbound)]; k != nil && sent.Skipped != (flow.Skipped{}) {
@@ -122,31 +122,21 @@ func walkAll(w *finding.Window, x graph.Vertex) (walks map[finding.Service]*walk
 
 // flow returns the newest flow to an address that did not answer on the service.
 func (k *walk) flow(w *finding.Window, x graph.Vertex, s finding.Service) flow.OwnFlow {
-	seesReplies := w.SeesReplies(x)
-	silent := w.LinksThat(x, func(l *graph.Outbound) bool { return finding.ServiceOf(l) == s && isSilent(w, l, seesReplies) })
+	silent := w.LinksThat(x, func(l *graph.Outbound) bool { return finding.ServiceOf(l) == s && isSilent(w, x, l) })
 	if graph.LayerOf(s.Proto, s.Port).Everyday() {
 		return k.skippedFlow.Newer(w.SteadyFlow(x, silent))
 	}
 	return k.skippedFlow.Newer(w.NewestFlow(x, silent))
 }
 
-// isSilent reports whether a link leads to an address that answers nobody.
-func isSilent(w *finding.Window, l *graph.Outbound, seesReplies bool) bool {
-	return !l.Answered && !w.Serves(l.Peer) && probes(l, seesReplies)
+// isSilent reports whether a host's link leads to an address that answers nobody.
+func isSilent(w *finding.Window, x graph.Vertex, l *graph.Outbound) bool {
+	return w.Answered(x, l) == finding.AnswerNo && !w.Serves(l.Peer)
 }
 
-// probes reports whether a link without an answer shows that there was none.
-func probes(l *graph.Outbound, seesReplies bool) bool {
-	switch l.Proto {
-	case finding.TCP:
-		return l.Syn
-	case finding.UDP:
-		return seesReplies && l.Port != 0
-	case finding.ICMP, finding.ICMP6:
-		return seesReplies && l.Opened
-	}
-	return false
-}
+// mayBeReply reports whether the packets of a TCP link without flags may be the host's replies to its peer.
+// The victim of a reflection attack has thousands of such links, and a few of them lack the peer's record.
+func mayBeReply(l *graph.Outbound) bool { return l.Proto == finding.TCP && !l.Syn && l.Heard }
 
 // add takes the next link. Those of one slice count together, for their order is not known.
 func (k *walk) add(l *graph.Outbound, silent bool) {
@@ -156,7 +146,7 @@ func (k *walk) add(l *graph.Outbound, silent bool) {
 	}
 	k.links++
 	switch {
-	case l.Answered:
+	case l.Answered, mayBeReply(l):
 		k.answered, k.points = k.answered+1, k.points+perAnswered
 	case silent:
 		k.silent, k.tries, k.points = k.silent+1, k.tries+int(l.Flows), k.points+perSilent
@@ -201,7 +191,7 @@ func limit(w *finding.Window, x graph.Vertex, s finding.Service, k *walk) int {
 // gives up, and few of its packets would be sampled.
 func (k *walk) mayBeOutage() bool {
 	const persistent, sparse = 20, 100 // flows of an address; a sampling rate
-	return k.tries < persistent*k.silent && k.rate.N() < sparse
+	return k.tries < persistent*k.silent && k.rate.AtLeast() < sparse
 }
 
 func say(s finding.Service, tried uint64, rate flow.Rate) string {

@@ -80,7 +80,7 @@ func (c *collection) links(x graph.Vertex, room []link) []link {
 		layer, service := graph.LayerOf(l.Proto, l.Port), finding.ServiceOf(&l)
 		switch {
 		case layer != graph.Web && (layer != graph.Open || service.Ordinary() || service.Login()):
-		case l.Syn && !l.Answered: // a probe
+		case !l.Answered && (l.Syn || l.Proto == finding.TCP && l.Rate == 0 && l.Bytes > 0): // a probe, or the reply to one
 		case scans != nil && slices.Contains(scans, service.String()):
 		default:
 			room = append(room, link{int32(l.Peer), l.Bytes, service, l.Bulk()})

@@ -57,7 +57,7 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	switch sparse := rate.N() >= 100; {
 	case clients >= mailClients || sparse && clients > 0:
 		return hit
-	case servers < leastServers && (!sparse || 3*once < 2*flows):
+	case servers < leastServers && (!sparse || rate == flow.UnknownRate || 3*once < 2*flows):
 		return hit
 	case sparse && servers < sureSampled && bytes > deliveredBytes*uint64(flows)*rate.N():
 		return hit
@@ -88,7 +88,7 @@ func newestFlow(w *finding.Window, x graph.Vertex, links []graph.Outbound) flow.
 // mailLinks returns a host's SMTP connections, but for those to the submission ports of providers.
 func mailLinks(w *finding.Window, x graph.Vertex) (links []graph.Outbound) {
 	for _, l := range w.Activity.Links(x) {
-		if l.Proto == finding.TCP && graph.IsSMTP(l.Port) && (l.Opened || l.Syn && !l.Answered) && (l.Port == relay || w.Peers(l.Peer) < provider) {
+		if l.Proto == finding.TCP && graph.IsSMTP(l.Port) && (l.Opened || w.Answered(x, &l) == finding.AnswerNo) && (l.Port == relay || w.Peers(l.Peer) < provider) {
 			links = append(links, l)
 		}
 	}
