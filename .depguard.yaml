@@ -74,6 +74,7 @@ pure:
     - "**/collector/decode/packet/*.go"
     - "**/collector/decode/sequence/*.go"
     - "**/collector/filter/*.go"
+    - "**/collector/quality/*.go"
     - "**/collector/template/*.go"
     - "**/collector/template/lru/*.go"
     - "**/collector/transition/*.go"
@@ -100,6 +101,7 @@ pure:
     github.com/flowhound/flowhound/collector/decode/packet$,
     github.com/flowhound/flowhound/collector/decode/sequence$,
     github.com/flowhound/flowhound/collector/filter$,
+    github.com/flowhound/flowhound/collector/quality$,
     github.com/flowhound/flowhound/collector/template$,
     github.com/flowhound/flowhound/collector/template/lru$,
     github.com/flowhound/flowhound/collector/transition$,

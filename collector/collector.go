@@ -2,7 +2,7 @@
 // which hosts talked. This folder has the wiring, the configuration and the API;
 // each step of the way has a package of its own:
 //
-//	input → decode → nat → transition → probe → filter → contact → pseudonym → publish
+//	input → decode → nat → transition → quality → probe → filter → contact → pseudonym → publish
 //
 // No plain address leaves it.
 package collector
@@ -111,9 +111,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	if cfg.Window > 0 {
 		c.exporters.SetWindow(cfg.Window)
 	}
-	if cfg.Dedup.Mode == dedupFirstCome {
-		c.firstCome = filter.NewFirstCome(cfg.Dedup.Flows, cfg.Dedup.Timeout, rand.Uint64(), rand.Uint64())
-	}
+	c.firstCome = cfg.Dedup.Table(rand.Uint64(), rand.Uint64())
 	c.metrics = newMetrics(c)
 	c.publisher = publish.New(deps.Log, deps.Logger, publish.Config{
 		Collector: cfg.Name, Queue: cfg.Queue,

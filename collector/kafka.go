@@ -64,9 +64,8 @@ func (w *worker) adopt(messages []kafka.Message) {
 		}
 		n := len(w.records)
 		w.records = w.decoder.Adopt(w.records, from, m.Record, nowMS)
-		w.firstCome.Mark(w.records[n:], from, nowMS)
 		w.tap.See(w.records[n:], from, nowMS)
-		w.collect(flow.Span{Trusted: true}, nowMS)
+		w.collect(flow.Span{Exporter: from, Trusted: true}, nowMS)
 	}
 	w.finish(len(messages), refused, nowMS)
 }

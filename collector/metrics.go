@@ -126,7 +126,7 @@ func (m *metrics) decoding() {
 func (m *metrics) records() {
 	m.add(counter, "records_total", "Flow records decoded.",
 		func(r *reading) float64 { return sum(r.decoders, func(d *decode.Stats) uint64 { return d.Records }) })
-	m.labelled(counter, "records_filtered_total", "Flow records left out of the host graph, by reason. The reason new_contacts means that an exporter exceeded its limit.", func(r *reading, set setter) {
+	m.labelled(counter, "records_filtered_total", "Flow records left out of the host graph, by reason. The reason new_contacts means that an exporter exceeded its limit, and spoofed that a customer's source address entered on an uplink.", func(r *reading, set setter) {
 		for why := filter.Unspecified; why < filter.Reasons; why++ {
 			set(sum(r.workers, func(w *workerCounts) uint64 { return w.filter.Dropped[why] }), why.String())
 		}
@@ -208,6 +208,25 @@ func (m *metrics) perExporter() {
 		}
 	}, "exporter")
 	m.labelled(gauge, "exporter_reverse_flows_ratio", "Fraction of an exporter's recent TCP flows whose reverse flow is reported by any exporter. Below 0.2, only one direction is exported. Absent until known.", m.reverseShares, "exporter")
+	m.labelled(gauge, "exporter_weakness", "Set to 1 if an exporter's records have a weakness that its settings do not accept, otherwise 0. flowhound exporters says what it costs and how to mend it.", m.weaknesses, "exporter", "kind")
+}
+
+// weaknesses sets 1 for each kind that an address of a name has.
+func (m *metrics) weaknesses(r *reading, set setter) {
+	nowMS := m.c.deps.Now().UnixMilli()
+	for name, known := range r.exporters {
+		has := map[string]float64{}
+		for _, e := range known {
+			for _, w := range m.c.exporters.Weaknesses(e.Address, nowMS) {
+				if !w.Accepted {
+					has[w.Kind] = 1
+				}
+			}
+		}
+		for _, kind := range exporters.WeaknessKinds {
+			set(has[kind], name, kind)
+		}
+	}
 }
 
 // reverseShares sets the lowest share among the addresses of each name.

@@ -92,6 +92,8 @@ func (s *slot[K]) burst(c *flow.Contact) {
 		is = true
 	case c.Flags&(flow.TCPPsh|flow.TCPFin) != 0: // TCP carried data, whichever protocol came first
 	case c.Proto == protoTCP && c.Flags&flow.TCPSyn != 0 && !many && uint32(s.syns) < min(sent.Flows, math.MaxUint8): // other flows have the packets
+	case c.Bare(): // the ACKs of a download look the same, but have few sockets
+		is = sent.Packets >= burstPackets && many
 	case c.Proto == protoTCP:
 		is = sent.Packets >= burstPackets && samples > 1 && c.Flags != 0 && (many || c.Flags&flow.TCPAck == 0 || halfOpen)
 	case isICMP(c.Proto):

@@ -70,7 +70,7 @@ func (s *slot[K]) add(r *flow.Record, from uint8, baseMS int64, familiar uint32)
 	}
 	s.first, s.last = min(s.first, first), max(s.last, last)
 	flags, marks := r.TCPFlags, uint32(sent|took|begins)
-	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues || isICMP(r.Proto) {
+	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues || isICMP(r.Proto) || r.TCPFlags|(r.Proto^protoTCP) == 0 {
 		flags, marks = special(r)
 		if r.Uncounted {
 			s.flows[0] |= uncounted
@@ -84,7 +84,7 @@ func (s *slot[K]) add(r *flow.Record, from uint8, baseMS int64, familiar uint32)
 		s.noteSocket(r)
 	}
 	if r.Sampling > 1 {
-		s.rate = flow.Rate(max(uint32(s.rate), uint32(flow.RateOf(r.Sampling)))) // bytes would take a branch
+		s.rate = flow.Rate(max(uint32(s.rate), uint32(r.Rate()))) // bytes would take a branch
 	}
 	s.flows[from] = flows
 	s.flags |= flags
@@ -102,6 +102,10 @@ func (s *slot[K]) setRoles(x flow.Roles) {
 
 // contact fills c, all but its hosts.
 func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
+	flagless := s.flags|(s.proto^protoTCP) == 0 // one branch, which a processor can foresee
+	if flagless {
+		s.orientBare()
+	}
 	c.Slice, c.FirstMS, c.LastMS = s.slice, baseMS+int64(s.first), baseMS+int64(s.last)
 	c.Out = flow.Counters{Flows: s.flows[0] & counted, Packets: uint64(s.packets[0]), Bytes: s.bytes[0]}
 	c.In = flow.Counters{Flows: s.flows[1] & counted, Packets: uint64(s.packets[1]), Bytes: s.bytes[1]}
@@ -122,7 +126,7 @@ func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
 	}
 	// Both sent, or one did and has an ACK for the other.
 	if s.flows[called]&took != 0 && (s.flows[called^1]&sent != 0 || s.proto == protoTCP && s.flags&flow.TCPAck != 0) ||
-		s.flows[0]&uncounted != 0 && s.mayBeAnswered(called) {
+		s.flows[0]&uncounted != 0 && s.mayBeAnswered(called) || flagless && s.established() {
 		c.Bits |= flow.BitAnswered
 	}
 	if s.flows[1]&stranger != 0 {
@@ -134,6 +138,23 @@ func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
 	c.Rate, c.Opened, c.Burst, c.Skipped = s.rate, s.opened(called^1), flow.Burst{}, flow.Skipped{}
 	if s.mayBurst() {
 		s.burst(c)
+	}
+}
+
+// established reports whether the counters of a TCP contact without flags show a connection: a record
+// had more than [flow.Record.Bare] packets.
+func (s *slot[K]) established() bool {
+	sized := s.packets != [2]uint32{} && s.bytes != [2]uint64{}
+	return sized && (s.flows[0]|s.flows[1])&took != 0
+}
+
+// orientBare takes the lower port for the service's, if both hosts of a TCP contact without flags sent
+// only bare packets. A probe and its refusal are too close in time for their records to tell the order.
+func (s *slot[K]) orientBare() {
+	bothBare := s.flows[0]&(sent|took|known) == sent && s.flows[1]&(sent|took) == sent
+	if bothBare && s.other < s.port {
+		s.port, s.other = s.other, s.port
+		s.flows[1] ^= serves
 	}
 }
 
@@ -161,7 +182,7 @@ func special(r *flow.Record) (flags uint8, marks uint32) {
 		flags &^= flow.TCPAck
 		marks &^= took
 	}
-	if r.Packets|r.Bytes == 0 && !r.Uncounted || r.ICMPError() {
+	if r.Packets|r.Bytes == 0 && !r.Uncounted || r.ICMPError() || r.Bare() {
 		marks &^= took
 	}
 	if r.Continues {

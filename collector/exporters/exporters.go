@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/quality"
 	"github.com/flowhound/flowhound/internal/config"
 )
 
@@ -26,6 +27,19 @@ type Config struct {
 	// NewContacts overrides `collector.new_contacts` for this exporter. The limit applies to each
 	// source IP separately. 0 means no override. Default: 0.
 	NewContacts int `yaml:"new_contacts"`
+	// Uplinks lists the interfaces towards the Internet, by SNMP index (ifIndex). A flow record that
+	// enters there with a customer's source address is spoofed, and is dropped and counted.
+	// `flowhound exporters` proposes the interfaces. Default: empty.
+	Uplinks []uint32 `yaml:"uplinks"`
+	// TCPFlags says which packets of a flow its TCP flags cover: "all", "first" or "none". With "none",
+	// any flags are ignored. Empty means that the collector learns it from the records. Default: empty.
+	TCPFlags quality.Flags `yaml:"tcp_flags"`
+	// ICMPTypes says whether ICMP records have the message type: "all" or "none". With "none", any
+	// type is ignored. Empty means that the collector learns it from the records. Default: empty.
+	ICMPTypes quality.ICMPTypes `yaml:"icmp_types"`
+	// Directions says which traffic the exporter reports: "both", "outbound" (sent by customers) or
+	// "inbound". Empty means that the collector learns it from the records. Default: empty.
+	Directions Direction `yaml:"directions"`
 }
 
 // Sampling is what the configuration says about an exporter's sampling.
@@ -43,9 +57,10 @@ const sampleEvery = 5 * time.Second
 // Registry has the list of exporters that are accepted, and what is known about
 // all that send. Its methods are safe for concurrent use.
 type Registry struct {
-	list    atomic.Pointer[List]
-	refused refusedSources
-	reverse *reverse
+	list     atomic.Pointer[List]
+	refused  refusedSources
+	reverse  *reverse
+	profiles profiles
 
 	mu        sync.Mutex // guards all below
 	samples   map[netip.Addr]sample

@@ -2,6 +2,7 @@ package exporters
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -38,6 +39,9 @@ func NewList(exporters []Config) (*List, error) {
 		if e.NewContacts < 0 || e.NewContacts > 1<<30 {
 			return nil, fmt.Errorf("exporters[%d].new_contacts: %d, want 0 to %d", i, e.NewContacts, 1<<30)
 		}
+		if err := e.validateQuality(); err != nil {
+			return nil, fmt.Errorf("exporters[%d].%w", i, err)
+		}
 		if len(e.From) == 0 {
 			return nil, fmt.Errorf("exporters[%d].from: %q has no address", i, e.Name)
 		}
@@ -53,6 +57,23 @@ func NewList(exporters []Config) (*List, error) {
 	}
 	slices.SortFunc(l.lengths, func(x, y int) int { return cmp.Compare(y, x) })
 	return l, nil
+}
+
+// validateQuality checks the settings that override what is learnt of an exporter.
+func (c *Config) validateQuality() error {
+	if err := c.TCPFlags.Validate(); err != nil {
+		return fmt.Errorf("tcp_flags: %w", err)
+	}
+	if err := c.ICMPTypes.Validate(); err != nil {
+		return fmt.Errorf("icmp_types: %w", err)
+	}
+	if !slices.Contains([]Direction{"", Both, Outbound, Inbound}, c.Directions) {
+		return fmt.Errorf("directions: %q, want %s, %s or %s", string(c.Directions), Both, Outbound, Inbound)
+	}
+	if slices.Contains(c.Uplinks, 0) {
+		return errors.New("uplinks: 0 stands for an unknown interface, want an ifIndex of 1 or more")
+	}
+	return nil
 }
 
 // Find returns the entry of the longest prefix that holds addr, nil for none.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -40,6 +41,7 @@ const (
 	Outbound Direction = "outbound" // what customers send
 	Inbound  Direction = "inbound"
 	Unknown  Direction = "unknown" // the customer prefixes do not tell which
+	Both     Direction = "both"    // only as a setting
 )
 
 // reverse finds out whether flows have a reverse flow. It is safe for concurrent use.
@@ -121,10 +123,10 @@ func (m *reverse) add(records []flow.Record, from netip.Addr, customer func(*flo
 	}
 }
 
-// answered reports whether the other end of a flow has sent something, or its exporter has no flags.
+// answered reports whether the other end of a flow has sent something, by the flags or by the counters.
 func answered(r *flow.Record) bool {
 	const tcp = 6
-	return r.Proto == tcp && !r.Uncounted && (r.TCPFlags == 0 || r.TCPFlags&flow.TCPAck != 0 && !r.Refuses())
+	return r.Proto == tcp && !r.Uncounted && (r.TCPFlags == 0 && !r.Bare() || r.TCPFlags&flow.TCPAck != 0 && !r.Refuses() || r.CarriesData())
 }
 
 // of returns the share of an exporter's recent flows that have a reverse flow, and its only direction,
@@ -164,6 +166,13 @@ func (m *reverse) of(exporter netip.Addr, nowMS int64) (share float64, only Dire
 	return share, Unknown, true
 }
 
+// exporters returns those that are watched.
+func (m *reverse) exporters() []netip.Addr {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Collect(maps.Keys(m.watched))
+}
+
 // ReverseShare returns the share of an exporter's recent TCP flows for which any exporter reports the
 // other direction. known is false in its first two minutes, and while it has few such flows.
 func (r *Registry) ReverseShare(exporter netip.Addr, nowMS int64) (share float64, known bool) {
@@ -174,7 +183,7 @@ func (r *Registry) ReverseShare(exporter netip.Addr, nowMS int64) (share float64
 // Tap shows the registry a random part of a worker's messages, so that its cost does not grow with
 // their rate. It is not safe for concurrent use.
 type Tap struct {
-	reverse  *reverse
+	registry *Registry
 	customer func(*flow.Addr) bool
 	rng      *rand.Rand
 
@@ -185,7 +194,7 @@ type Tap struct {
 
 // NewTap returns a tap for one worker. customer tells whether an address is a customer's.
 func (r *Registry) NewTap(customer func(*flow.Addr) bool) *Tap {
-	return &Tap{reverse: r.reverse, customer: customer, rng: rand.New(rand.NewPCG(rand.Uint64(), 0))}
+	return &Tap{registry: r, customer: customer, rng: rand.New(rand.NewPCG(rand.Uint64(), 0))}
 }
 
 // See takes the records of one message.
@@ -196,7 +205,7 @@ func (t *Tap) See(records []flow.Record, from netip.Addr, nowMS int64) {
 }
 
 func (t *Tap) look(records []flow.Record, from netip.Addr, nowMS int64) {
-	t.reverse.add(records, from, t.customer, nowMS)
+	t.registry.Learn(records, from, t.customer, nowMS)
 	t.this += t.gap - t.left
 	if second := nowMS / 1000; second != t.second {
 		if t.before = t.this; second != t.second+1 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/quality"
 )
 
 // Status is what the API tells about one exporter.
@@ -42,6 +43,15 @@ type Status struct {
 	// if it is below 0.2.
 	ReverseShare *float64  `json:"reverse_share"`
 	OneDirection Direction `json:"one_direction,omitempty"`
+	// TCPFlags and ICMPTypes say how its records are read, as set or learnt. They are absent while unknown.
+	TCPFlags  quality.Flags     `json:"tcp_flags,omitempty"`
+	ICMPTypes quality.ICMPTypes `json:"icmp_types,omitempty"`
+	// Spoofed counts the records that entered on its uplinks with a customer's source, and were dropped.
+	Spoofed uint64 `json:"spoofed"`
+	// ProposedUplinks are the interfaces that seem to lead to the Internet, while it has no uplinks.
+	ProposedUplinks []uint32 `json:"proposed_uplinks,omitempty"`
+	// Weaknesses are what its records cannot prove. Advice and Notes repeat them.
+	Weaknesses []Weakness `json:"weaknesses,omitempty"`
 	// Notes say what follows from its directions and its sampling rate, where Advice does not.
 	Notes []string `json:"notes,omitempty"`
 }
@@ -56,9 +66,7 @@ func (r *Registry) Status(known []decode.Exporter, limited []netip.Addr, nowMS i
 	for _, e := range known {
 		s := statusOf(e)
 		s.Rate = r.samples[e.Address].rate
-		if share, only, known := r.reverse.of(e.Address, nowMS); known {
-			s.ReverseShare, s.OneDirection = &share, only
-		}
+		r.addQuality(&s, e.Address, nowMS)
 		l.add(e.Address, s, e.LastSeenMS)
 	}
 	window := r.window
@@ -79,6 +87,21 @@ func (r *Registry) Status(known []decode.Exporter, limited []netip.Addr, nowMS i
 		return cmp.Or(cmp.Compare(b.Rate, a.Rate), cmp.Compare(b.Records, a.Records), cmp.Compare(a.Name, b.Name))
 	})
 	return l.all
+}
+
+// addQuality adds what an exporter's records can prove to its status.
+func (r *Registry) addQuality(s *Status, from netip.Addr, nowMS int64) {
+	if share, known := r.ReverseShare(from, nowMS); known {
+		s.ReverseShare = &share
+	}
+	s.OneDirection = r.onlyDirection(from, nowMS)
+	reading := r.reading(from)
+	s.TCPFlags = reading.Flags
+	s.ICMPTypes = reading.ICMPTypes
+	s.Sampling = max(s.Sampling, reading.Multiplied)
+	s.Spoofed = r.Spoofed(from)
+	s.ProposedUplinks, _ = r.proposedUplinks(from)
+	s.Weaknesses = r.Weaknesses(from, nowMS)
 }
 
 // statusList is the list while it is made.

@@ -14,16 +14,6 @@ const (
 	day, week = 24 * time.Hour, 7 * 24 * time.Hour
 )
 
-// What follows from an exporter's directions.
-const (
-	noteOutbound = "One direction only: outbound from customers. This is enough to find port scans, spam, C2 connections and P2P botnets. " +
-		"Unanswered traffic cannot be recognised, so UDP scans and some floods are missed."
-	adviseInbound = "One direction only: inbound to customers. Bots are missed, because findings are based on what customers send. " +
-		"Export outbound traffic too, unless another collector receives it."
-	adviseOneWay = "One direction only: outbound traffic from customers is enough, but inbound traffic alone is not. " +
-		"Set collector.customers to see which direction this router exports."
-)
-
 const (
 	noteSampled  = "Sampled 1:%d: high-volume single bots and busy P2P botnets are found, low-volume bots are not. A window of %s suits this rate."
 	adviseWindow = "Sampled 1:%d: at this rate, finding P2P botnets needs a window of a week. " +
@@ -31,17 +21,10 @@ const (
 	adviseSparse = "Sampled 1:%d: high-volume single bots are found, but most P2P botnets are not. Sample 1:1000, or 1:4096 with a window of a week."
 )
 
-// tellView says what follows from an exporter's directions and sampling rate: as advice if bots are
+// tellView says what follows from an exporter's weaknesses and sampling rate: as advice if bots are
 // missed that need not be, else as a note.
 func (s *Status) tellView(window time.Duration) {
-	switch s.OneDirection {
-	case Outbound:
-		s.Notes = append(s.Notes, noteOutbound)
-	case Inbound:
-		s.advise(adviseInbound)
-	case Unknown:
-		s.advise(adviseOneWay)
-	}
+	s.tellWeaknesses()
 	switch {
 	case s.Sampling <= finelySampled:
 	case s.Sampling <= daySampled:
@@ -52,6 +35,26 @@ func (s *Status) tellView(window time.Duration) {
 		s.advise(fmt.Sprintf(adviseWindow, s.Sampling))
 	default:
 		s.Notes = append(s.Notes, fmt.Sprintf(noteSampled, s.Sampling, "a week"))
+	}
+}
+
+// tellWeaknesses repeats an exporter's weaknesses as advice, or as notes if the operator has accepted them.
+// Outbound flows alone are a common choice, and enough for most bots.
+func (s *Status) tellWeaknesses() {
+	proposed := len(s.ProposedUplinks) == 0
+	for _, w := range s.Weaknesses {
+		if w.Accepted || w.Kind == oneDirection && s.OneDirection == Outbound {
+			s.Notes = append(s.Notes, w.String())
+		} else {
+			s.advise(w.String())
+		}
+		proposed = proposed || w.Kind == spoofing
+	}
+	if !proposed {
+		s.Notes = append(s.Notes, "Spoofed packets from the Internet could frame a customer. To drop them, "+setUplinks(s.ProposedUplinks))
+	}
+	if s.Spoofed > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("Dropped as spoofed: %d flow records that entered on an uplink with a customer's source address.", s.Spoofed))
 	}
 }
 

@@ -16,6 +16,7 @@ const (
 	Broadcast
 	Ignored  // the configuration says so
 	SameHost // both addresses are those of one host
+	Spoofed  // a customer's source address entered on an uplink, see package quality
 
 	// Reasons is the number of values.
 	Reasons
@@ -23,7 +24,7 @@ const (
 
 // String returns the reason as metrics print it.
 func (r Reason) String() string {
-	return [Reasons]string{"none", "unspecified", "loopback", "link_local", "multicast", "broadcast", "ignored", "same_host"}[r]
+	return [Reasons]string{"none", "unspecified", "loopback", "link_local", "multicast", "broadcast", "ignored", "same_host", "spoofed"}[r]
 }
 
 // reason returns why a record is dropped, or none.

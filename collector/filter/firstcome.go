@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // ways is how many neighbouring slots a flow may be in.
@@ -23,6 +24,8 @@ type FirstCome struct {
 	timeoutS  uint32
 	seed      [2]uint64
 	evictions atomic.Uint64
+	// duplicateMS is about when the newest duplicate was found.
+	duplicateMS atomic.Int64
 }
 
 // firstSlot is one flow, or free while key is 0.
@@ -41,29 +44,50 @@ func NewFirstCome(flows int, timeout time.Duration, seed0, seed1 uint64) *FirstC
 	}
 }
 
-// Mark marks the records of an exporter as duplicates whose flow belongs to another one.
+// Mark marks the records of an exporter as duplicates whose flow belongs to another one. What a router
+// meters on egress counts as another exporter's, because the same packets may be metered on ingress too.
 // A nil table changes nothing.
 func (f *FirstCome) Mark(records []flow.Record, from netip.Addr, nowMS int64) {
 	if f == nil {
 		return
 	}
 	a := from.As16()
-	owner := uint32(f.mix(binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])))
+	exporter := uint32(f.mix(binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])))
 	var keys [64]uint64
+	found := false
 	for len(records) > 0 {
 		n := min(len(keys), len(records))
 		for i := range records[:n] {
 			keys[i] = f.fingerprint(&records[i])
-		}
-		// The cache misses of a loop as short as this overlap.
-		for _, k := range keys[:n] {
-			_ = f.slots[k>>f.shift].key.Load()
+			prefetch.Value(&f.slots[keys[i]>>f.shift])
 		}
 		for i := range records[:n] {
-			records[i].Duplicate = !f.owns(keys[i], owner, uint32(nowMS/1000))
+			if r := &records[i]; f.isDuplicate(r, keys[i], exporter, uint32(nowMS/1000)) {
+				r.Duplicate = true
+				found = true
+			}
 		}
 		records = records[n:]
 	}
+	if found && f.duplicateMS.Load()/1000 != nowMS/1000 { // a store in each call would slow all workers
+		f.duplicateMS.Store(nowMS)
+	}
+}
+
+// isDuplicate reports whether another exporter's record counts the packets of a flow.
+func (f *FirstCome) isDuplicate(r *flow.Record, key uint64, exporter, now uint32) bool {
+	if r.Uncounted { // it must not keep another exporter's counters from counting
+		return false
+	}
+	if r.Leaves() {
+		exporter = ^exporter
+	}
+	// Two routers sample different flows of a flood, and each multiplies its own to the whole. So all sampled
+	// flows from one host to another belong to one exporter.
+	if r.Sampling > 1 && !f.owns(f.hosts(r)|1, exporter, now) {
+		return true
+	}
+	return !f.owns(key, exporter, now)
 }
 
 // owns reports whether an exporter is the one whose counters of a flow count,
@@ -105,10 +129,14 @@ func (f *FirstCome) owns(key uint64, owner, now uint32) bool {
 // fingerprint returns 64 bits of a record's five-tuple, keyed so that nobody
 // can choose flows that meet, and never 0.
 func (f *FirstCome) fingerprint(r *flow.Record) uint64 {
+	return f.mix(f.hosts(r), uint64(r.SrcPort)<<32|uint64(r.DstPort)<<16|uint64(r.Proto)) | 1
+}
+
+// hosts returns a keyed hash of a record's addresses.
+func (f *FirstCome) hosts(r *flow.Record) uint64 {
 	le := binary.LittleEndian
 	h := f.mix(le.Uint64(r.Src[:]), le.Uint64(r.Src[8:]))
-	h = f.mix(h^le.Uint64(r.Dst[:]), le.Uint64(r.Dst[8:]))
-	return f.mix(h, uint64(r.SrcPort)<<32|uint64(r.DstPort)<<16|uint64(r.Proto)) | 1
+	return f.mix(h^le.Uint64(r.Dst[:]), le.Uint64(r.Dst[8:]))
 }
 
 func (f *FirstCome) mix(a, b uint64) uint64 {

@@ -3,9 +3,11 @@
 package intake
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/contact"
+	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/transition"
@@ -18,6 +20,9 @@ const connectionTimeout = 24 * time.Hour
 
 // Config are the settings of [New].
 type Config struct {
+	// Exporters says how each exporter's records are read. With nil, all get the cautious reading.
+	Exporters  *exporters.Registry
+	FirstCome  *filter.FirstCome // marks duplicates, unless it is nil
 	Transition *transition.Rules
 	// Orient, if set, says who called in the records of which it knows more than their ports tell.
 	Orient      func([]flow.Record)
@@ -26,13 +31,17 @@ type Config struct {
 	Seed        [3]uint64 // keys the hashes
 }
 
-// Steps tell the hosts of IPv6 transition mechanisms apart, drop probes and records without two
-// hosts, correct times, and mark the records that continue a connection. They are not safe for
-// concurrent use.
+// Steps tell the hosts of IPv6 transition mechanisms apart, and correct what an exporter cannot prove. They
+// drop spoofed records, probes and records without two hosts. They correct times, and mark duplicates and
+// the records that continue a connection. They are not safe for concurrent use.
 type Steps struct {
 	transition *transition.Rules
 	unresolved Unresolved
 	orient     func([]flow.Record)
+
+	readings *exporters.Readings
+	spoofed  uint64
+	dedup    *filter.Dedup
 
 	probes *probe.Records
 	filter *filter.Filter
@@ -42,7 +51,12 @@ type Steps struct {
 
 // New returns the steps of one worker.
 func New(cfg Config) *Steps {
+	if cfg.Exporters == nil {
+		cfg.Exporters = exporters.New(new(exporters.List))
+	}
 	return &Steps{
+		readings:   cfg.Exporters.NewReadings(),
+		dedup:      filter.NewDedup(cfg.FirstCome),
 		transition: cfg.Transition,
 		orient:     cfg.Orient,
 		probes:     probe.NewRecords(cfg.Seed[0]),
@@ -55,17 +69,68 @@ func New(cfg Config) *Steps {
 // slices are valid until the next call. It moves the ends of the spans accordingly.
 func (s *Steps) Apply(customers *probe.Customers, records []flow.Record, spans []flow.Span, nowMS int64) ([]flow.Record, []flow.Slice) {
 	s.unresolved.add(s.transition.Apply(records), len(records))
+	records = s.read(customers, records, spans)
 	if s.orient != nil {
 		s.orient(records)
 	}
 	records = s.probes.Apply(customers, records, spans, nowMS)
 	records, s.slices = s.filter.Apply(records, spans, s.slices[:0], nowMS)
+	begin := 0
+	for _, span := range spans {
+		s.dedup.Mark(records[begin:span.End], span.Exporter, nowMS)
+		begin = span.End
+	}
 	s.open.Mark(records)
 	return records, s.slices
 }
 
+// read applies each exporter's reading to its records, and returns those that are not spoofed. It moves the
+// ends of the spans accordingly.
+func (s *Steps) read(customers *probe.Customers, records []flow.Record, spans []flow.Span) []flow.Record {
+	begin, kept := 0, 0
+	for i := range spans {
+		span := &spans[i]
+		own := records[begin:span.End]
+		reading := s.readings.Of(span.Exporter)
+		if len(reading.Uplinks) > 0 {
+			own = s.withoutSpoofed(own, span.Exporter, func(r *flow.Record) bool { return reading.Spoofed(r, customers.Has) })
+		}
+		reading.Apply(own)
+		if kept != begin {
+			copy(records[kept:], own)
+		}
+		begin = span.End
+		kept += len(own)
+		span.End = kept
+	}
+	return records[:kept]
+}
+
+// withoutSpoofed moves the records of an exporter that are not spoofed to the front, and returns them.
+func (s *Steps) withoutSpoofed(records []flow.Record, from netip.Addr, isSpoofed func(*flow.Record) bool) []flow.Record {
+	kept := 0
+	for i := range records {
+		if isSpoofed(&records[i]) {
+			continue
+		}
+		if kept != i {
+			records[kept] = records[i]
+		}
+		kept++
+	}
+	if dropped := len(records) - kept; dropped > 0 {
+		s.spoofed += uint64(dropped)
+		s.readings.CountSpoofed(from, dropped)
+	}
+	return records[:kept]
+}
+
 // Counts returns what was dropped and corrected until now.
-func (s *Steps) Counts() (filter.Counts, probe.Counts) { return s.filter.Counts(), s.probes.Counts() }
+func (s *Steps) Counts() (filter.Counts, probe.Counts) {
+	filtered := s.filter.Counts()
+	filtered.Dropped[filter.Spoofed] = s.spoofed
+	return filtered, s.probes.Counts()
+}
 
 // Unresolved returns what is known until now of records that do not tell customers apart.
 func (s *Steps) Unresolved() Unresolved { return s.unresolved }

@@ -16,6 +16,8 @@ type Contacts struct {
 	listed    func(*flow.Addr) bool
 	thinner   thinner
 	doubtful  []doubtful // of this flush
+	heard     heard
+	split     bool // see [Contacts.SetSplit]
 	// Contacts across the edge with both directions, and with one direction of a TCP connection
 	// that carried data. Older flushes count less.
 	twoWay, oneWay float64
@@ -28,8 +30,20 @@ type doubtful struct {
 	local, remote flow.Addr
 }
 
+// large reports whether a contact has so many packets that the customer's replies could pass for a flood.
+func (d *doubtful) large() bool {
+	const many = 100
+	return d.Out.Packets+d.In.Packets >= many
+}
+
 // NewContacts returns a filter. The seed keys its hashes.
-func NewContacts(seed uint64) *Contacts { return &Contacts{thinner: thinner{seed: seed}} }
+func NewContacts(seed uint64) *Contacts {
+	return &Contacts{thinner: thinner{seed: seed}, heard: heard{seed: seed}}
+}
+
+// SetSplit says whether an exporter has inbound flows whose outbound flows may reach another collector. Then
+// no unsolicited contact is dropped here, however many connections of other exporters show both directions.
+func (f *Contacts) SetSplit(split bool) { f.split = split }
 
 // Counts returns what it has counted until now.
 func (f *Contacts) Counts() Counts { return f.counts }
@@ -58,7 +72,7 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 		if d.Bits&flow.BitCustomer == 0 {
 			customer, outside = outside, customer
 		}
-		if (f.symmetric() || d.Proto == icmp || d.Proto == icmp6) && !f.thinner.awaits(customer, outside) {
+		if f.symmetric() && !d.large() && !f.thinner.awaits(customer, outside) {
 			f.drop(&d.Contact, Unsolicited)
 			continue
 		}
@@ -66,6 +80,7 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 		hosts.Name(&d.Remote, &d.remote)
 		dst = append(dst, d.Contact)
 	}
+	f.heard.endFlush()
 	const fade = 0.9
 	if 4*len(f.doubtful) < cap(f.doubtful) { // a burst is over
 		f.doubtful = nil
@@ -77,7 +92,7 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 
 // symmetric reports whether this collector sees both directions of most connections. Some always
 // seem one-way: their records arrive in two flushes.
-func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 }
+func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 && !f.split }
 
 // mark sets the bits of a contact's customers, and reports which ends they are.
 func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isRemote bool) {
@@ -109,11 +124,17 @@ func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 	case isLocal == isRemote:
 	case c.Unsolicited():
 		f.doubtful = append(f.doubtful, doubtful{*c, *local, *remote})
+		f.heard.note(local, remote, c)
+		return false
+	case c.Bits&both == both && refusesBare(c, isLocal):
+		f.drop(c, Reset)
 		return false
 	case c.Bits&both == both:
 		f.twoWay++
-	case c.Proto == tcp && c.Flags&flow.TCPPsh != 0:
+	case c.Proto == tcp && c.Flags&flow.TCPPsh != 0, c.Flags == 0 && c.Bits&flow.BitAnswered != 0 && !c.Uncounted():
 		f.oneWay++
+	default:
+		f.heard.join(local, remote, c, isLocal)
 	}
 	from, to, sent, isCustomer := local, remote, &c.Out, isLocal
 	if c.Bits&flow.BitOut == 0 || c.Bits&both == both && c.Bits&flow.BitServes != 0 {
@@ -124,6 +145,13 @@ func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 		return false
 	}
 	return true
+}
+
+// refusesBare reports whether a contact with both directions is a probe of a customer's port and the reply,
+// as an exporter without TCP flags shows them.
+func refusesBare(c *flow.Contact, customerIsLocal bool) bool {
+	localServes := c.Bits&flow.BitServes != 0
+	return c.Bare() && c.Rate == 0 && localServes == customerIsLocal
 }
 
 // contentBytes is the mean packet size from which a flow carries content, and is no probe.

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/intake"
@@ -35,6 +37,7 @@ type pipeline struct {
 
 	decoder   *decode.Decoder
 	customers *probe.Customers
+	tap       *exporters.Tap
 	steps     *intake.Steps
 	late      *probe.Contacts
 	table     *contact.Table
@@ -51,16 +54,19 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 		return nil, err
 	}
 	sizes := contact.Config{IPv4: max(1<<14, 4*c.Subscribers), IPv6: 256, Seed: [2]uint64{c.Seed, 3}}
-	filtering := filter.Config{Slice: sliceMS * time.Millisecond, Host: names.Cut}
+	filtering := filter.Config{Slice: sliceMS * time.Millisecond, Host: names.Cut, CountEgress: true}
+	registry := exporters.New(new(exporters.List))
+	firstCome := collector.DefaultConfig().Dedup.Table(0x243f6a8885a308d3, 0x13198a2e03707344)
 	p := &pipeline{
 		router: router, names: names, ended: make(chan struct{}),
 		decoder:   decode.New(decode.Config{PartMS: flow.PartMS}),
 		customers: probe.NewCustomers(prefixes, pseudonym.DefaultIPv6Prefix, nil),
-		steps:     intake.New(intake.Config{Filter: filtering, Connections: 1 << 19, Seed: [3]uint64{c.Seed, c.Seed, 3}}),
+		steps:     intake.New(intake.Config{Exporters: registry, FirstCome: firstCome, Filter: filtering, Connections: 1 << 19, Seed: [3]uint64{c.Seed, c.Seed, 3}}),
 		late:      probe.NewContacts(c.Seed),
 		table:     contact.New(sizes),
 		publisher: publish.New(log, slog.New(slog.DiscardHandler), publish.Config{Collector: "edge", Queue: 1 << 30}),
 	}
+	p.tap = registry.NewTap(p.customers.Has)
 	if _, err := p.publisher.Begin(ctx, "edge", beginMS); err != nil {
 		return nil, err
 	}
@@ -113,6 +119,7 @@ func (p *pipeline) flush(ctx context.Context, nowMS int64) error {
 
 // add filters the decoded records and adds them to the table.
 func (p *pipeline) add(nowMS int64) {
+	p.tap.See(p.records, routerAddr, nowMS)
 	spans := []flow.Span{{Exporter: routerAddr, End: len(p.records)}}
 	records, in := p.steps.Apply(p.customers, p.records, spans, nowMS)
 	for done := 0; done < len(records); {

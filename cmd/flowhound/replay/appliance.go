@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
@@ -33,6 +34,7 @@ type appliance struct {
 	customers        *probe.Customers
 	feeds            *seeds.Index
 	observe          func([]flow.Record)
+	routers          *routers
 
 	steps  *intake.Steps
 	table  *contact.Table
@@ -44,14 +46,19 @@ type appliance struct {
 	ends                 []time.Time // of each slice so far
 	peak                 int         // most contacts that the table has held
 	contacts             []flow.Contact
+	spans                []flow.Span
 }
 
-func newAppliance(cfg Config, slice time.Duration) *appliance {
+func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance {
+	const seed0, seed1 = 0x243f6a8885a308d3, 0x13198a2e03707344 // any, with many bits set
+	dedup := cmp.Or(cfg.Dedup, collector.DefaultConfig().Dedup)
+	filtering := filter.Config{Slice: slice, Host: Cut, Ignore: cfg.Ignore, KeepLoopback: cfg.KeepLoopback, CountEgress: dedup.CountsEgress()}
 	a := &appliance{
 		flushMS: collector.DefaultConfig().Flush.Milliseconds(), sliceMS: slice.Milliseconds(),
-		customers: probe.NewCustomers(cfg.Customers, HostBits, nil), feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
+		routers: routers, customers: routers.customers, feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
 		steps: intake.New(intake.Config{
-			Transition: cfg.Transition, Orient: seeds.NewServers(cfg.Feeds).Orient, Filter: filter.Config{Slice: slice, Host: Cut}, Connections: connections,
+			Exporters: routers.registry, FirstCome: dedup.Table(seed0, seed1),
+			Transition: cfg.Transition, Orient: seeds.NewServers(cfg.Feeds).Orient, Filter: filtering, Connections: connections,
 		}),
 		table: newTable(), probes: probe.NewContacts(0), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
 	}
@@ -91,7 +98,9 @@ func (a *appliance) advance(nowMS int64) {
 
 // add adds records of the open flush to the table.
 func (a *appliance) add(records []flow.Record) {
-	records, slices := a.steps.Apply(a.customers, records, []flow.Span{{End: len(records)}}, records[0].EndMS)
+	nowMS := records[0].EndMS
+	a.spans = a.routers.arrive(records, a.spans[:0])
+	records, slices := a.steps.Apply(a.customers, records, a.spans, nowMS)
 	if a.observe != nil {
 		a.observe(records)
 	}

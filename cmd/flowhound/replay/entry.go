@@ -10,16 +10,16 @@ import (
 // ends, and those of one millisecond in an order that only their content decides.
 //
 //	end (8) direction marks proto flags version ports (4) addresses (8 or 32)
-//	varints: duration, packets, bytes, sampling
+//	varints: duration, packets, bytes, sampling, domain
 //
-// Domain and interfaces are left out: no step after decoding reads them. So are IdleMS and Public, which later
-// steps set.
+// The interfaces are left out: no step after sorting reads them. So are RateAssumed, IdleMS and Public, which
+// later steps set.
 type entry []byte
 
 // Bounds of the length of an entry.
 const (
-	minEntry = 17 + 8 + 4
-	maxEntry = 17 + 32 + 4*binary.MaxVarintLen64
+	minEntry = 17 + 8 + 5
+	maxEntry = 17 + 32 + 5*binary.MaxVarintLen64
 )
 
 // Bits of an entry's marks.
@@ -62,7 +62,7 @@ func appendEntry(b []byte, r *flow.Record) []byte {
 	} else {
 		b = append(append(b, r.Src[:]...), r.Dst[:]...)
 	}
-	for _, n := range [...]uint64{uint64(r.EndMS - r.StartMS), r.Packets, r.Bytes, uint64(r.Sampling)} {
+	for _, n := range [...]uint64{uint64(r.EndMS - r.StartMS), r.Packets, r.Bytes, uint64(r.Sampling), uint64(r.Domain)} {
 		b = binary.AppendUvarint(b, n)
 	}
 	b[begin] = byte(len(b) - begin - 1)
@@ -96,12 +96,14 @@ func (e entry) decode(r *flow.Record) {
 	} else {
 		r.Src, r.Dst, e = flow.Addr(e[17:]), flow.Addr(e[33:]), e[49:]
 	}
-	var numbers [4]uint64
+	var numbers [5]uint64
 	for i := range numbers {
 		n, length := binary.Uvarint(e)
 		numbers[i], e = n, e[length:]
 	}
 	r.StartMS, r.Packets, r.Bytes, r.Sampling = r.EndMS-int64(numbers[0]), numbers[1], numbers[2], uint32(numbers[3])
+	r.Domain = uint32(numbers[4])
+	r.RateAssumed = false
 }
 
 func setIPv4(a *flow.Addr, b []byte) {

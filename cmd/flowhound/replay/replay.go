@@ -2,8 +2,9 @@
 // receiving them. It runs the collector's steps and the detector's graph on the records' own time: a
 // record arrives when its flow ends, whatever its place in the files.
 //
-// Three things differ from an appliance with the default configuration:
+// Four things differ from an appliance with the default configuration:
 //
+//   - What an exporter's records can prove is learnt from all of them, before the first is used.
 //   - There is no learning period: the window's Usual is nil, so every star counts.
 //   - The window is as long as the files: no link expires.
 //   - Very short files get shorter slices, see [Config.Slice].
@@ -18,6 +19,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
+	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/transition"
@@ -25,12 +27,21 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Config are the settings of [Run]. The zero value is an appliance's default.
+// Config are the settings of [RunExports]. The zero value is an appliance's default.
 type Config struct {
 	Customers  []netip.Prefix    // as collector.customers
 	Feeds      seeds.Lists       // as read from collector.feeds and collector.seeds
 	Exempt     seeds.Exempt      // as collector.harmless.exempt, but of any size
 	Transition *transition.Rules // as collector.transition
+	// Exporters is collector.exporters, nil for none. Unlike in an appliance, it refuses no exporter, and
+	// its sampling rates are for the source to apply.
+	Exporters    *exporters.List
+	Dedup        collector.Dedup // as collector.dedup
+	Ignore       []netip.Prefix  // as collector.ignore
+	KeepLoopback bool            // as collector.keep_loopback
+	// Late lets the records of some exporters arrive so long after their flows end, as where routers have
+	// different timeouts.
+	Late map[netip.Addr]time.Duration
 	// Slice is the length of a slice, as in the appliance's configuration. A pair's access chain
 	// starts in the third slice in which it calls, so records that cover less than three slices
 	// would show no beacon. 0 therefore means the appliance's default, and for such records the
@@ -47,11 +58,17 @@ type Result struct {
 	From, To   time.Time    // of the first and the last flow, zero if no record has a time
 	Probes     probe.Counts // all 0 without customers
 	Unresolved int          // records that [transition.Unresolved] explains
+	Spoofed    uint64       // records that entered on an uplink with a customer's source address
+	// Weaknesses has those of each exporter that has any.
+	Weaknesses map[netip.Addr][]exporters.Weakness
 }
 
 // Source calls add with flow records in any order, and returns the first error of add or one of
-// its own. add does not keep the records.
+// its own. add does not keep the records, and overwrites their Domain.
 type Source func(add func([]flow.Record) error) error
+
+// Exports is a [Source] that names the exporter of its records, by the zero address if it knows none.
+type Exports func(add func(exporter netip.Addr, records []flow.Record) error) error
 
 // Emitted returns the records that traffic emits one by one as a source.
 func Emitted(traffic func(emit func(*flow.Record))) Source {
@@ -73,20 +90,29 @@ func Emitted(traffic func(emit func(*flow.Record))) Source {
 	}
 }
 
-// Run replays all records of a source. The result depends neither on their order nor on the number
-// of processors.
-func Run(cfg Config, source Source) (r Result, err error) {
+// Run is [RunExports] for the records of one exporter.
+func Run(cfg Config, source Source) (Result, error) {
+	return RunExports(cfg, func(add func(netip.Addr, []flow.Record) error) error {
+		return source(func(records []flow.Record) error { return add(netip.Addr{}, records) })
+	})
+}
+
+// RunExports replays all records of a source. The result depends neither on the order of an exporter's
+// records nor on the number of processors.
+func RunExports(cfg Config, source Exports) (r Result, err error) {
 	records := newSorter(runBytes, fanIn)
 	defer func() { err = errors.Join(err, records.close()) }()
 	var covered survey
-	err = overlap(source, func(list []flow.Record) error {
+	routers := newRouters(cfg)
+	err = overlap(routers.numbered(source), func(list []flow.Record) error {
 		covered.add(list)
-		return records.add(list)
+		return records.add(routers.learn(list))
 	})
 	if err != nil {
 		return r, err
 	}
-	a := newAppliance(cfg, cfg.slice(covered))
+	routers.registry.Settle()
+	a := newAppliance(cfg, cfg.slice(covered), routers)
 	err = overlap(records.each, func(list []flow.Record) error {
 		covered.correct(list)
 		a.receive(list)
@@ -96,6 +122,8 @@ func Run(cfg Config, source Source) (r Result, err error) {
 		return r, err
 	}
 	r = a.result()
+	r.Spoofed = routers.spoofed
+	r.Weaknesses = routers.weaknesses()
 	r.Rules = exemptions(r.View, cfg.Exempt)
 	if covered.fromMS > 0 {
 		r.From, r.To = time.UnixMilli(covered.fromMS), time.UnixMilli(covered.toMS)

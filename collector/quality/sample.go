@@ -1,0 +1,148 @@
+package quality
+
+import (
+	"encoding/binary"
+	"math/bits"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// sample is a uniform sample of the host pairs that carried TCP data, with one record of each. A pair has
+// one vote however much it sends, so no single flood changes what is learnt. Within a period the sample
+// does not depend on the order of the records (min-hash, Broder 1997).
+type sample [128]vote
+
+// periodMS is the time after which a vote gives way to any new one.
+const periodMS = 5 * 60_000
+
+// vote is what one record says of its exporter.
+type vote struct {
+	priority uint64 // 0 for no vote
+	period   int64
+
+	flags   Flags  // what its flags show, if anything
+	begins  bool   // it has a SYN
+	packets uint64 // 0 if the record cannot be sampled at an unstated rate
+	bytes   uint64
+}
+
+func (s *sample) add(r *flow.Record, nowMS int64) {
+	le := binary.LittleEndian
+	pair := mix(mix(le.Uint64(r.Src[:]), le.Uint64(r.Src[8:])), mix(le.Uint64(r.Dst[:]), le.Uint64(r.Dst[8:])))
+	record := mix(uint64(r.EndMS), r.Bytes<<16^uint64(r.SrcPort^r.DstPort))
+	priority := pair<<32 | record>>32 | 1
+	period := nowMS / periodMS
+
+	v := &s[pair>>32%uint64(len(s))]
+	if v.period == period && v.priority >= priority {
+		return
+	}
+	*v = vote{priority: priority, period: period, flags: flagsOf(r), begins: r.TCPFlags&flow.TCPSyn != 0}
+	isBiflow := r.Direction == flow.FromCaller || r.Direction == flow.ToCaller // its meter sees every packet
+	if r.Sampling <= 1 && !isBiflow {
+		v.packets = r.Packets
+		v.bytes = r.Bytes
+	}
+}
+
+// flagsOf returns what a record with data shows about its flags. Only the first record of a connection
+// shows anything: it has a SYN, and whether it has the flags of the later packets too.
+func flagsOf(r *flow.Record) Flags {
+	switch {
+	case r.Version == flow.VersionSFlow: // each record is one packet
+		return AllFlags
+	case r.TCPFlags&flow.TCPSyn == 0 || r.Single():
+		return UnknownFlags
+	case r.TCPFlags&(flow.TCPPsh|flow.TCPFin) != 0:
+		return AllFlags
+	case r.TCPFlags&flow.TCPAck == 0:
+		return FirstFlags
+	case r.Sampling <= 1 && !r.Repeats(): // a sample may have the SYN-ACK and miss every PSH
+		return FirstFlags
+	}
+	return UnknownFlags
+}
+
+// tally is the sum of some votes.
+type tally struct {
+	all                  int
+	allFlags, firstFlags int
+	unrated              []vote // without a stated sampling rate
+}
+
+func (s *sample) tally() (t tally) {
+	for _, v := range s {
+		if v.priority == 0 {
+			continue
+		}
+		t.all++
+		switch v.flags {
+		case AllFlags:
+			t.allFlags++
+		case FirstFlags:
+			t.firstFlags++
+		}
+		if v.packets > 0 {
+			t.unrated = append(t.unrated, v)
+		}
+	}
+	return t
+}
+
+func (t tally) plus(o tally) tally {
+	return tally{t.all + o.all, t.allFlags + o.allFlags, t.firstFlags + o.firstFlags, append(t.unrated, o.unrated...)}
+}
+
+// leastForSampling is the number of votes from which sampling can be told.
+const leastForSampling = 24
+
+// sampling reports whether the records are sampled although they state no rate, and returns the rate if
+// their counters are multiplied by it. An unsampled connection has a SYN and several packets. Most sampled
+// ones have neither.
+func (t tally) sampling() (unstated bool, multiplied uint32) {
+	if len(t.unrated) < leastForSampling || 2*len(t.unrated) < t.all {
+		return false, 0
+	}
+	var factor uint64 // of all counters
+	for _, v := range t.unrated {
+		factor = gcd(gcd(factor, v.packets), v.bytes)
+	}
+	const largestPacket = 9216
+	var begun, single int
+	for _, v := range t.unrated {
+		if v.begins {
+			begun++
+		}
+		if v.packets == factor && v.bytes <= largestPacket*factor {
+			single++
+		}
+	}
+	fewBegin := 4*begun < len(t.unrated)
+	manySingle := 3*single > len(t.unrated)
+	switch {
+	case !fewBegin || !manySingle:
+		return false, 0
+	case factor == 1:
+		return true, 0
+	case single == len(t.unrated) && factor < leastMultiplied: // traffic whose flows are all alike
+		return false, 0
+	}
+	return true, uint32(min(factor, 1<<31))
+}
+
+// leastMultiplied is the rate from which nearly every sampled flow has one packet.
+const leastMultiplied = 100
+
+func gcd(a, b uint64) uint64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// mix hashes two words (the folded multiply of wyhash).
+func mix(a, b uint64) uint64 {
+	hi, lo := bits.Mul64(a^0x9e3779b97f4a7c15, b^0xe7037ed1a0b428db)
+	hi, lo = bits.Mul64(hi^0xa0761d6478bd642f, lo^0x8ebc6af09c88c6e3)
+	return hi ^ lo
+}
