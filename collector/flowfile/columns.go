@@ -16,6 +16,7 @@ import (
 type columns struct {
 	program   *program
 	of        []column // by place, up to the last one that is used
+	optional  int      // how many of the last ones a line may lack
 	separator byte
 	padded    bool // with blanks, to align them
 	quoted    unquoter
@@ -60,6 +61,13 @@ func columnsOf(m meaning, separator byte, line []byte) columns {
 		}
 	}
 	c.of = c.of[:used]
+	for _, of := range slices.Backward(c.of) {
+		unused := of == ignored || of == other && !otherLog
+		if !unused && !slices.Contains(originColumns, of) {
+			break
+		}
+		c.optional++
+	}
 	return c
 }
 
@@ -139,14 +147,14 @@ func (c *columns) cutFields(line []byte, v *values) bool {
 		}
 	}
 	v[of[0]] = line[from:]
-	return len(of) == 1
+	return len(of) <= 1+c.optional
 }
 
 func (c *columns) cutQuoted(line []byte, v *values) bool {
 	fields := c.quoted.fields(line, c.separator)
 	for i, of := range c.of {
 		if i == len(fields) {
-			return false
+			return len(c.of)-i <= c.optional
 		}
 		v[of] = []byte(fields[i])
 	}

@@ -3,6 +3,7 @@ package flowfile
 import (
 	"math"
 	"math/bits"
+	"net/netip"
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/decode/packet"
@@ -31,7 +32,7 @@ const (
 
 // exchangeOf returns it, and sets the sampling rate of the line's record. Counters tell
 // whether somebody answered; where a file has none for each direction, the state does.
-func (f *File) exchangeOf(v *values, r *flow.Record) exchange {
+func (f *File) exchangeOf(v *values, r *flow.Record, from netip.Addr) exchange {
 	x := exchange{direction: flow.DirectionUnknown}
 	biflow := f.program.biflow && string(v[kind]) != "netflow"
 	if biflow && f.program.calls {
@@ -58,7 +59,7 @@ func (f *File) exchangeOf(v *values, r *flow.Record) exchange {
 	}
 	r.RateUnknown = v[rate] == nil && !biflow // a router's records; other meters see all packets
 	if v[rate] != nil {
-		r.Sampling = f.sampling(v[rate])
+		r.Sampling = f.rateOf(from, f.statedRate(v[rate]))
 		for i := range 2 {
 			x.packets[i], x.bytes[i] = multiply(x.packets[i], r.Sampling), multiply(x.bytes[i], r.Sampling)
 		}
@@ -139,16 +140,16 @@ func (f *File) count(b []byte) (n uint64, ok bool) {
 	return n, true
 }
 
-// sampling returns a sampling rate, 1 for none or an absurd one.
-func (f *File) sampling(b []byte) uint32 {
+// statedRate returns a sampling rate, 0 for none or an absurd one.
+func (f *File) statedRate(b []byte) uint32 {
 	n, ok := parseCount(b)
 	if ok && n <= decode.MaxRate {
-		return uint32(max(n, 1))
+		return uint32(n)
 	}
 	if isSet(b) {
 		f.fault(badRate, b)
 	}
-	return 1
+	return 0
 }
 
 func multiply(n uint64, rate uint32) uint64 {

@@ -48,6 +48,7 @@ const (
 	badProtocol
 	noTime
 	badRate
+	badExporter
 	noConnection
 	otherEvent
 	otherLog
@@ -72,6 +73,7 @@ var reasonTexts = [reasons]string{
 	badProtocol:  "protocol %q: neither a number nor a known name",
 	noTime:       "no time",
 	badRate:      "sampling rate %q: out of range: ignored",
+	badExporter:  "exporter %q: not an IP address: ignored",
 	noConnection: "%q: not a connection: skipped",
 	otherEvent:   "event type %q and other events that are not flows: skipped",
 	otherLog:     "a Zeek log other than conn.log, which has no connections: skipped",

@@ -9,11 +9,12 @@ package flowfile
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 
+	"github.com/flowhound/flowhound/collector/decode/capture"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/textfile"
@@ -40,14 +41,27 @@ var ErrFormat = errors.New("unknown format")
 // Emit receives flow records, which belong to it only during the call.
 type Emit func([]flow.Record) error
 
+// EmitFrom receives flow records of one exporter, which belong to it only during the call. The
+// exporter is the zero address if the file names none.
+type EmitFrom func(exporter netip.Addr, records []flow.Record) error
+
 // File is a file that is open. It is not safe for concurrent use.
 type File struct {
 	name   string
 	format string // as people call it
 	in     *bufio.Reader
-	emit   Emit
+	emit   EmitFrom
 
-	transition *transition.Rules
+	transition      *transition.Rules
+	rates           capture.Rates // nil for none
+	v5RawSampling   bool
+	defaultExporter netip.Addr
+
+	lastExporter exporterField
+	unnamed      int64 // see [File.Unnamed]
+	counters     Counters
+	blocks       blocks
+	readings     map[reading]int64 // flow records
 
 	flows     int64 // emitted
 	lines     int64 // of text, read until now
@@ -66,6 +80,7 @@ type File struct {
 	timeless  int64         // those of them without a time
 	uncounted int64         // and without counters
 	records   []flow.Record // not yet emitted
+	from      netip.Addr    // their exporter
 	faults    faults
 	bots      map[flow.Addr]bool
 }
@@ -98,9 +113,14 @@ func (f *File) Unpacked() io.Reader { return f.in }
 // Read calls emit with all flow records of the file. Its error is [ErrFormat], one of
 // emit, or says where a damaged file ended; what came before it was emitted.
 func (f *File) Read(emit Emit) error {
-	f.emit = func(records []flow.Record) error {
+	return f.ReadByExporter(func(_ netip.Addr, records []flow.Record) error { return emit(records) })
+}
+
+// ReadByExporter is [File.Read] with the exporter of the records.
+func (f *File) ReadByExporter(emit EmitFrom) error {
+	f.emit = func(from netip.Addr, records []flow.Record) error {
 		f.flows += int64(len(records))
-		return emit(records)
+		return emit(from, records)
 	}
 	begin := f.Begin()
 	for _, known := range formats {
@@ -112,17 +132,14 @@ func (f *File) Read(emit Emit) error {
 	if _, err := f.in.Peek(1); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
-	if bytes.HasPrefix(begin, nfcapd) {
-		return fmt.Errorf("%s: an nfcapd file: convert it with nfdump -r %s -o csv", f.name, f.name)
+	if err := needsConverter(begin, f.name); err != nil {
+		return err
 	}
 	if len(begin) == 0 {
 		return fmt.Errorf("%s: the file is empty", f.name)
 	}
-	return errors.Join(f.text(), f.flush())
+	return errors.Join(f.text(), f.releaseBlocks(), f.flush())
 }
-
-// nfcapd begins the files that nfcapd writes and nfdump reads.
-var nfcapd = []byte("\x0c\xa5")
 
 // String says what the file was taken for and how much was in it.
 func (f *File) String() string {
@@ -142,7 +159,13 @@ func (f *File) Bots() map[flow.Addr]bool { return f.bots }
 // batch is how many records are emitted at a time.
 const batch = 1 << 10
 
-func (f *File) add(r flow.Record) error {
+func (f *File) add(from netip.Addr, r flow.Record) error {
+	if from != f.from {
+		if err := f.flush(); err != nil {
+			return err
+		}
+		f.from = from
+	}
 	f.records = append(f.records, r)
 	if len(f.records) < batch {
 		return nil
@@ -154,7 +177,7 @@ func (f *File) flush() error {
 	if len(f.records) == 0 {
 		return nil
 	}
-	err := f.emit(f.records)
+	err := f.emit(f.from, f.records)
 	f.records = f.records[:0]
 	return err
 }

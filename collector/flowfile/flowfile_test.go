@@ -133,7 +133,7 @@ func TestDamaged(t *testing.T) {
 	for content, want := range map[string]string{
 		"":                        "f: the file is empty",
 		"hello\nworld\n":          `f:1: "hello": unknown format`,
-		"\x0c\xa5\x01\x00":        "nfdump -r f -o csv",
+		"\x0c\xa5\x01\x00":        "nfdump -r f -o json",
 		"a,b\n1,2\n":              "unknown format",
 		`{"ts":1,"query":"a.b"}`:  "unknown format",
 		"ts,sa,da\n" + "\x00\x00": "no usable line",

@@ -11,7 +11,7 @@ var joined = strings.NewReplacer(" ", "", "_", "", "-", "", ".", "")
 // word returns a name as it is looked up. In IoT-23 the last column is three, with spaces
 // between them.
 func word(name string) string {
-	name = strings.ToLower(strings.Trim(name, " \"'\r\n#"))
+	name = strings.ToLower(strings.Trim(name, " \"'\r\n#:%"))
 	if strings.HasPrefix(name, "tunnel_parents ") {
 		return "label"
 	}

@@ -28,6 +28,9 @@ const (
 	event // of a NAT or a firewall
 	label
 	detail // of the label
+	exporter
+	input  // SNMP index of the interface
+	output // likewise
 
 	// The names of the following mean other things elsewhere, and count only in their own program.
 	state        // what became of the connection
@@ -38,6 +41,11 @@ const (
 	microseconds // the duration
 	sentHex      // TCP flags of the source, hexadecimal
 	answerHex    // those of the destination
+	metering     // whether the exporter saw the packets at ingress or at egress
+	nanoseconds  // of logged
+	uptime       // of the exporter at logged, in milliseconds
+	beginUptime  // the same when the flow began
+	endUptime    // and when it ended
 	numColumns
 
 	private = state
@@ -57,7 +65,7 @@ type names map[column]string
 
 // programs is the table of column names. A file is of the program that knows most of its
 // names, the first of equals. It may use the names of all the others too.
-var programs = []*program{anyTable, argus, zeek, nfdump, suricata, goflow2, pmacct, silk, akvorado, aws, cicFlowMeter}
+var programs = []*program{anyTable, argus, zeek, nfdump, suricata, goflow2, pmacct, silk, akvorado, aws, cicFlowMeter, flowTools}
 
 var (
 	// What people call the columns of a database, and IANA's names of IPFIX elements.
@@ -70,9 +78,17 @@ var (
 		begin:           "start,start_time,flowStartMilliseconds,flowStartSeconds",
 		end:             "end,end_time,flowEndMilliseconds,flowEndSeconds",
 		logged:          "timestamp,@timestamp,time,datetime", duration: "duration",
-		sentBytes: "bytes,octets,octetDeltaCount,bytes_sent,sent_bytes", answerBytes: "bytes_received,received_bytes",
-		sentPackets: "packets,pkts,packetDeltaCount,packets_sent", answerPackets: "packets_received",
+		sentBytes: "bytes,byte,byts,octets,byte_count,bytes_count,octet_count,num_bytes,num_octets,n_bytes," +
+			"octetDeltaCount,octetTotalCount,bytes_sent,sent_bytes,source.bytes",
+		sentPackets: "packets,packet,pkts,packet_count,packets_count,pkt_count,num_packets,num_pkts,n_packets,in_pkts," +
+			"packetDeltaCount,packetTotalCount,packets_sent,sent_packets,pkts_sent,source.packets,src_packets",
+		answerBytes:   "bytes_received,received_bytes,destination.bytes",
+		answerPackets: "packets_received,received_packets,pkts_received,out_pkts,destination.packets,dst_packets",
+		allBytes:      "total_bytes", allPackets: "total_packets,total_pkts",
 		flags: "tcp_flags,flags,tcpControlBits", label: "label",
+		exporter: "exporter,exporter_ip,exporter_address,exporterIPv4Address,exporterIPv6Address,router,router_ip",
+		input:    "ingressInterface,input_snmp,in_if,input_interface", output: "egressInterface,output_snmp,out_if,output_interface",
+		metering: "flowDirection",
 	}}
 	// ra(1), and CTU-13's binetflow.
 	argus = &program{name: "Argus", biflow: true, names: names{
@@ -94,8 +110,10 @@ var (
 		source: "sa,srcAddr,src4_addr,src6_addr", destination: "da,dstAddr,dst4_addr,dst6_addr",
 		sourcePort: "sp,srcPort", destinationPort: "dp,dstPort", protocol: "pr,proto", flags: "flg,flags,tcp_flags",
 		begin: "ts,firstSeen,first,t_first", end: "te,lastSeen,last,t_last", logged: "t_event", duration: "td,duration",
-		sentBytes: "ibyt,bytes,inBytes", answerBytes: "obyt,outBytes", event: "nat_event,event",
-		sentPackets: "ipkt,packets,inPackets", answerPackets: "opkt,outPackets", ignored: "flows",
+		sentBytes: "ibyt,byt,bytes,inBytes", answerBytes: "obyt,outBytes", event: "nat_event,event",
+		sentPackets: "ipkt,pkt,packets,inPackets", answerPackets: "opkt,outPackets", ignored: "flows",
+		exporter: "ra,routerIP,ip4_router,ip6_router", input: "in,input,input_snmp", output: "out,output,output_snmp",
+		metering: "dir,direction",
 	}}
 	// Events of the types flow and netflow in eve.json.
 	suricata = &program{name: "Suricata", biflow: true, calls: true, names: names{
@@ -110,7 +128,7 @@ var (
 		source: "src_addr", destination: "dst_addr", sourcePort: "src_port", destinationPort: "dst_port", protocol: "proto",
 		begin: "time_flow_start_ns,TimeFlowStart,TimeFlowStartMs", end: "time_flow_end_ns,TimeFlowEnd,TimeFlowEndMs",
 		logged: "time_received_ns,TimeReceived", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate", flags: "tcp_flags",
-		ignored: "sampler_address",
+		exporter: "sampler_address", input: "in_if", output: "out_if", metering: "FlowDirection",
 	}}
 	// The print plugin's CSV and JSON.
 	pmacct = &program{name: "pmacct", names: names{
@@ -118,18 +136,19 @@ var (
 		protocol: "PROTOCOL,ip_proto", begin: "timestamp_start,timestamp_min", end: "timestamp_end,timestamp_max",
 		logged: "timestamp_arrival,stamp_inserted", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate",
 		flags: "tcp_flags", event: "nat_event,fw_event", ignored: "event_type",
+		exporter: "PEER_SRC_IP,peer_ip_src", input: "IN_IFACE,iface_in", output: "OUT_IFACE,iface_out", metering: "sampling_direction",
 	}}
 	// rwcut(1), which cuts titles to the width of their columns.
 	silk = &program{name: "SiLK", names: names{
 		source: "sIP", destination: "dIP", sourcePort: "sPort", destinationPort: "dPort", protocol: "pro,protocol",
 		begin: "sTime,sTime+msec", end: "eTime,eTime+msec", duration: "duration,durat,dur,dur+msec",
-		sentBytes: "bytes", sentPackets: "packets", flags: "flags",
+		sentBytes: "bytes", sentPackets: "packets", flags: "flags", input: "in", output: "out",
 	}}
 	// The table flows in ClickHouse.
 	akvorado = &program{name: "Akvorado", names: names{
 		source: "SrcAddr", destination: "DstAddr", sourcePort: "SrcPort", destinationPort: "DstPort", protocol: "Proto",
 		logged: "TimeReceived", sentBytes: "Bytes", sentPackets: "Packets", rate: "SamplingRate", flags: "TCPFlags",
-		ignored: "ExporterAddress,ExporterName",
+		exporter: "ExporterAddress", metering: "FlowDirection", ignored: "ExporterName",
 	}}
 	aws = &program{name: "AWS VPC flow log", names: names{
 		source: "srcaddr,pkt-srcaddr", destination: "dstaddr,pkt-dstaddr", sourcePort: "srcport", destinationPort: "dstport",
@@ -145,6 +164,12 @@ var (
 		sentPackets: "Total Fwd Packets,Total Fwd Packet,Tot Fwd Pkts", answerPackets: "Total Backward Packets,Total Bwd packets,Tot Bwd Pkts",
 		label: "Label",
 	}}
+	// flow-export -f2, which prints the fields of NetFlow v5.
+	flowTools = &program{name: "flow-tools", names: names{
+		source: "srcaddr", destination: "dstaddr", sourcePort: "srcport", destinationPort: "dstport", protocol: "prot",
+		logged: "unix_secs", nanoseconds: "unix_nsecs", uptime: "sysuptime", beginUptime: "first", endUptime: "last",
+		sentBytes: "doctets", sentPackets: "dpkts", flags: "tcp_flags", exporter: "exaddr", input: "input", output: "output",
+	}}
 )
 
 // layouts are the lines of names that programs leave out, by default or when asked to. The first
@@ -154,7 +179,10 @@ var layouts = []struct {
 	more          bool // further columns may follow
 }{
 	{"UGR'16", "te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,label", false}, // Maciá-Fernández et al. 2018, table 3
+	{nfdump.name, "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt,in,out,sas,das,smk,dmk,dtos,dir,nh,nhb,svln,dvln," +
+		"ismc,odmc,idmc,osmc,mpls1,mpls2,mpls3,mpls4,mpls5,mpls6,mpls7,mpls8,mpls9,mpls10,cl,sl,al,ra,eng,exid,tr", false},
 	{nfdump.name, "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt", true},
+	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flags,routerIP,input,direction", false},
 	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flags", false},
 	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flows", false},
 	{nfdump.name, "cnt,af,firstSeen,lastSeen,proto,srcAddr,srcPort,dstAddr,dstPort,srcAS,dstAS,input,output,flags,srcTos,packets,bytes", false},

@@ -45,9 +45,24 @@ func isExport(begin []byte) bool {
 	return binary.BigEndian.Uint32(begin) == 5
 }
 
+// packetRates are the sampling rules of a file, for its export packets.
+type packetRates struct{ *File }
+
+// Sampling implements [capture.Rates].
+func (p packetRates) Sampling(from netip.Addr) decode.SamplingRule { return p.rule(p.orDefault(from)) }
+
 // exports reads export packets, captured or raw.
 func (f *File) exports() error {
-	count, err := capture.Reader{Transition: f.transition, PartMS: flow.PartMS}.Read(f.in, f.name, func(_ netip.Addr, records []flow.Record) error { return f.emit(records) })
+	reader := capture.Reader{Transition: f.transition, PartMS: flow.PartMS, V5RawSampling: f.v5RawSampling, Rates: packetRates{f}}
+	count, err := reader.Read(f.in, f.name, func(from netip.Addr, records []flow.Record) error {
+		if from.IsUnspecified() {
+			f.unnamed += int64(len(records))
+		}
+		from = f.orDefault(from)
+		f.counters.addRecords(records)
+		f.noteDecoded(from, records)
+		return f.emit(from, records)
+	})
 	for _, reason := range slices.Sorted(maps.Keys(count.Errors)) {
 		f.faults.all = append(f.faults.all, Fault{File: f.name, Reason: fmt.Sprintf("export packets or sets that could not be used: %s %d", reason, count.Errors[reason])})
 	}
@@ -56,7 +71,7 @@ func (f *File) exports() error {
 
 // packets assembles the packets of a capture into flows. Of a tunnel's packets the innermost counts.
 func (f *File) packets() error {
-	flows := meter.New(f.add)
+	flows := meter.New(func(r flow.Record) error { return f.add(netip.Addr{}, r) })
 	var stopped error // by emit
 	err := capture.Frames(f.in, f.name, func(link packet.Link, frame []byte, ms int64) error {
 		if h, ok := packet.ParseInner(link, frame, 0, f.transition); ok {

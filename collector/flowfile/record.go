@@ -15,7 +15,8 @@ func (f *File) flow(v *values) error {
 	if r.Proto, ip = protocolOf(v[protocol]); !ip || !f.isConnection(v) || !f.hosts(v, &r) {
 		return nil
 	}
-	x := f.exchangeOf(v, &r)
+	from := f.exporterOf(v)
+	x := f.exchangeOf(v, &r, from)
 	if x.uncounted && endsSession(v[event]) || !f.ports(v, &r, x.direction) {
 		return nil
 	}
@@ -24,13 +25,20 @@ func (f *File) flow(v *values) error {
 	}
 	f.label(r.Src, v)
 	f.read++
+	f.counters.addLine(v, x.uncounted)
+	if !f.program.biflow {
+		r.InIf, r.OutIf = interfaceOf(v[input]), interfaceOf(v[output])
+	}
 	if f.repeats.subtract(v, &r, &x); x.uncounted {
 		r.Uncounted = true
 		f.uncounted++
 	}
 	if r.LooseEnd = x.answered && !x.silent || endsSession(v[event]); !x.silent {
 		r.Packets, r.Bytes, r.TCPFlags, r.Direction = x.packets[0], x.bytes[0], x.flags[0], x.direction
-		if err := f.add(r); err != nil {
+		if r.Direction == flow.DirectionUnknown {
+			r.Direction = meteringOf(v[metering])
+		}
+		if err := f.addLine(from, r); err != nil {
 			return err
 		}
 	}
@@ -38,8 +46,9 @@ func (f *File) flow(v *values) error {
 		return nil
 	}
 	r.Src, r.Dst, r.SrcPort, r.DstPort = r.Dst, r.Src, r.DstPort, r.SrcPort
+	r.InIf, r.OutIf = r.OutIf, r.InIf
 	r.Packets, r.Bytes, r.TCPFlags, r.Direction = x.packets[1], x.bytes[1], x.flags[1], opposite(x.direction)
-	return f.add(r)
+	return f.addLine(from, r)
 }
 
 // isConnection reports whether a line tells of a connection, and not of something that
@@ -169,8 +178,28 @@ func (f *File) times(v *values, r *flow.Record) error {
 	if !known {
 		f.timeless++
 	}
+	if known && v[uptime] != nil {
+		v.applyUptimes(r)
+	}
 	f.doubtTimes(r, from, known, to != nil && !ok)
 	return nil
+}
+
+// applyUptimes moves the times of a record from its export to its first and last packet, which
+// NetFlow v5 gives as uptimes of the exporter. Uptimes wrap at 32 bits.
+func (v *values) applyUptimes(r *flow.Record) {
+	nowMS, hasNow := parseCount(v[uptime])
+	firstMS, hasFirst := parseCount(v[beginUptime])
+	lastMS, hasLast := parseCount(v[endUptime])
+	if !hasNow || !hasFirst || !hasLast {
+		return
+	}
+	exportMS := r.EndMS
+	if ns, ok := parseCount(v[nanoseconds]); ok && ns < 1e9 {
+		exportMS += int64(ns / 1e6)
+	}
+	r.StartMS = exportMS - int64(int32(nowMS-firstMS))
+	r.EndMS = exportMS - int64(int32(nowMS-lastMS))
 }
 
 // doubtTimes notes what is wrong with the times of a record, which its line has as text, unless

@@ -50,6 +50,15 @@ type EmitPorts func(exporter netip.Addr, b flow.PortBlock)
 type Reader struct {
 	Transition *transition.Rules // see [decode.Config]
 	PartMS     int64             // likewise; a collector has [flow.PartMS]
+
+	Rates         Rates // nil for none
+	V5RawSampling bool  // see [decode.Config]
+}
+
+// Rates are the configured sampling rates.
+type Rates interface {
+	// Sampling returns the rule of an exporter. That of a raw file is 0.0.0.0.
+	Sampling(exporter netip.Addr) decode.SamplingRule
 }
 
 // run is one call of Decode.
@@ -195,11 +204,18 @@ func (r *run) group(file string) *decode.Decoder {
 }
 
 func (r *run) newDecoder() *decode.Decoder {
-	return decode.New(decode.Config{HoldMS: waitMS, HoldBytes: 256 << 20, PartMS: r.PartMS, Transition: r.Transition, OnPortBlock: func(exporter netip.Addr, b flow.PortBlock) {
-		if r.ports != nil {
-			r.ports(exporter, b)
-		}
-	}})
+	cfg := decode.Config{
+		HoldMS: waitMS, HoldBytes: 256 << 20, PartMS: r.PartMS, Transition: r.Transition, V5RawSampling: r.V5RawSampling,
+		OnPortBlock: func(exporter netip.Addr, b flow.PortBlock) {
+			if r.ports != nil {
+				r.ports(exporter, b)
+			}
+		},
+	}
+	if r.Rates != nil {
+		cfg.Sampling = r.Rates.Sampling
+	}
+	return decode.New(cfg)
 }
 
 // datagram decodes one datagram of the current file.
