@@ -18,6 +18,8 @@ import (
 
 // Page is what a reader is told.
 type Page struct {
+	Weaknesses []Weakness // of the input; they come first
+
 	Infected, Watch List
 	// Outsiders says that no host is known as a customer, so that the lists can have outside hosts.
 	Outsiders bool
@@ -32,6 +34,9 @@ type Page struct {
 	Version      string
 	Hosts, Links int // of the whole graph
 }
+
+// Weakness is something that the input cannot show, with its cost and its remedy.
+type Weakness struct{ Problem, Cost, Remedy string }
 
 // List is the infected list or the watch list, the highest score first.
 type List []Scored

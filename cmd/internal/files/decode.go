@@ -14,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/collector/decode/capture"
+	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -54,7 +55,7 @@ or MAP customer appears with the IPv6 address.`,
 	output := cli.AddOutputFlag(cmd)
 	transitionRules := addTransitionFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		rules, err := transitionRules()
+		rules, err := transitionRules(transition.Config{})
 		if err != nil {
 			return err
 		}

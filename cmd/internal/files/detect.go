@@ -5,16 +5,15 @@ package files
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
+	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/internal/config"
 )
 
 // dateOrders are the values of --dates.
@@ -43,7 +42,8 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
   nfdump           -o csv, -o json or -o ndjson, also with -q; UGR'16
   Argus            ra -c, and binetflow as in CTU-13
   Suricata         the flow events of eve.json
-  others           goflow2, pmacct, SiLK's rwcut, Akvorado, AWS VPC logs, CICFlowMeter
+  others           goflow2, pmacct, SiLK's rwcut, flow-export -f2 of flow-tools, Akvorado,
+                   AWS VPC logs, CICFlowMeter
   any CSV or JSON  with field names such as timestamp, src_ip, dst_ip, src_port, dst_port,
                    protocol, packets, bytes, tcp_flags
   edge list        "src dst" on each line, numbers or addresses; must be the only file
@@ -51,6 +51,21 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
 The flows of all files are merged into one graph in time order. There is no learning period.
 Invalid lines are skipped and reported with their line number. If the files label their
 bots, the output ends with the detection accuracy.
+
+Weaknesses of the input come first, on standard error: missing counters, TCP flags or ICMP
+types, one direction only, an unstated sampling rate and spoofed sources. Each warning says
+what is lost and how to fix it.
+
+--config applies an appliance's slice and its collector's customers, feeds, seeds, harmless,
+ignore, keep_loopback, transition, dedup, v5_raw_sampling and exporters. It needs no state
+directory, keys or certificates. --c2, --seeds and --exempt add to the configuration. The
+other flags replace their key. As in the appliance, flows from a router that is not in
+collector.exporters are dropped. Flows that name no router are kept, and belong to the only
+entry if there is just one.
+
+--sampling gives the rate for routers' flows that state none, as in nfdump's output. Counts
+that are already multiplied by the rate are not multiplied again. A note on standard error
+says which reading was taken.
 
 --output html writes a self-contained report with a chart of all groups, and a picture and
 host list for each group. Related groups are shown together. Two groups are related if they
@@ -60,7 +75,7 @@ share half of the smaller group's hosts, or if they behave alike.
 first related group.
 
 --output json prints the groups with all their members, the hosts, and the complete lists
-"infected" and "watch". It also works with --edges.
+"infected", "watch" and "weaknesses". It also works with --edges.
 
 --edges scores every host of an edge list. It prints these tab-separated columns, highest
 score first:
@@ -75,6 +90,8 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
   flowhound detect capture20110818-2.binetflow --output json | jq .labels
   flowhound detect conn.log --output html > groups.html
   flowhound detect conn.log --customers 100.64.0.0/10,2001:db8::/32
+  flowhound detect export.pcap --config /etc/flowhound/flowhound.yaml
+  nfdump -R /var/cache/nfdump -o json | flowhound detect - --sampling 1000 --customers prefixes.txt
   flowhound detect conn.log --c2 feodo.csv --exempt spam=192.0.2.25
   flowhound detect conn.log --families known.txt
   flowhound detect --edges links.txt --top 20`,
@@ -83,7 +100,9 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 	top := cmd.Flags().Int("top", 0, "print only the first `N` hosts, or groups in the table; 0 means all")
 	families := cmd.Flags().String("families", "", "`file` of bots with a known malware family, \"address family\" on each line; lists the hosts that behave like them")
 	dates := cmd.Flags().String("dates", "", "how to read dates such as 01/02/2024: `day-first|month-first`")
-	customers := cmd.Flags().StringSlice("customers", nil, "your subscribers' `prefixes`, separated by commas: drops inbound probes, as collector.customers does")
+	customers := cmd.Flags().StringArray("customers", nil, "your subscribers' `prefixes`, separated by commas or one per line, or a file of them: drops inbound probes, as collector.customers does")
+	configFile := cmd.Flags().StringP("config", "c", "", "apply the settings of an appliance's configuration `file` (YAML)")
+	sampling := cmd.Flags().Int("sampling", 0, "the routers sample 1 in `N` packets, where the files state no rate; 1 means unsampled")
 	cmd.Flags().StringArrayVar(&f.c2, "c2", nil, "`file` of C2 servers, read like a feed with the role c2; flags the hosts that connect to them; may be repeated")
 	exempt := cmd.Flags().StringArray("exempt", nil, "`kind=prefixes`: hosts to exempt from one kind of finding, as in spam=192.0.2.25,192.0.2.26; may be repeated")
 	cmd.Flags().DurationVar(&f.slice, "slice", 0, "`length` of a slice, as in the configuration (default 5m; 10s for files that cover less than 15 minutes)")
@@ -97,15 +116,20 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		if f.dates, known = dateOrders[*dates]; !known {
 			return fmt.Errorf("--dates %q: want day-first or month-first", *dates)
 		}
-		for _, text := range *customers {
-			var p config.Prefix
-			if err := p.UnmarshalText([]byte(strings.TrimSpace(text))); err != nil {
-				return fmt.Errorf("--customers: %w", err)
-			}
-			f.customers = append(f.customers, p.Prefix)
+		if err := f.setCustomers(*customers); err != nil {
+			return err
 		}
 		if err := f.setExempt(*exempt); err != nil {
 			return err
+		}
+		if cmd.Flags().Changed("sampling") && (*sampling < 1 || *sampling > decode.MaxRate) {
+			return fmt.Errorf("--sampling %d: want 1 to %d, such as 1000 for 1:1000", *sampling, decode.MaxRate)
+		}
+		f.sampling = uint32(*sampling)
+		if cmd.Flags().Changed("config") {
+			if err := f.applyConfig(cmd, *configFile); err != nil {
+				return err
+			}
 		}
 		switch {
 		case *top < 0:
@@ -121,7 +145,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		}
 		var g *loadedGraph
 		var damaged, err error
-		if f.transition, err = transitionRules(); err != nil {
+		if f.transition, err = transitionRules(f.collector().Transition); err != nil {
 			return err
 		}
 		if edges {
@@ -141,6 +165,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		if damaged != nil && g.view.Len() == 0 {
 			return damaged
 		}
+		printWeaknesses(cmd.ErrOrStderr(), g.weaknesses)
 		cfg := epoch.DefaultConfig()
 		cfg.MaxSuspects = g.view.Len()
 		progress := cli.Watch(cmd.ErrOrStderr(), "finding groups", nil)
@@ -149,6 +174,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		if err != nil {
 			return err
 		}
+		g.cases = allowlisted(e, f.collector().Harmless)
 		if g.ids != nil && len(e.Groups) > 0 {
 			fmt.Fprintln(cmd.ErrOrStderr(), noPorts)
 		}

@@ -144,8 +144,8 @@ func written(records []flow.Record) (zeek, zeekJSON, argus, edges string) {
 		seconds := float64(r.StartMS) / 1000
 		fmt.Fprintf(&z, "%f\tCx\t%v\t%d\t%v\t%d\t%s\t-\t%f\t0\t0\tSF\t-\t-\t0\tDd\t%d\t%d\t%d\t%d\t(empty)\n",
 			seconds, src, r.SrcPort, dst, r.DstPort, proto, took, r.Packets, r.Bytes, answer.Packets, answer.Bytes)
-		fmt.Fprintf(&j, `{"ts":%f,"uid":"Cx","id.orig_h":"%v","id.orig_p":%d,"id.resp_h":"%v","id.resp_p":%d,"proto":"%s","tunnel_parents":["a,}","b"],"orig_ip_bytes":%d,"resp_ip_bytes":%d}`+"\n",
-			seconds, src, r.SrcPort, dst, r.DstPort, proto, r.Bytes, answer.Bytes)
+		fmt.Fprintf(&j, `{"ts":%f,"uid":"Cx","id.orig_h":"%v","id.orig_p":%d,"id.resp_h":"%v","id.resp_p":%d,"proto":"%s","tunnel_parents":["a,}","b"],"orig_ip_bytes":%d,"resp_ip_bytes":%d,"orig_pkts":%d,"resp_pkts":%d}`+"\n",
+			seconds, src, r.SrcPort, dst, r.DstPort, proto, r.Bytes, answer.Bytes, r.Packets, answer.Packets)
 		fmt.Fprintf(&a, "%s,%f,%s,%v,%d,  <->,%v,%d,CON,0,0,%d,%d,%d,flow=Background\n",
 			begin.Format("2006/01/02 15:04:05.000000"), took, proto, src, r.SrcPort, dst, r.DstPort, r.Packets+answer.Packets, r.Bytes+answer.Bytes, r.Bytes)
 		fmt.Fprintln(&e, binary.BigEndian.Uint32(r.Src[12:]), binary.BigEndian.Uint32(r.Dst[12:]))

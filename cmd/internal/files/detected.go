@@ -24,6 +24,8 @@ type detected struct {
 
 	Infected []listedHost `json:"infected"` // both lists are whole, whatever --top says
 	Watch    []listedHost `json:"watch"`
+
+	Weaknesses []weakness `json:"weaknesses"`
 }
 
 // Hosts are addresses, or the numbers of an edge list.
@@ -33,6 +35,7 @@ type detectedGroup struct {
 	Thing   int            `json:"thing"`           // the first group of those that are pieces of one thing, see [things]
 	Members []any          `json:"members"`         // one that has a role first
 	Role    string         `json:"role,omitempty"`  // of the first member: the server of a star, the caller of a fan
+	Rule    string         `json:"rule,omitempty"`  // the allowlist rule that makes it harmless
 
 	hosts []graph.Vertex // the Members
 	kept  *cases.Group   // the same as a case would keep it
@@ -59,7 +62,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 	if top > 0 && top < n {
 		order = order[:top]
 	}
-	hosts, lists := make([]detectedHost, len(order)), score.Compute(e, nil)
+	hosts, lists := make([]detectedHost, len(order)), score.Compute(e, g.cases)
 	for i, v := range order {
 		h := detectedHost{ID: g.name(v), Score: e.Score(v), ClientRank: e.Ranks.Client[v] * float64(n), ServerRank: e.Ranks.Server[v] * float64(n)}
 		h.BotScore = lists.Of(g.view.Host(v).Pseudonym).Score
@@ -73,6 +76,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 		all := detected{
 			Infected: listed(g, lists.Infected), Watch: listed(g, lists.Watch),
 			Groups: groups(g, e), Beats: loneBeats(g, e), Hosts: hosts, Labels: newLabelReport(g, e), Alike: g.alike,
+			Weaknesses: append([]weakness{}, g.weaknesses...),
 		}
 		if err := cli.PrintJSONLine(out, all); err != nil {
 			return err
@@ -103,6 +107,7 @@ func groups(g *loadedGraph, e *epoch.Epoch) []detectedGroup {
 		for _, v := range x.hosts {
 			x.Members = append(x.Members, g.name(v))
 		}
+		x.applyAllowlist(g.cases)
 		all[i] = x
 	}
 	for _, thing := range things(all) {

@@ -71,6 +71,10 @@ func (f *graphFlags) setExempt(values []string) error {
 // checkEdgeList refuses the flags that need flow records.
 func (f *graphFlags) checkEdgeList() error {
 	switch {
+	case f.appliance != nil:
+		return errors.New("--config: its settings need flow records, not an edge list")
+	case f.sampling > 0:
+		return errors.New("--sampling: an edge list has no packet counts")
 	case len(f.customers) > 0:
 		return errors.New("--customers: an edge list has no addresses")
 	case len(f.c2) > 0:

@@ -30,6 +30,10 @@ type flowFiles struct {
 	cmd   *cobra.Command
 	paths []string
 
+	sources    *sources
+	weaknesses []weakness
+	notes      []string
+
 	said    []string           // what each was taken for
 	labeled map[flow.Addr]bool // bots
 	damaged error
@@ -71,13 +75,25 @@ func (f *flowFiles) readFile(path string, add func([]flow.Record) error) (failed
 	file.SetDates(f.dates)
 	file.SetTransition(f.transition)
 	file.SetRepeats(&f.repeats)
-	err = file.Read(func(records []flow.Record) error {
-		failed = cmp.Or(failed, add(records))
+	f.sources.configure(file)
+	err = file.ReadByExporter(func(exporter netip.Addr, records []flow.Record) error {
+		if f.sources.admit(exporter, records) {
+			failed = cmp.Or(failed, add(records))
+		}
 		return failed
 	})
 	progress.Done()
 	for _, fault := range file.Faults() {
 		fmt.Fprintln(f.cmd.ErrOrStderr(), fault)
+	}
+	for _, note := range f.sources.notes(file) {
+		note = path + ": " + note
+		fmt.Fprintln(f.cmd.ErrOrStderr(), note)
+		f.notes = append(f.notes, note)
+	}
+	if w, missing := missingCounters(file.Counters()); missing {
+		w.Files = []string{path}
+		f.weaknesses = addWeakness(f.weaknesses, w)
 	}
 	maps.Copy(f.labeled, file.Bots())
 	f.said, f.damaged = append(f.said, file.String()), errors.Join(f.damaged, err)
@@ -92,11 +108,14 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		return nil, nil, err
 	}
 	known, unread := readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
-	cfg, chains := replay.Config{Customers: f.customers, Feeds: feeds, Exempt: f.exempt, Transition: f.transition, Slice: f.slice}, family.NewChains()
+	missingFeeds := f.readConfiguredFeeds(cmd, feeds)
+	cfg, chains := f.replayConfig(feeds), family.NewChains()
 	if members != nil {
 		cfg.Observe = func(records []flow.Record) { chains.AddAll(records, 1) }
 	}
 	files := flowFiles{graphFlags: f, cmd: cmd, paths: paths, labeled: make(map[flow.Addr]bool), noEdges: members != nil}
+	files.sources = f.newSources()
+	files.damaged = missingFeeds
 	r, err := replay.Run(cfg, files.read)
 	switch {
 	case err != nil || files.edges != nil:
@@ -106,8 +125,12 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	case known > 0 && len(r.Seeds) == 0 && len(f.customers) == 0: // else they may have sent only probes
 		return nil, nil, fmt.Errorf("%s: none of its %d listed hosts is in the files", f.seeds, known)
 	}
+	if err := files.sources.checkAdmitted(); err != nil {
+		return nil, nil, errors.Join(files.damaged, err)
+	}
 	warnOfUnresolved(cmd, r.Unresolved)
-	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said}
+	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said, notes: files.notes}
+	g.weaknesses = files.weaknesses
 	if len(f.customers) > 0 {
 		g.files = append(g.files, probesLine(r.Probes))
 	}

@@ -73,7 +73,7 @@ func newLabelReport(g *loadedGraph, e *epoch.Epoch) *labelReport {
 
 // countLists counts the hosts of the lists by their labels.
 func (r *labelReport) countLists(g *loadedGraph, e *epoch.Epoch, isBot roc.Hosts) {
-	lists := score.Compute(e, nil)
+	lists := score.Compute(e, g.cases)
 	for _, h := range slices.Concat(lists.Infected, lists.Watch) {
 		switch x, ok := g.view.Find(h.Host); {
 		case !ok || e.IsSeed(x):

@@ -22,7 +22,7 @@ func listed(g *loadedGraph, entries []score.Entry) []listedHost {
 	hosts := make([]listedHost, 0, len(entries))
 	for _, h := range entries {
 		if x, ok := g.view.Find(h.Host); ok {
-			hosts = append(hosts, listedHost{g.name(x), h.Score, h.Parts})
+			hosts = append(hosts, listedHost{g.name(x), h.Score, withoutCases(h.Parts)})
 		}
 	}
 	return hosts
@@ -36,7 +36,7 @@ const (
 
 // sayLists says who is infected and whom to watch. top bounds each list, unless it is 0.
 func sayLists(g *loadedGraph, e *epoch.Epoch, top int) string {
-	lists := score.Compute(e, nil)
+	lists := score.Compute(e, g.cases)
 	var b strings.Builder
 	say := func(title string, entries []score.Entry, most int) {
 		if top > 0 {

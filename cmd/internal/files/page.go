@@ -24,10 +24,13 @@ const drawnHosts = 150
 // printPage writes the first groups of all as a page, all for 0.
 func printPage(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int) error {
 	p := report.Page{
-		Files: g.files, From: g.from, To: g.to, Made: time.Now(), Version: cli.VersionText(),
+		Files: slices.Concat(g.files, g.notes), From: g.from, To: g.to, Made: time.Now(), Version: cli.VersionText(),
 		Hosts: g.view.Len(), Links: g.view.Links(),
 	}
-	lists := score.Compute(e, nil)
+	for _, w := range g.weaknesses {
+		p.Weaknesses = append(p.Weaknesses, report.Weakness{Problem: w.headline(), Cost: w.Cost, Remedy: w.Remedy})
+	}
+	lists := score.Compute(e, g.cases)
 	p.Infected, p.Watch, p.Outsiders = pageList(g, lists.Infected), pageList(g, lists.Watch), !lists.CustomersKnown && g.ids == nil
 	for _, thing := range things(first(top, groups(g, e))) {
 		var pieces report.Thing

@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/transition"
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/graph/edgelist"
@@ -33,6 +34,8 @@ type graphFlags struct {
 	customers  []netip.Prefix     // of flows
 	repeats    flowfile.Repeats   // of flows, among all files
 	slice      time.Duration      // of flows
+	sampling   uint32             // of flows: the rate where a file states none, 0 if not given
+	appliance  *appliance         // of flows: nil without --config
 }
 
 func addGraphFlags(cmd *cobra.Command) *graphFlags {
@@ -62,6 +65,10 @@ type loadedGraph struct {
 	// from and to are the first and the last time of flows, zero if none has any.
 	from, to time.Time
 	window   epoch.Window // of flows: all that the replay tells
+
+	weaknesses []weakness   // of flows: what the files cannot show
+	notes      []string     // of flows: how the settings were applied to each file
+	cases      *cases.Cases // of flows: the groups under the allowlist rules, nil without rules
 }
 
 // epochWindow returns what is to be ranked and searched.

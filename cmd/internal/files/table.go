@@ -53,6 +53,10 @@ func sayGroups(found []detectedGroup) string {
 	var looks []signs.Looks
 	harmless, hosts := 0, 0
 	for _, x := range found {
+		if x.Rule != "" {
+			b.WriteString(cli.Wrap(fmt.Sprintf("group %d: %s", x.ID, x.Says), 0, 2) + "\n")
+			continue
+		}
 		if x.Level == signs.Harmless {
 			harmless, hosts = harmless+1, hosts+x.Hosts
 			if !slices.Contains(looks, x.Looks) {

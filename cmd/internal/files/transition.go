@@ -12,13 +12,12 @@ import (
 )
 
 // addTransitionFlags gives cmd the settings of collector.transition as flags, and returns what
-// reads them.
-func addTransitionFlags(cmd *cobra.Command) func() (*transition.Rules, error) {
-	prefixes := cmd.Flags().StringSlice("nat64-prefix", nil, "your own `prefixes` for NAT64 and MAP-T, besides 64:ff9b::/96")
-	relays := cmd.Flags().StringSlice("border-relay", nil, "IPv6 `addresses` at which the tunnels of DS-Lite, lw4o6 and MAP-E end")
-	maps := cmd.Flags().StringSlice("map-rule", nil, "basic mapping `rules` of MAP, as in \"2001:db8::/40 192.0.2.0/24 ea=16 offset=6\"")
-	return func() (*transition.Rules, error) {
-		var cfg transition.Config
+// reads them. Each flag that is given replaces its key in cfg.
+func addTransitionFlags(cmd *cobra.Command) func(cfg transition.Config) (*transition.Rules, error) {
+	prefixes := cmd.Flags().StringArray("nat64-prefix", nil, "your own `prefixes` for NAT64 and MAP-T, besides 64:ff9b::/96")
+	relays := cmd.Flags().StringArray("border-relay", nil, "IPv6 `addresses` at which the tunnels of DS-Lite, lw4o6 and MAP-E end")
+	maps := cmd.Flags().StringArray("map-rule", nil, "basic mapping `rules` of MAP, as in \"2001:db8::/40 192.0.2.0/24 ea=16 offset=6\"")
+	return func(cfg transition.Config) (*transition.Rules, error) {
 		err := cmp.Or(
 			parseAll(&cfg.NAT64Prefixes, "--nat64-prefix", *prefixes),
 			parseAll(&cfg.BorderRelays, "--border-relay", *relays),
@@ -30,14 +29,18 @@ func addTransitionFlags(cmd *cobra.Command) func() (*transition.Rules, error) {
 	}
 }
 
-// parseAll reads the values of a flag into list.
+// parseAll replaces list by the values of a flag, if it has any.
 func parseAll[T any, P interface {
 	*T
 	encoding.TextUnmarshaler
-}](list *[]T, flag string, texts []string) error {
+}](list *[]T, flag string, values []string) error {
+	if len(values) == 0 {
+		return nil
+	}
+	texts := listItems(strings.Join(values, "\n"))
 	*list = make([]T, len(texts))
 	for i, text := range texts {
-		if err := P(&(*list)[i]).UnmarshalText([]byte(strings.TrimSpace(text))); err != nil {
+		if err := P(&(*list)[i]).UnmarshalText([]byte(text)); err != nil {
 			return fmt.Errorf("%s: %w", flag, err)
 		}
 	}

@@ -1,0 +1,64 @@
+package files
+
+import (
+	"slices"
+
+	"github.com/gaissmai/bart"
+
+	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/federation/wire"
+)
+
+// allowlisted returns the groups of an epoch as the cases of an appliance with the given allowlist
+// rules. It returns nil if there are no such rules.
+func allowlisted(e *epoch.Epoch, harmless seeds.Harmless) *cases.Cases {
+	hasRules := len(harmless.Infrastructure) > 0 || len(harmless.Ports) > 0 || harmless.FileSharing
+	if !hasRules {
+		return nil
+	}
+	var own bart.Lite
+	for _, p := range harmless.Infrastructure {
+		own.Insert(seeds.Cut(p.Prefix, replay.HostBits))
+	}
+	rules := wire.Rules{Ports: harmless.Ports, FileSharing: harmless.FileSharing}
+	groups, listed := e.CaseGroups()
+	for _, g := range groups {
+		for _, m := range g.Members {
+			if own.Contains(replay.Addr(m.Host).NetIP()) {
+				rules.Infrastructure = append(rules.Infrastructure, wire.Host{Host: m.Host})
+			}
+		}
+	}
+	known := cases.New(1)
+	known.Step(1, groups, listed)
+	known.Rule(map[string]wire.Rules{"config": rules})
+	return known
+}
+
+// applyAllowlist makes a group harmless if its case matches a rule. known may be nil.
+func (x *detectedGroup) applyAllowlist(known *cases.Cases) {
+	if known == nil {
+		return
+	}
+	c := known.OfGroup(x.kept)
+	if c == nil || c.Rule == "" {
+		return
+	}
+	x.Rule = c.Rule
+	x.Level = signs.Harmless
+	x.Says += " (benign by the allowlist rule " + c.Rule + ")"
+}
+
+// withoutCases returns findings without the numbers of their cases, which mean nothing for files.
+func withoutCases(findings []score.Part) []score.Part {
+	findings = slices.Clone(findings)
+	for i := range findings {
+		findings[i].Case = 0
+	}
+	return findings
+}
