@@ -61,6 +61,8 @@ type Registry struct {
 	refused  refusedSources
 	reverse  *reverse
 	profiles profiles
+	// ratesGiven is set before the registry is used, see [Registry.TrustRates].
+	ratesGiven bool
 
 	mu        sync.Mutex // guards all below
 	samples   map[netip.Addr]sample

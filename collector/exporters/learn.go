@@ -90,6 +90,10 @@ func (r *Registry) Settle() {
 	}
 }
 
+// TrustRates says that the operator has given a sampling rate for all exporters, so that none is guessed.
+// Call it before any other method.
+func (r *Registry) TrustRates() { r.ratesGiven = true }
+
 // reading returns how an exporter's records are read: as its settings say, else as was learnt.
 func (r *Registry) reading(from netip.Addr) (g quality.Reading) {
 	r.profiles.mu.Lock()
@@ -106,7 +110,7 @@ func (r *Registry) reading(from netip.Addr) (g quality.Reading) {
 	if set.Directions != "" {
 		g.SeesInbound = set.Directions != Outbound
 	}
-	if set.Sampling.Default > 0 {
+	if set.Sampling.Default > 0 || r.ratesGiven {
 		g.Unstated = false
 		g.Multiplied = 0
 	}

@@ -35,8 +35,8 @@ type Page struct {
 	Hosts, Links int // of the whole graph
 }
 
-// Weakness is something that the input cannot show, with its cost and its remedy.
-type Weakness struct{ Problem, Cost, Remedy string }
+// Weakness is something that the input cannot show, with its cost and its fix.
+type Weakness struct{ Says, Cost, Fix string }
 
 // List is the infected list or the watch list, the highest score first.
 type List []Scored

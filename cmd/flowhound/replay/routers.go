@@ -32,6 +32,9 @@ const learntMS, judgedMS = 0, 5 * 60_000
 
 func newRouters(cfg Config) *routers {
 	registry := exporters.New(cmp.Or(cfg.Exporters, new(exporters.List)))
+	if cfg.RatesGiven {
+		registry.TrustRates()
+	}
 	return &routers{
 		registry: registry, readings: registry.NewReadings(), late: cfg.Late,
 		customers: probe.NewCustomers(cfg.Customers, HostBits, nil), numbers: map[netip.Addr]uint32{},

@@ -99,6 +99,13 @@ func (f *graphFlags) readConfiguredFeeds(cmd *cobra.Command, lists seeds.Lists) 
 
 // replayConfig returns the settings of the replay.
 func (f *graphFlags) replayConfig(feeds seeds.Lists) replay.Config {
-	cfg := replay.Config{Customers: f.customers, Feeds: feeds, Exempt: f.exempt, Transition: f.transition, Slice: f.slice}
+	settings := f.collector()
+	cfg := replay.Config{
+		Customers: f.customers, Feeds: feeds, Exempt: f.exempt, Transition: f.transition, Slice: f.slice,
+		Dedup: settings.Dedup, Ignore: plainPrefixes(settings.Ignore), KeepLoopback: settings.KeepLoopback, RatesGiven: f.sampling > 0,
+	}
+	if f.appliance != nil {
+		cfg.Exporters = f.appliance.exporters
+	}
 	return cfg
 }

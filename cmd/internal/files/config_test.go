@@ -72,7 +72,33 @@ func TestConfig(t *testing.T) {
 	f("--exempt adds", "harmless: {exempt: {scan: [10.0.0.1]}}", "", "", "--exempt", "scan=10.1.0.2")
 	f("infrastructure", "harmless: {infrastructure: [10.0.0.1, 10.1.0.0/24]}", "", "")
 	f("unlisted exporter", "exporters: [{name: edge, from: [192.0.2.1]}]", "10.0.0.1", "900 flow records were dropped, because collector.exporters does not list 192.0.2.2")
+	f("ignore", "ignore: [10.1.0.0/16]", "10.0.0.1", "")
+	f("uplinks", "exporters: [{name: edge, from: [192.0.2.0/24], uplinks: [5, 9]}]", "10.0.0.1", "300 flow records were dropped as spoofed")
+	f("tcp_flags", "exporters: [{name: edge, from: [192.0.2.0/24], tcp_flags: none}]", "10.0.0.1 10.1.0.2", "warning: edge: The records have no TCP flags.")
 	f("IPv6 hosts", "keys: {ipv6_prefix: 56}", "10.0.0.1 10.1.0.2", "ipv6_prefix 56 is not applied")
+}
+
+// Two routers report one answered connection, beside one between loopback addresses.
+func TestConfigOfIntake(t *testing.T) {
+	lines := routerHeader + "1767225600,127.0.0.2,127.0.0.3,50000,443,6,27,9,900,192.0.2.1,0\n"
+	for _, router := range []string{"192.0.2.1", "192.0.2.2"} {
+		lines += "1767225600,10.0.0.3,203.0.113.66,50000,443,6,27,9,900," + router + ",0\n"
+		lines += "1767225600,203.0.113.66,10.0.0.3,443,50000,6,27,8,700," + router + ",0\n"
+	}
+	flows, feed := writeFile(t, "flows.csv", lines), writeFile(t, "c2.txt", "203.0.113.66\n")
+	f := func(name, settings, want string) {
+		t.Run(name, func(t *testing.T) {
+			_, printed, said := detectJSON(t, flows, "--c2", feed, "-c", writeFile(t, "flowhound.yaml", "collector: {"+settings+"}"))
+			if !strings.Contains(said+printed, want) {
+				t.Errorf("got %s%s, want %q in it", said, printed, want)
+			}
+		})
+	}
+	f("default", "", "(1 flow)")
+	f("dedup", "dedup: {mode: off}", "(2 flows)")
+	f("keep_loopback", "keep_loopback: true", `"127.0.0.2"`)
+	f("transition", "transition: {map_rules: ['2001:db8::/40 10.0.0.0/24 ea=8']}", `"2001:db8:3::/64"`)
+	f("no interfaces", "exporters: [{name: edge, from: [192.0.2.0/24], uplinks: [9]}]", "the uplinks of edge are not applied")
 }
 
 func TestConfigErrors(t *testing.T) {
@@ -105,6 +131,7 @@ http: {listen: "192.0.2.80:8470", web_config: DIR/web.yaml}
 collector:
   customers: [10.0.0.0/8]
   keys: {file: DIR/keys}
+  sessions: {tls: {certificate: DIR/certificate.pem, key: DIR/key.pem, client_ca: DIR/ca.pem}}
 `, "DIR", dir))
 	got, _, _ := detectJSON(t, writeFile(t, "flows.csv", routerHeader+scanLines("10.0.0.1", "192.0.2.1", 1)), "--config", config)
 	if infectedOf(got) != "10.0.0.1" || exists(dir) {

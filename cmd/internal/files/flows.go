@@ -41,9 +41,9 @@ type flowFiles struct {
 	noEdges bool         // it may be none
 }
 
-// read is a [replay.Source]. A damaged file counts up to the damage, and does not keep the others
+// read is a [replay.Exports]. A damaged file counts up to the damage, and does not keep the others
 // from being read.
-func (f *flowFiles) read(add func([]flow.Record) error) error {
+func (f *flowFiles) read(add func(netip.Addr, []flow.Record) error) error {
 	for _, path := range f.paths {
 		if err := f.readFile(path, add); err != nil {
 			return err
@@ -52,7 +52,7 @@ func (f *flowFiles) read(add func([]flow.Record) error) error {
 	return nil
 }
 
-func (f *flowFiles) readFile(path string, add func([]flow.Record) error) (failed error) {
+func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) {
 	in, err := openInput(f.cmd, path)
 	if err != nil {
 		return err
@@ -75,10 +75,10 @@ func (f *flowFiles) readFile(path string, add func([]flow.Record) error) (failed
 	file.SetDates(f.dates)
 	file.SetTransition(f.transition)
 	file.SetRepeats(&f.repeats)
-	f.sources.configure(file)
+	f.sources.configure(file, path)
 	err = file.ReadByExporter(func(exporter netip.Addr, records []flow.Record) error {
 		if f.sources.admit(exporter, records) {
-			failed = cmp.Or(failed, add(records))
+			failed = cmp.Or(failed, add(exporter, records))
 		}
 		return failed
 	})
@@ -87,9 +87,7 @@ func (f *flowFiles) readFile(path string, add func([]flow.Record) error) (failed
 		fmt.Fprintln(f.cmd.ErrOrStderr(), fault)
 	}
 	for _, note := range f.sources.notes(file) {
-		note = path + ": " + note
-		fmt.Fprintln(f.cmd.ErrOrStderr(), note)
-		f.notes = append(f.notes, note)
+		f.note(path + ": " + note)
 	}
 	if w, missing := missingCounters(file.Counters()); missing {
 		w.Files = []string{path}
@@ -98,6 +96,12 @@ func (f *flowFiles) readFile(path string, add func([]flow.Record) error) (failed
 	maps.Copy(f.labeled, file.Bots())
 	f.said, f.damaged = append(f.said, file.String()), errors.Join(f.damaged, err)
 	return failed
+}
+
+// note says how a setting was applied, and keeps that for the report.
+func (f *flowFiles) note(text string) {
+	fmt.Fprintln(f.cmd.ErrOrStderr(), text)
+	f.notes = append(f.notes, text)
 }
 
 // loadFiles replays the files of an analyst into one graph; damaged says which could not be read
@@ -116,7 +120,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	files := flowFiles{graphFlags: f, cmd: cmd, paths: paths, labeled: make(map[flow.Addr]bool), noEdges: members != nil}
 	files.sources = f.newSources()
 	files.damaged = missingFeeds
-	r, err := replay.Run(cfg, files.read)
+	r, err := replay.RunExports(cfg, files.read)
 	switch {
 	case err != nil || files.edges != nil:
 		return files.edges, nil, err
@@ -129,8 +133,11 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		return nil, nil, errors.Join(files.damaged, err)
 	}
 	warnOfUnresolved(cmd, r.Unresolved)
+	if r.Spoofed > 0 {
+		files.note(fmt.Sprintf("%d flow records were dropped as spoofed: they entered on an uplink with a customer's source address", r.Spoofed))
+	}
 	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said, notes: files.notes}
-	g.weaknesses = files.weaknesses
+	g.weaknesses = files.sources.addWeaknesses(files.weaknesses, r.Weaknesses)
 	if len(f.customers) > 0 {
 		g.files = append(g.files, probesLine(r.Probes))
 	}

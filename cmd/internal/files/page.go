@@ -28,7 +28,7 @@ func printPage(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int) error {
 		Hosts: g.view.Len(), Links: g.view.Links(),
 	}
 	for _, w := range g.weaknesses {
-		p.Weaknesses = append(p.Weaknesses, report.Weakness{Problem: w.headline(), Cost: w.Cost, Remedy: w.Remedy})
+		p.Weaknesses = append(p.Weaknesses, report.Weakness{Says: w.headline(), Cost: w.Cost, Fix: w.Fix})
 	}
 	lists := score.Compute(e, g.cases)
 	p.Infected, p.Watch, p.Outsiders = pageList(g, lists.Infected), pageList(g, lists.Watch), !lists.CustomersKnown && g.ids == nil

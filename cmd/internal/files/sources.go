@@ -21,10 +21,14 @@ type sources struct {
 	sampling      uint32          // of --sampling, 0 if not given
 	v5RawSampling bool
 
-	anyAdmitted, anyRefused bool // in all files
+	anyAdmitted, anyRefused bool     // in all files
+	unnamedIn               []string // the files that have records without an exporter
 
-	refused        map[netip.Addr]bool // exporters of the current file that are not in the list
+	// Of the current file:
+	path           string
+	refused        map[netip.Addr]bool // exporters that are not in the list
 	refusedRecords int
+	hasInput       map[string]bool // by the name of each entry with uplinks: whether a record has an input interface
 }
 
 func (f *graphFlags) newSources() *sources {
@@ -37,7 +41,9 @@ func (f *graphFlags) newSources() *sources {
 }
 
 // configure gives the next file its settings.
-func (s *sources) configure(file *flowfile.File) {
+func (s *sources) configure(file *flowfile.File, path string) {
+	s.path = path
+	s.hasInput = make(map[string]bool)
 	s.refused = make(map[netip.Addr]bool)
 	s.refusedRecords = 0
 	file.SetV5RawSampling(s.v5RawSampling)
@@ -72,14 +78,38 @@ func (s *sources) Sampling(exporter netip.Addr) decode.SamplingRule {
 
 // admit reports whether the appliance would accept some records. Those without an exporter count.
 func (s *sources) admit(exporter netip.Addr, records []flow.Record) bool {
-	if s.list != nil && exporter.IsValid() && !s.list.Admits(exporter) {
+	entry := s.entryOf(exporter)
+	switch {
+	case !exporter.IsValid():
+		if n := len(s.unnamedIn); n == 0 || s.unnamedIn[n-1] != s.path {
+			s.unnamedIn = append(s.unnamedIn, s.path)
+		}
+	case entry == nil && s.list != nil:
 		s.anyRefused = true
 		s.refused[exporter] = true
 		s.refusedRecords += len(records)
 		return false
+	case entry != nil && len(entry.Uplinks) > 0 && !s.hasInput[entry.Name]:
+		s.hasInput[entry.Name] = slices.ContainsFunc(records, func(r flow.Record) bool { return r.InIf != 0 })
 	}
 	s.anyAdmitted = true
 	return true
+}
+
+// entryOf returns the entry of an exporter, nil for none.
+func (s *sources) entryOf(exporter netip.Addr) *exporters.Config {
+	if s.list == nil || !exporter.IsValid() {
+		return nil
+	}
+	return s.list.Find(exporter)
+}
+
+// nameOf returns what the operator calls an exporter.
+func (s *sources) nameOf(exporter netip.Addr) string {
+	if entry := s.entryOf(exporter); entry != nil {
+		return entry.Name
+	}
+	return exporter.String()
 }
 
 // notes says how the settings were applied to a file that has been read.
@@ -95,6 +125,11 @@ func (s *sources) notes(file *flowfile.File) []string {
 		notes = append(notes, fmt.Sprintf("%d flow records name no exporter: they count as %s, the only entry of collector.exporters", unnamed, s.entries[0].Name))
 	case len(s.entries) > 1:
 		notes = append(notes, fmt.Sprintf("%d flow records name no exporter: they are used without the settings of collector.exporters; add the router's address to the file", unnamed))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.hasInput)) {
+		if !s.hasInput[name] {
+			notes = append(notes, "the uplinks of "+name+" are not applied, so spoofed flows count: add the input interface to the file")
+		}
 	}
 	readings := file.Sampling()
 	if len(readings) == 0 && s.sampling > 0 {

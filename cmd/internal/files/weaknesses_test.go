@@ -1,6 +1,7 @@
 package files
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ func TestMissingCounters(t *testing.T) {
 				}
 				return
 			}
-			if len(got.Weaknesses) != 1 || got.Weaknesses[0].Problem != want || !slices.Equal(got.Weaknesses[0].Files, paths) {
+			if len(got.Weaknesses) != 1 || got.Weaknesses[0].Says != want || !slices.Equal(got.Weaknesses[0].Files, paths) {
 				t.Errorf("got %+v, want %q once, for both files", got.Weaknesses, want)
 			}
 			if table := said(t, content, "detect", "FILE"); !strings.HasPrefix(table, "warning: ") || !strings.Contains(table, "\n  fix:  Export both") {
@@ -31,8 +32,53 @@ func TestMissingCounters(t *testing.T) {
 		})
 	}
 	f("none missing", "pkt,byt", "1,70", "")
-	f("unknown names", "frames,size", "1,70", "flows have no packet and byte counts")
-	f("empty", "packets,bytes", ",", "flows have no packet and byte counts")
-	f("no packets", "bytes", "70", "flows have no packet counts")
-	f("no bytes", "packets", "1", "flows have no byte counts")
+	f("unknown names", "frames,size", "1,70", "The records have no packet and byte counts.")
+	f("empty", "packets,bytes", ",", "The records have no packet and byte counts.")
+	f("no packets", "bytes", "70", "The records have no packet counts.")
+	f("no bytes", "packets", "1", "The records have no byte counts.")
+}
+
+// withoutFlags removes the TCP flags from the lines of scanLines.
+var withoutFlags = strings.NewReplacer(",6,2,", ",6,0,", ",6,27,", ",6,0,")
+
+func TestWeaknessOfManyExporters(t *testing.T) {
+	lines := routerHeader + scanLines("10.0.0.1", "192.0.2.200", 1)
+	for i := range 7 {
+		lines += withoutFlags.Replace(scanLines(fmt.Sprint("10.0.1.", i+1), fmt.Sprint("192.0.2.", i+1), 1))
+	}
+	unnamed := writeFile(t, "unnamed.csv", routerHeader+withoutFlags.Replace(scanLines("10.0.2.1", "", 1)))
+	got, _, warned := detectJSON(t, writeFile(t, "flows.csv", lines), unnamed, "--customers", "10.0.0.0/8")
+	if len(got.Weaknesses) != 1 {
+		t.Fatalf("got %+v, want one weakness", got.Weaknesses)
+	}
+	if w := got.Weaknesses[0]; w.Kind != "no_tcp_flags" || len(w.Exporters) != 7 || !slices.Equal(w.Files, []string{unnamed}) {
+		t.Errorf("got %+v, want no_tcp_flags of 7 exporters and one file", w)
+	}
+	if strings.Count(warned, "warning: ") != 1 || !strings.HasPrefix(warned, "warning: 192.0.2.1, 192.0.2.2,") {
+		t.Errorf("said %s, want one warning", warned)
+	}
+	for line := range strings.Lines(warned) {
+		if len(line) > 101 {
+			t.Errorf("not wrapped: %s", line)
+		}
+	}
+}
+
+// Sampled flows without a rate get a warning that names the flag, and any given rate ends it.
+func TestUnstatedSampling(t *testing.T) {
+	var lines strings.Builder
+	lines.WriteString(routerHeader)
+	for i := range 600 {
+		fmt.Fprintf(&lines, "%d,10.0.9.%d,151.%d.1.1,%d,443,6,16,1,%d,,1\n", 1767225600+i, i%50, i%200, 50000+i, 800+i)
+	}
+	flows := writeFile(t, "flows.csv", lines.String())
+	for rate, want := range map[string]bool{"": true, "1": false, "1000": false} {
+		args := []string{flows}
+		if rate != "" {
+			args = append(args, "--sampling", rate)
+		}
+		if _, _, warned := detectJSON(t, args...); strings.Contains(warned, "Pass the rate with --sampling N") != want {
+			t.Errorf("--sampling %q: said %q, want the warning: %v", rate, warned, want)
+		}
+	}
 }
