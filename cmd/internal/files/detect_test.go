@@ -46,11 +46,12 @@ func infected(t *testing.T) []flow.Record {
 }
 
 // groupsOf returns what detect's searches find in a file, a line for each group. It says nothing else but
-// said. Rules are left out: they need TCP flags, which not all formats have.
+// said, and weaknesses. Rules are left out: they need TCP flags, which not all formats have.
 func groupsOf(t *testing.T, path, said string) string {
 	t.Helper()
 	var out, log strings.Builder
-	if code := cli.Run(t.Context(), newRoot(), []string{"detect", path, "--output", "json"}, nil, &out, &log); code != 0 || log.String() != said {
+	code := cli.Run(t.Context(), newRoot(), []string{"detect", path, "--output", "json"}, nil, &out, &log)
+	if faults, _, _ := strings.Cut(log.String(), "warning: "); code != 0 || faults != said {
 		t.Fatalf("%s: exit status %d, %s", path, code, log.String())
 	}
 	var found struct {
@@ -144,8 +145,8 @@ func written(records []flow.Record) (zeek, zeekJSON, argus, edges string) {
 		seconds := float64(r.StartMS) / 1000
 		fmt.Fprintf(&z, "%f\tCx\t%v\t%d\t%v\t%d\t%s\t-\t%f\t0\t0\tSF\t-\t-\t0\tDd\t%d\t%d\t%d\t%d\t(empty)\n",
 			seconds, src, r.SrcPort, dst, r.DstPort, proto, took, r.Packets, r.Bytes, answer.Packets, answer.Bytes)
-		fmt.Fprintf(&j, `{"ts":%f,"uid":"Cx","id.orig_h":"%v","id.orig_p":%d,"id.resp_h":"%v","id.resp_p":%d,"proto":"%s","tunnel_parents":["a,}","b"],"orig_ip_bytes":%d,"resp_ip_bytes":%d,"orig_pkts":%d,"resp_pkts":%d}`+"\n",
-			seconds, src, r.SrcPort, dst, r.DstPort, proto, r.Bytes, answer.Bytes, r.Packets, answer.Packets)
+		fmt.Fprintf(&j, `{"ts":%f,"uid":"Cx","id.orig_h":"%v","id.orig_p":%d,"id.resp_h":"%v","id.resp_p":%d,"proto":"%s","tunnel_parents":["a,}","b"],"orig_ip_bytes":%d,"resp_ip_bytes":%d}`+"\n",
+			seconds, src, r.SrcPort, dst, r.DstPort, proto, r.Bytes, answer.Bytes)
 		fmt.Fprintf(&a, "%s,%f,%s,%v,%d,  <->,%v,%d,CON,0,0,%d,%d,%d,flow=Background\n",
 			begin.Format("2006/01/02 15:04:05.000000"), took, proto, src, r.SrcPort, dst, r.DstPort, r.Packets+answer.Packets, r.Bytes+answer.Bytes, r.Bytes)
 		fmt.Fprintln(&e, binary.BigEndian.Uint32(r.Src[12:]), binary.BigEndian.Uint32(r.Dst[12:]))
