@@ -11,7 +11,7 @@
 //	records.go    a data set becomes flow records
 //	columns.go    the fields of a record, then what they mean: frames.go,
 //	              softwires.go, translated.go, times.go, counters.go, events.go,
-//	              sampling.go; nat.go for the port blocks of a NAT
+//	              icmp.go, sampling.go; nat.go for the port blocks of a NAT
 //
 // NetFlow v5 and sFlow have no templates: netflow5.go, sflow.go. Their state is
 // kept for each exporter (exporters.go), and survives a restart (saved.go).

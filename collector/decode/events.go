@@ -33,6 +33,12 @@ func (s *dataSet) begins(i int) bool {
 	return s.value(template.Event, i) == eventCreated
 }
 
+// endsUncountedSession reports whether record i of the chunk is a NAT's event that neither begins a
+// session nor counts its packets.
+func (s *dataSet) endsUncountedSession(i int) bool {
+	return s.value(template.NATEvent, i) != 0 && !s.begins(i) && !s.template.HasCounters()
+}
+
 // readEvents says which records of a chunk are calls whose packets nobody has counted. The
 // end of a session is no call: without counters it is left as a record of nothing.
 func (s *dataSet) readEvents(flows []flow.Record) {

@@ -139,6 +139,9 @@ func (s *dataSet) decode(n int) {
 	if s.exporter.translates {
 		s.findInside(flows)
 	}
+	if s.template.HasICMPType() {
+		s.readICMP(flows)
+	}
 	s.setTimes(flows)
 	if !s.template.Plain {
 		s.readCounters(flows)

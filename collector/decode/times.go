@@ -79,6 +79,7 @@ func (s *dataSet) setMissingTime(r *flow.Record, i int, start, end template.Cloc
 	}
 	switch {
 	case s.template.Has(template.Duration):
+	case s.template.HasPortBlocks(), s.endsUncountedSession(i): // neither becomes a flow record
 	case !s.begins(i):
 		s.exporter.Untimed++
 		duration = s.cfg.PartMS

@@ -41,6 +41,14 @@ const (
 	EndReason      // why the record was sent (flowEndReason)
 	Timeout        // seconds after which a flow that goes on has a record
 
+	// ICMP and ICMPv6: type<<8 | code, or each in a field of its own.
+	ICMPTypeCode4
+	ICMPType4
+	ICMPCode4
+	ICMPTypeCode6
+	ICMPType6
+	ICMPCode6
+
 	// What a carrier-grade NAT did (RFC 8158).
 	NATEvent
 	Outside   // IPv4 address that customers share
@@ -135,6 +143,9 @@ var elements = map[uint16]element{
 	180: {slot: SrcPort, pref: 1, either: true}, 181: {slot: DstPort, pref: 1, either: true}, // udp…Port
 	182: {slot: SrcPort, pref: 1, either: true}, 183: {slot: DstPort, pref: 1, either: true}, // tcp…Port
 	4: {slot: Proto, pref: 1}, 6: {slot: TCPFlags, pref: 1},
+
+	32: {slot: ICMPTypeCode4, pref: 1}, 176: {slot: ICMPType4, pref: 1}, 177: {slot: ICMPCode4, pref: 1},
+	139: {slot: ICMPTypeCode6, pref: 1}, 178: {slot: ICMPType6, pref: 1}, 179: {slot: ICMPCode6, pref: 1},
 
 	1: {slot: Bytes, pref: 6}, 85: {slot: Bytes, pref: 5, counts: Total}, 231: {slot: Bytes, pref: 4, counts: TotalAtEnd, initiator: true}, 23: {slot: Bytes, pref: 3},
 	352: {slot: Bytes, pref: 2, layer2: true}, 353: {slot: Bytes, pref: 1, layer2: true},

@@ -141,6 +141,11 @@ func (t *Template) HasReverse() bool {
 	return t.slots&(1<<ReverseBytes|1<<ReversePackets|1<<ReverseFlags) != 0
 }
 
+// HasICMPType reports whether records of t have a field for the ICMP or ICMPv6 type.
+func (t *Template) HasICMPType() bool {
+	return t.slots&(1<<ICMPTypeCode4|1<<ICMPType4|1<<ICMPTypeCode6|1<<ICMPType6) != 0
+}
+
 // HasCounters reports whether records of t count packets or bytes. A sampled frame is one packet.
 func (t *Template) HasCounters() bool {
 	return t.slots&(1<<Bytes|1<<Packets|1<<ReverseBytes|1<<ReversePackets) != 0 || t.Frame.Length != 0

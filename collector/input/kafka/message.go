@@ -53,6 +53,8 @@ const (
 	fieldSrcPort       = 21
 	fieldDstPort       = 22
 	fieldTCPFlags      = 26
+	fieldICMPType      = 31
+	fieldICMPCode      = 32
 	fieldDomain        = 70
 	fieldLayerStack    = 103
 	fieldLayerSize     = 104
@@ -80,6 +82,9 @@ func Read(b []byte) (Message, Fault) {
 	if p.Record.Version == flow.VersionSFlow {
 		p.Record.Bytes -= min(p.Record.Bytes, p.layer2())
 	}
+	if p.icmpType != 0 { // 0 is also what goflow2 gives where the type is in the ports
+		p.Record.SetICMP(uint16(p.icmpType)<<8 | uint16(p.icmpCode))
+	}
 	// goflow2 has no times where an exporter reports none, as sFlow does.
 	if p.Record.EndMS == 0 {
 		p.Record.EndMS, p.Record.Untimed = milliseconds(p.receivedNS), p.Record.Version != flow.VersionSFlow // which is sent at once
@@ -96,10 +101,11 @@ func Read(b []byte) (Message, Fault) {
 // parser collects the fields of one message.
 type parser struct {
 	Message
-	src, dst, sampler []byte
-	stack, sizes      []byte // of the sampled frame's headers
-	receivedNS        uint64
-	wide              bool // a number did not fit
+	src, dst, sampler  []byte
+	stack, sizes       []byte // of the sampled frame's headers
+	receivedNS         uint64
+	icmpType, icmpCode uint8
+	wide               bool // a number did not fit
 }
 
 // fields reads all fields and reports whether b is a protobuf message.
@@ -158,6 +164,10 @@ func (p *parser) number(field protowire.Number, v uint64) {
 		r.DstPort = uint16(p.most(v, math.MaxUint16))
 	case fieldTCPFlags:
 		r.TCPFlags = uint8(v) // IPFIX has 16 bits, of which a record keeps 8
+	case fieldICMPType:
+		p.icmpType = uint8(v)
+	case fieldICMPCode:
+		p.icmpCode = uint8(v)
 	case fieldDomain:
 		r.Domain = uint32(v)
 	case fieldTimeReceived:

@@ -136,3 +136,20 @@ func BenchmarkRead(b *testing.B) {
 		}
 	}
 }
+
+func TestICMPType(t *testing.T) {
+	f := func(name string, protocol, icmpType, code, port uint32, want uint16) {
+		t.Run(name, func(t *testing.T) {
+			pb := full()
+			pb.Proto, pb.IcmpType, pb.IcmpCode = protocol, icmpType, code
+			pb.SrcPort, pb.DstPort = 0, port
+			if got, fault := Read(delimited(t, pb)); fault != Fine || got.Record.DstPort != want {
+				t.Errorf("got port %#x and %v, want %#x", got.Record.DstPort, fault, want)
+			}
+		})
+	}
+	f("ICMP", 1, 3, 3, 0, 0x0303)
+	f("ICMPv6", 58, 128, 0, 0, 0x8000)
+	f("in the port", 1, 0, 0, 0x0800, 0x0800)
+	f("UDP", 17, 3, 3, 53, 53)
+}
