@@ -72,6 +72,7 @@ pure:
     - "**/collector/contact/*.go"
     - "**/collector/decode/*.go"
     - "**/collector/decode/packet/*.go"
+    - "**/collector/decode/clock/*.go"
     - "**/collector/decode/sequence/*.go"
     - "**/collector/filter/*.go"
     - "**/collector/quality/*.go"
@@ -99,6 +100,7 @@ pure:
     github.com/flowhound/flowhound/collector/contact$,
     github.com/flowhound/flowhound/collector/decode$,
     github.com/flowhound/flowhound/collector/decode/packet$,
+    github.com/flowhound/flowhound/collector/decode/clock$,
     github.com/flowhound/flowhound/collector/decode/sequence$,
     github.com/flowhound/flowhound/collector/filter$,
     github.com/flowhound/flowhound/collector/quality$,

@@ -121,6 +121,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,
 		full: make(chan struct{}, 1), asked: make(chan func(bool)), probes: probe.NewContacts(rand.Uint64())}
+	c.flusher.clock = newOwnClock(deps.Now())
 	c.useCustomers(cfg)
 	if err := deps.Registerer.Register(c.metrics); err != nil {
 		return nil, fmt.Errorf("collector: register metrics: %w", err)

@@ -63,6 +63,7 @@ func (w *worker) adopt(messages []kafka.Message) {
 			continue
 		}
 		n := len(w.records)
+		w.decoder.SetRelayed(m.ReceivedMS)
 		w.records = w.decoder.Adopt(w.records, from, m.Record, nowMS)
 		w.tap.See(w.records[n:], from, nowMS)
 		w.collect(flow.Span{Exporter: from, Trusted: true}, nowMS)

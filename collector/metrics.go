@@ -198,6 +198,7 @@ func (m *metrics) perExporter() {
 		func(e *decode.Exporter) uint64 { return e.Lost })
 	count("exporter_arrived_total", "Flow records or datagrams received from an exporter, in the same unit as exporter_lost_total.",
 		func(e *decode.Exporter) uint64 { return e.Arrived })
+	m.labelled(counter, "exporter_untrusted_times_total", "Flow records from an exporter that cannot be evidence flows because their time is not trusted, by reason.", untrustedTimes, "exporter", "reason")
 	m.labelled(gauge, "exporter_last_seen_timestamp_seconds", "Unix time of the last datagram from an exporter, or 0 if there was none.", func(r *reading, set setter) {
 		for name, known := range r.exporters {
 			seen := 0.0

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/input/tcp"
 	"github.com/flowhound/flowhound/internal/again"
@@ -77,7 +78,9 @@ func (c *Collector) waitForLog(ctx context.Context) {
 
 // messages takes a batch of messages of one session.
 func (w *worker) messages(b tcp.Batch) {
-	nowMS := w.now().UnixMilli()
+	now := w.now()
+	nowMS := now.UnixMilli()
+	w.decoder.SetReceipt(w.clock.receipt(now, clock.Unbounded))
 	w.decoder.SetSession(b.Session)
 	for _, m := range b.Messages {
 		w.decode(b.From, m, nowMS)

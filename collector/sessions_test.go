@@ -122,7 +122,8 @@ func TestSessionsGiveTheContactsOfUDP(t *testing.T) {
 	const n = 5000
 	files, client := certify(t)
 	keys := filepath.Join(t.TempDir(), "keys")
-	messages := ipfix(t, n, time.Now().UnixMilli(), 0)
+	exported := time.Now()
+	messages := ipfix(t, n, exported.UnixMilli(), 0)
 	run := func(change func(*Config), send func(r *rig)) map[flow.Contact]int {
 		t.Helper()
 		r := startRig(t, setup{keys: keys, config: func(c *Config) {
@@ -130,6 +131,7 @@ func TestSessionsGiveTheContactsOfUDP(t *testing.T) {
 			c.Contacts = 1 << 16 // one flush: the same contacts whatever came when
 			change(c)
 		}})
+		r.clock.Store(int64(time.Until(exported))) // each run receives the messages at their export time
 		send(r)
 		r.eventually("all records", func() bool { return r.collected() == n })
 		list := r.Exporters()

@@ -975,7 +975,7 @@ components:
       required: [time, proto]
       properties:
         time:
-          description: A time when the host sent a packet of this flow, to the second, by the router's clock. The time is corrected only if that clock is more than 5 minutes ahead or more than 24 hours behind.
+          description: A time when the host sent a packet of this flow, to the second, corrected for the error of the router's clock.
           type: string
           format: date-time
         proto:
@@ -2484,6 +2484,10 @@ components:
         clock_skew:
           description: The number of seconds that the exporter's clock is ahead.
           type: number
+        time_fault:
+          description: Why the times of the exporter's recent flow records are not trusted, so that they are no evidence flows. Absent if they are trusted.
+          type: string
+          enum: [no_times, queued, router_step, too_far, flow_times, own_clock]
         last_seen_seconds:
           description: The time since the latest packet. Null if no packet was received.
           type: number

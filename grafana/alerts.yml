@@ -80,6 +80,21 @@ groups:
             changed: `flowhound exporters` lists all senders. Exporters that are not in
             collector.exporters share the name "unnamed".
 
+      - alert: FlowHoundNoticesHeld
+        expr: >-
+          sum by (job, instance, exporter, reason) (rate(flowhound_collector_exporter_untrusted_times_total[5m]))
+          > on (job, instance, exporter) group_left
+          0.1 * sum by (job, instance, exporter) (rate(flowhound_collector_exporter_records_total[5m]))
+        for: 6m
+        labels: {severity: warning}
+        annotations:
+          summary: Notices are held, because the flow times of {{ $labels.exporter }} cannot be trusted ({{ $labels.reason }}).
+          runbook: >-
+            Bots are still found, but these flows cannot identify a subscriber. `flowhound exporters`
+            gives the cause and the remedy. For own_clock, check NTP on {{ $labels.instance }}. For
+            no_times, export the flow start and end. Otherwise synchronise the router with NTP.
+            Notices resume with each bot's next flow whose time is trusted.
+
       - alert: FlowHoundDecodeDrops
         # Records without addresses are normal (ARP in sFlow) unless they are the majority.
         expr: >-

@@ -56,6 +56,37 @@ func TestRecordsWithoutCustomer(t *testing.T) {
 	s.check()
 }
 
+// A router clock that is two days ahead raises an alert. One that is an hour ahead is corrected.
+func TestNoticesHeld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs two appliances, about 10 s")
+	}
+	peer.Need(t, "promtool")
+	const config = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, customers: [10.0.0.0/16]}\n"
+	ahead := map[string]time.Duration{"corrected": time.Hour, "held": 48 * time.Hour}
+	s := newScrapes(t, map[string]*appliance{
+		"corrected": startAppliance(t, "run", config),
+		"held":      startAppliance(t, "run", config),
+	})
+	for _, a := range s.targets {
+		a.await(t, "flowhound_collector_customer_prefixes", 0)
+	}
+	s.take(10)
+	for instance, a := range s.targets {
+		r := newRouter(t, "127.0.0.1", a)
+		r.ahead = ahead[instance]
+		a.wait(t, "records with a measured clock", func(sum func(string) float64) bool {
+			r.export(clients(200))
+			queued := sum(`flowhound_collector_exporter_untrusted_times_total{exporter="unnamed",reason="queued"}`)
+			return sum("flowhound_collector_exporter_records_total") > 2*queued
+		})
+	}
+	s.take(1)
+	s.goOn(30)
+	s.want(`group by (instance) (ALERTS{alertname="FlowHoundNoticesHeld", reason="too_far", alertstate="firing"})`, 1, `instance="held"`)
+	s.check()
+}
+
 // network is three appliances on one log: good is a whole one, pop collects for
 // it, and bad has whatever can go wrong within seconds.
 type network struct {

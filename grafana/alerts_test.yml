@@ -51,6 +51,24 @@ tests:
         eval_time: 65m
         exp_samples: []
 
+  - name: flow times that are not trusted, until the clock is mended; a few, or for a minute, raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_exporter_records_total{job="flowhound", instance="a", exporter="wrong"}', values: '0+100x60'}
+      - {series: 'flowhound_collector_exporter_untrusted_times_total{job="flowhound", instance="a", exporter="wrong", reason="too_far"}', values: '0+11x30 330x29'}
+      - {series: 'flowhound_collector_exporter_untrusted_times_total{job="flowhound", instance="a", exporter="wrong", reason="queued"}', values: '0x60'}
+      - {series: 'flowhound_collector_exporter_records_total{job="flowhound", instance="a", exporter="few"}', values: '0+100x60'}
+      - {series: 'flowhound_collector_exporter_untrusted_times_total{job="flowhound", instance="a", exporter="few", reason="router_step"}', values: '0+9x60'}
+      - {series: 'flowhound_collector_exporter_records_total{job="flowhound", instance="a", exporter="brief"}', values: '0+100x60'}
+      - {series: 'flowhound_collector_exporter_untrusted_times_total{job="flowhound", instance="a", exporter="brief", reason="queued"}', values: '0x10 100x49'}
+    promql_expr_test:
+      - expr: group by (alertname, exporter, reason) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="FlowHoundNoticesHeld", exporter="wrong", reason="too_far"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 40m
+        exp_samples: []
+
   - name: routers whose records have no addresses
     interval: 1m
     input_series:

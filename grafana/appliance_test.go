@@ -270,7 +270,8 @@ type router struct {
 	encoder *exporter.Encoder
 	sender  *exporter.Sender
 	packets int
-	lossy   bool // every tenth packet gets lost
+	lossy   bool          // every tenth packet gets lost
+	ahead   time.Duration // its clock
 }
 
 // newRouter returns a router with an address of its own, such as 127.0.0.2.
@@ -291,7 +292,7 @@ func newRouter(t *testing.T, address string, target *appliance) *router {
 // export sends flow records as flows of now, and no faster than they are read.
 func (r *router) export(records []flow.Record) {
 	r.t.Helper()
-	now := time.Now().UnixMilli()
+	now := time.Now().Add(r.ahead).UnixMilli()
 	sent := 0.0
 	emit := func(packet []byte) error {
 		if r.packets++; !r.lossy || r.packets%10 != 0 {

@@ -6,6 +6,7 @@
 //	message.go    its steps, the same for all protocols
 //	header.go     which protocol it speaks, and what its header says
 //	exporter.go   whose it is: exporter, transport session, observation domain
+//	clocks.go     how wrong its exporter's clock is, if the caller asks for that
 //	sets.go       the sets of a v9 or IPFIX message, one after the other
 //	templates.go  a template set teaches how to read data sets
 //	records.go    a data set becomes flow records
@@ -23,6 +24,7 @@ import (
 	"net/netip"
 	"sync"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/template/lru"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -79,6 +81,11 @@ type Decoder struct {
 	// Where the datagrams that follow come from.
 	sessionID uint64 // 0 for UDP
 	port      uint16 // 0 if not known
+
+	// What their receive times are worth: see SetReceipt and SetRelayed.
+	receipt   clock.Receipt
+	corrects  bool
+	relayedMS int64
 
 	// Valid during one call of Decode.
 	message  message
@@ -176,6 +183,7 @@ func (d *Decoder) Adopt(dst []flow.Record, exporter netip.Addr, r flow.Record, r
 	r.Sampling = 1
 	if r.Packets|r.Bytes != 0 {
 		m.single(&r, rate)
+		m.checkRelayed(m.flows[len(dst):])
 	} else {
 		d.stats.Empty++
 	}

@@ -3,6 +3,7 @@ package decode
 import (
 	"slices"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/decode/sequence"
 	"github.com/flowhound/flowhound/collector/template"
 	"github.com/flowhound/flowhound/collector/template/lru"
@@ -19,6 +20,8 @@ type exporter struct {
 	activeMS   int64 // its active timeout, 0 if not told
 	translates bool  // it told what a NAT did to flows
 	answers    bool  // it tells answers in the counters OUT_BYTES and OUT_PKTS
+
+	relayed clock.Clock // of the records that another collector has decoded
 }
 
 // session is a transport session (RFC 7011 §2): templates and sequence numbers
@@ -48,6 +51,7 @@ type domain struct {
 	key      domainKey
 	sequence sequence.Streams
 	initMS   int64 // Unix ms of the exporter's start (IPFIX), 0 if not told
+	clock    clock.Clock
 }
 
 func (d *Decoder) newSession(e *exporter, id uint64) *session {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/maphash"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/template"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -26,6 +27,8 @@ type header struct {
 	sampling   uint16 // mode and rate (v5)
 	agent      uint64 // tells the sFlow agents of one exporter apart; 0 for all others
 	truncated  bool   // the datagram is shorter than the header says
+
+	reading clock.Reading // of exportMS, if the decoder corrects times
 }
 
 // bootMS returns the start of a v9 exporter's clock, 0 for other versions.

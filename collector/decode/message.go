@@ -36,11 +36,15 @@ func (m *message) decode(b []byte) Reason {
 	}
 	m.accept()
 	m.domain = m.session.domain(domainKey{version: m.version, id: m.domainID, agent: m.agent})
+	m.readClock()
+	before := len(m.flows)
 	switch m.version {
 	case version5:
 		m.netflow5(body)
+		m.correctTimes(m.flows[before:])
 	case versionSFlow:
 		m.samples(body)
+		m.correctTimes(m.flows[before:])
 	default:
 		m.sets(body)
 	}

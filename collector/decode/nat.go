@@ -15,7 +15,7 @@ func (s *dataSet) readPortBlocks(n int) {
 	s.setTimes(records)
 	for i := range records {
 		r := &records[i]
-		b := flow.PortBlock{Inside: r.Src, Proto: r.Proto, AtMS: r.EndMS, Released: s.releases(i)}
+		b := flow.PortBlock{Inside: r.Src, Proto: r.Proto, AtMS: r.EndMS - s.reading.SkewMS(), Released: s.releases(i)}
 		mapped4(&b.Outside, uint32(s.value(template.Outside, i)))
 		if s.readPorts(&b, i) && !unspecified(&b.Inside) && !unspecified(&b.Outside) {
 			s.cfg.OnPortBlock(s.source, b)

@@ -183,6 +183,7 @@ func (s *dataSet) finish(flows []flow.Record) {
 	}
 	s.exporter.Records += uint64(len(flows) + len(reversed))
 	s.flows = append(s.flows[:before+len(flows)], reversed...)
+	s.correctTimes(s.flows[before:])
 }
 
 // reversed returns the other direction of the biflows among flows, ends swapped

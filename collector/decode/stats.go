@@ -3,6 +3,7 @@ package decode
 import (
 	"net/netip"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/decode/sequence"
 )
 
@@ -146,4 +147,6 @@ type Exporter struct {
 	AbsurdRateMS     int64  // when that was received
 	LastSeenMS       int64  // receive time of the newest datagram
 	ClockSkewMS      int64  // export time minus receive time of the newest datagram
+
+	Clock clock.Status // zero unless the decoder corrects times
 }

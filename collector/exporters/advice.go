@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/decode/clock"
 )
 
 // What to do about an exporter of which nothing comes.
@@ -17,7 +18,7 @@ const (
 	adviseRefresh  = "Wait for the router's templates, or set its template refresh to 60 s."
 	adviseFields   = "Add the source and destination IP addresses to the router's flow record."
 	adviseFlows    = "The router sends only templates, options or counters. Enable flow export, or packet sampling on an sFlow agent."
-	adviseTimes    = "The flow records have no start and end times, so beacons cannot be detected. Export both timestamps."
+	adviseTimes    = "The flow records have no start and end times, so beacons cannot be detected and notices are held. Export both timestamps."
 	adviseCapture  = "Capture the router's export packets and inspect them with flowhound decode."
 )
 
@@ -41,20 +42,19 @@ const (
 // advice says what to do about an exporter whose records are read, "" if nothing.
 func advice(e decode.Exporter) string {
 	lost := float64(e.Lost) / max(1, float64(e.Arrived+e.Lost))
-	skew := float64(e.ClockSkewMS) / 1000
 	switch {
 	case e.Forks > 0 || e.TemplateContests > 0:
 		return "Export packets are spoofed, or two exporters share one source IP. Filter spoofed sources, and give each exporter its own address."
+	case e.Clock.Fault != clock.None && e.Clock.Fault != clock.NoTimes:
+		return adviseClock(e)
 	case lost > mostLost:
 		return fmt.Sprintf("%.0f %% of the export is lost. Check the network path, policers and the router's export counters.", math.Ceil(100*lost))
 	case e.AbsurdRate != 0 && e.LastSeenMS-e.AbsurdRateMS < rateRefreshMS:
 		return fmt.Sprintf("The router reports an implausible sampling rate of 1:%d, which is ignored. Set the real rate in collector.exporters with sampling: {default: N, force: true}.", e.AbsurdRate)
 	case float64(e.Untimed) > untimed*float64(e.Records):
 		return adviseTimes
-	case math.Abs(skew) > mostSkew:
-		return "The router's clock is " + offset(skew) + ". Synchronise it with NTP."
 	}
-	return ""
+	return adviseClock(e)
 }
 
 // offset says by how much a clock is wrong that is ahead by some seconds.

@@ -157,6 +157,7 @@ func sum(a, b decode.Exporter) decode.Exporter {
 	a.Records += b.Records
 	a.NATEvents += b.NATEvents
 	a.Untimed += b.Untimed
+	a.Clock.AddCounts(&b.Clock)
 	a.Options += b.Options
 	a.Dropped += b.Dropped
 	a.Held += b.Held

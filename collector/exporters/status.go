@@ -37,6 +37,8 @@ type Status struct {
 	Forks            uint64  `json:"sequence_forks"`    // returns to a sequence that was left
 	Sampling         uint32  `json:"sampling"`          // 1:N of the newest records
 	ClockSkew        float64 `json:"clock_skew"`        // seconds that its clock is ahead
+	// TimeFault says why the times of its recent flow records are not trusted, "" if they are.
+	TimeFault string `json:"time_fault,omitempty"`
 	// LastSeenSeconds is the time since its newest packet, null before the first.
 	LastSeenSeconds *float64 `json:"last_seen_seconds"`
 	// ReverseShare is that of [Registry.ReverseShare], null while it is not known. OneDirection is set
@@ -182,6 +184,7 @@ func statusOf(e decode.Exporter) Status {
 		Lost: e.Lost, Arrived: e.Arrived, Reordered: e.Reordered, Duplicates: e.Duplicates, Resets: e.Resets,
 		Templates: e.Templates, TemplateChanges: e.TemplateChanges, TemplateContests: e.TemplateContests, Forks: e.Forks,
 		Sampling: e.Sampling, ClockSkew: float64(e.ClockSkewMS) / 1000, Versions: versions(e.Versions...),
+		TimeFault: e.Clock.Fault.String(),
 	}
 	switch {
 	case e.Records > 0 || e.NATEvents > 0:

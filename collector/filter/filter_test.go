@@ -134,23 +134,6 @@ func TestParts(t *testing.T) {
 	f("a SYN repeated", flow.Record{EndMS: 3 * hour, TCPFlags: ack}, flow.Record{Proto: 6, EndMS: 3 * hour, TCPFlags: syn | ack})
 }
 
-// Flows of a router whose clock is wrong keep their distances; a long way changes nothing.
-func TestShift(t *testing.T) {
-	f := func(skewMS, want int64) {
-		t.Helper()
-		records := []flow.Record{{StartMS: 1000, EndMS: 2000}, {StartMS: 1500, EndMS: 1700}}
-		Shift(records, skewMS)
-		if records[0] != (flow.Record{StartMS: 1000 - want, EndMS: 2000 - want}) || records[1].StartMS != 1500-want {
-			t.Errorf("%d ms ahead: got %d and %d, want %d earlier", skewMS, records[0].StartMS, records[1].StartMS, want)
-		}
-	}
-	f(0, 0)
-	f(300_000, 0)
-	f(300_001, 300_001)
-	f(-86_400_000, 0)
-	f(-86_400_001, -86_400_001)
-}
-
 // The filter keeps order, conserves records, and what it keeps is credible.
 func TestApplyConserves(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -24,19 +24,6 @@ const (
 
 const protoTCP = 6
 
-// Shift moves the times of records whose exporter's clock is wrong, so that the flows keep
-// their distances from each other. skewMS is by how much it is ahead. Less than the
-// tolerated difference may as well be a long way, and changes nothing.
-func Shift(records []flow.Record, skewMS int64) {
-	if skewMS <= maxFuture.Milliseconds() && skewMS >= -maxPast.Milliseconds() {
-		return
-	}
-	for i := range records {
-		records[i].StartMS -= skewMS
-		records[i].EndMS -= skewMS
-	}
-}
-
 // correct moves a flow whose end cannot be to the time of reception, so that a wrong clock
 // reaches neither a slice long past nor one to come. The flow keeps its duration, which
 // tells a part of a long connection from a call.

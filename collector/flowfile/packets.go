@@ -54,6 +54,7 @@ func (p packetRates) Sampling(from netip.Addr) decode.SamplingRule { return p.ru
 // exports reads export packets, captured or raw.
 func (f *File) exports() error {
 	reader := capture.Reader{Transition: f.transition, PartMS: flow.PartMS, V5RawSampling: f.v5RawSampling, Rates: packetRates{f}}
+	reader.CorrectClocks = true
 	count, err := reader.Read(f.in, f.name, func(from netip.Addr, records []flow.Record) error {
 		if from.IsUnspecified() {
 			f.unnamed += int64(len(records))

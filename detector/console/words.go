@@ -52,7 +52,7 @@ var terms = []word{
 	{Name: "Directions", Text: "Whether the collector also receives the replies to a router's flows, from any router. The percentage is the share of TCP flows seen in both directions. Outbound flows (from customers) are enough for most findings. Inbound flows alone are not."},
 	{Name: "Lost", Text: "Flow records that a router sent but the collector never received, based on sequence numbers."},
 	{Name: "Dropped", Text: "Parts of a router's export packets that arrived but could not be decoded."},
-	{Name: "Clock skew", Text: "The difference between a router's clock and the collector's clock. FlowHound corrects flow times only if the router is more than 5 minutes ahead or more than 24 hours behind. A smaller error stays in the reported times, and can point to the wrong subscriber."},
+	{Name: "Clock skew", Text: "The difference between a router's clock and the collector's clock. Over UDP, FlowHound corrects flow times for a skew of up to 25 hours. If it cannot, it holds the notices that depend on these times."},
 }
 
 // kindWords are the names of the kinds of groups.

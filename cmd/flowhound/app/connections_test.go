@@ -8,6 +8,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/detector/chain"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -34,6 +35,7 @@ func TestOpenConnectionsAreNoCalls(t *testing.T) {
 	// countCalls returns the contacts of an hour, and how many of them are calls.
 	countCalls := func(every, skewMS, began int64, flags uint8, fields []uint16, times func([]byte, export) []byte) (contacts []flow.Contact, calls int) {
 		decoder := decode.New(decode.Config{PartMS: flow.PartMS})
+		decoder.SetReceipt(clock.Receipt{})
 		sieve := filter.New(filter.Config{Slice: 5 * time.Minute})
 		table := contact.New(contact.Config{})
 		for nowMS := int64(1.79e12); nowMS < 1.79e12+3600_000; nowMS += every * 1000 {
@@ -44,7 +46,6 @@ func TestOpenConnectionsAreNoCalls(t *testing.T) {
 			}
 			p := connection(fields, flags, times(nil, r), uint32(at/1000))
 			records := decoder.Decode(nil, netip.MustParseAddr("192.0.2.1"), p, nowMS)
-			filter.Shift(records, decoder.ClockSkewMS())
 			records, slices := sieve.Apply(records, []flow.Span{{End: len(records)}}, nil, nowMS)
 			table.Add(records, slices)
 			contacts = table.Drain(contacts, plainHosts{}) // as every flush does

@@ -131,6 +131,9 @@ func whyBlind(ctx context.Context, a Appliance, s *status) (string, error) {
 		if e.Configured && (e.LastSeenSeconds == nil || *e.LastSeenSeconds > silentAfter.Seconds()) {
 			return "exporter " + e.Name + " is silent", nil
 		}
+		if e.Configured && e.HoldsNotices() {
+			return "the flow times of exporter " + e.Name + " cannot be trusted", nil
+		}
 	}
 	return "", nil
 }

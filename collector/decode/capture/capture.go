@@ -53,6 +53,10 @@ type Reader struct {
 
 	Rates         Rates // nil for none
 	V5RawSampling bool  // see [decode.Config]
+
+	// CorrectClocks corrects the exporters' clocks by the timestamps of a capture, if those are
+	// receive times and the error is a day at most.
+	CorrectClocks bool
 }
 
 // Rates are the configured sampling rates.

@@ -1,8 +1,10 @@
 package capture
 
 import (
+	"cmp"
 	"encoding/binary"
 	"io"
+	"net/netip"
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/decode/packet"
@@ -15,16 +17,23 @@ type trace struct {
 	*run
 	decoder   *decode.Decoder
 	fragments fragments
+	pace      *pace // nil once datagrams need not be held back
 }
 
 // trace decodes a capture file.
 func (r *run) trace(file string, in io.Reader) error {
 	c := trace{run: r, decoder: r.newDecoder(), fragments: fragments{incomplete: make(map[fragmentKey]*fragmented)}}
+	if r.CorrectClocks {
+		c.pace = &pace{first: make(map[netip.Addr]times)}
+	}
 	err := Frames(in, file, c.frame)
 	for _, d := range c.fragments.rest() {
 		if r.stopped == nil {
 			_ = c.joined(d) // which sets r.stopped
 		}
+	}
+	if r.stopped == nil {
+		err = cmp.Or(c.release(), err)
 	}
 	return err
 }
@@ -43,8 +52,7 @@ func (c *trace) frame(link packet.Link, b []byte, ms int64) error {
 		return nil
 	}
 	if payload := packet.Payload(h.Body); payload != nil {
-		c.decoder.SetPort(h.SrcPort)
-		return c.datagram(c.decoder, h.Src.NetIP(), payload, ms)
+		return c.take(captured{netip.AddrPortFrom(h.Src.NetIP(), h.SrcPort), payload, ms})
 	}
 	return nil
 }
@@ -57,6 +65,6 @@ func (c *trace) joined(d *fragmented) error {
 		c.counts[c.file].Errors[FragmentError]++
 		return nil
 	}
-	c.decoder.SetPort(binary.BigEndian.Uint16(body))
-	return c.datagram(c.decoder, d.src.NetIP(), payload, d.firstMS)
+	from := netip.AddrPortFrom(d.src.NetIP(), binary.BigEndian.Uint16(body))
+	return c.take(captured{from, payload, d.firstMS})
 }

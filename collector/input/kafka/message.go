@@ -36,6 +36,8 @@ func (f Fault) String() string {
 type Message struct {
 	Record   flow.Record
 	Exporter netip.Addr // invalid if the message names none
+	// ReceivedMS is when goflow2 received the record, in Unix milliseconds; 0 if it does not say.
+	ReceivedMS int64
 }
 
 // The fields of goflow2's FlowMessage that are used (pb/flow.proto).
@@ -85,9 +87,10 @@ func Read(b []byte) (Message, Fault) {
 	if p.icmpType != 0 { // 0 is also what goflow2 gives where the type is in the ports
 		p.Record.SetICMP(uint16(p.icmpType)<<8 | uint16(p.icmpCode))
 	}
+	p.ReceivedMS = milliseconds(p.receivedNS)
 	// goflow2 has no times where an exporter reports none, as sFlow does.
 	if p.Record.EndMS == 0 {
-		p.Record.EndMS, p.Record.Untimed = milliseconds(p.receivedNS), p.Record.Version != flow.VersionSFlow // which is sent at once
+		p.Record.EndMS, p.Record.Untimed = p.ReceivedMS, p.Record.Version != flow.VersionSFlow // which is sent at once
 	}
 	if p.Record.StartMS == 0 {
 		p.Record.StartMS = p.Record.EndMS

@@ -44,7 +44,7 @@ var fullRecord = flow.Record{
 func TestRead(t *testing.T) {
 	f := func(change func(*flowpb.FlowMessage), want func(*Message), fault Fault) {
 		t.Helper()
-		pb, m := full(), Message{Record: fullRecord, Exporter: netip.MustParseAddr("192.0.2.1")}
+		pb, m := full(), Message{Record: fullRecord, Exporter: netip.MustParseAddr("192.0.2.1"), ReceivedMS: 1_700_000_009_999}
 		change(pb)
 		if want(&m); fault != Fine {
 			m = Message{}

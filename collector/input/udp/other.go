@@ -21,11 +21,13 @@ type Sockets struct {
 type Worker struct {
 	conns   []*net.UDPConn
 	packets atomic.Uint64
+	emptied map[*net.UDPConn]time.Time // when each was last found empty
 }
 
 // Open opens a socket for each address; passed sockets are not supported.
 func Open(cfg Config) (*Sockets, error) {
 	s := &Sockets{}
+	s.worker.emptied = make(map[*net.UDPConn]time.Time)
 	if len(cfg.Files) > 0 || len(cfg.Addresses) == 0 {
 		return nil, errors.New("udp: want addresses; passed sockets are supported on Linux only")
 	}
@@ -43,6 +45,7 @@ func Open(cfg Config) (*Sockets, error) {
 		}
 		_ = conn.SetReadBuffer(cfg.ReceiveBuffer) // the system may allow less
 		s.worker.conns = append(s.worker.conns, conn)
+		s.worker.emptied[conn] = time.Now()
 	}
 	return s, nil
 }
@@ -108,13 +111,18 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 
 // read gives one datagram to handle.
 func (w *Worker) read(c *net.UDPConn, slot []byte, patience time.Duration, handle func([]Packet)) error {
-	_ = c.SetReadDeadline(time.Now().Add(patience))
+	const blocked = time.Millisecond // a read that takes this long has found the socket empty
+	began := time.Now()
+	_ = c.SetReadDeadline(began.Add(patience))
 	n, from, err := c.ReadFromUDPAddrPort(slot[:maxMessage])
+	if time.Since(began) >= blocked {
+		w.emptied[c] = began
+	}
 	if err != nil {
 		return err
 	}
 	w.packets.Add(1)
 	from = netip.AddrPortFrom(from.Addr().Unmap().WithZone(""), from.Port())
-	handle([]Packet{{From: from, Data: slot[:n]}})
+	handle([]Packet{{From: from, Data: slot[:n], Waited: time.Since(w.emptied[c])}})
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -36,6 +37,9 @@ type socket struct {
 	passed  bool // the service manager keeps it open after us
 
 	packets atomic.Uint64 // written by its worker only
+	// emptied is when its worker last found it empty. A passed socket begins with the zero time, as
+	// datagrams may have waited in it for any time.
+	emptied time.Time
 
 	drops     uint64
 	dropsSeen uint32 // of the kernel's 32-bit counter
@@ -130,7 +134,7 @@ func (s *Sockets) listen(address string, workers int) error {
 		if err != nil {
 			return fmt.Errorf("listen udp %s: %w", local, err)
 		}
-		k := &socket{fd: fd, worker: worker}
+		k := &socket{fd: fd, worker: worker, emptied: time.Now()}
 		s.sockets = append(s.sockets, k)
 		if k.address, err = localAddress(fd); err != nil {
 			return fmt.Errorf("listen udp %s: %w", local, err)

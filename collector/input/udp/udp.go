@@ -13,6 +13,7 @@ package udp
 import (
 	"net/netip"
 	"os"
+	"time"
 )
 
 // Sizes of the receive path.
@@ -49,6 +50,9 @@ type Config struct {
 type Packet struct {
 	From netip.AddrPort // an IPv4 source is never IPv4-mapped; without zone
 	Data []byte         // its capacity is Slack bytes more
+	// Waited is the longest time that the datagram can have spent in the socket's buffer: the time
+	// since the buffer was last found empty. It is the same for all datagrams of a batch.
+	Waited time.Duration
 }
 
 // SocketStats are the counts of one socket.

@@ -19,6 +19,9 @@ import (
 // their turn.
 const rounds = 8
 
+// lookEvery is how often an idle worker notes that its sockets are empty, which bounds Packet.Waited.
+const lookEvery = 250 * time.Millisecond
+
 // Worker receives from its own socket of each address.
 type Worker struct {
 	sockets  []*socket
@@ -112,7 +115,8 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 	defer context.AfterFunc(ctx, w.wake)()
 	var due time.Time // of the next read
 	for !w.stopping.Load() {
-		_, err := unix.Poll(w.polls, int(time.Second/time.Millisecond))
+		polled := time.Now()
+		_, err := unix.Poll(w.polls, int(lookEvery.Milliseconds()))
 		if errors.Is(err, unix.EINTR) {
 			continue
 		}
@@ -133,6 +137,7 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 		due = time.Now().Add(w.interval)
 		for i, k := range w.sockets {
 			if w.polls[i+1].Revents == 0 {
+				k.emptied = polled
 				continue
 			}
 			emptied, err := w.drain(k, handle)
@@ -236,6 +241,7 @@ func (w *Worker) receive(k *socket) (messages int, err error) {
 		h.Namelen = unix.SizeofSockaddrInet6
 		h.SetControllen(int(unsafe.Sizeof(control{})))
 	}
+	began := time.Now()
 	r, _, errno := unix.Syscall6(unix.SYS_RECVMMSG, uintptr(k.fd),
 		uintptr(unsafe.Pointer(&w.headers[0])), BatchSize, unix.MSG_DONTWAIT, 0, 0)
 	switch errno {
@@ -245,22 +251,26 @@ func (w *Worker) receive(k *socket) (messages int, err error) {
 	default:
 		return 0, fmt.Errorf("receive udp %s: %w", k.address, errno)
 	}
+	waited := time.Since(k.emptied)
+	if r < BatchSize {
+		k.emptied = began
+	}
 	for i := range int(r) {
-		w.split(i)
+		w.split(i, waited)
 	}
 	k.packets.Add(uint64(len(w.batch)))
 	return int(r), nil
 }
 
 // split adds the datagrams of message i to the batch.
-func (w *Worker) split(i int) {
+func (w *Worker) split(i int, waited time.Duration) {
 	from, left, size := sender(&w.names[i]), int(w.headers[i].length), w.joined(i)
 	if size == 0 {
 		size = left
 	}
 	for at := i * slotSize; ; at += size {
 		n := min(size, left)
-		w.batch = append(w.batch, Packet{From: from, Data: w.slots[at : at+n : at+n+Slack]})
+		w.batch = append(w.batch, Packet{From: from, Data: w.slots[at : at+n : at+n+Slack], Waited: waited})
 		if left -= n; left == 0 {
 			return
 		}
