@@ -21,7 +21,7 @@ func (d *Decoder) SetRelayed(receivedMS int64) { d.relayedMS = receivedMS }
 // readClock measures the exporter's clock by the message's header.
 func (m *message) readClock() {
 	if m.corrects {
-		m.reading = m.domain.clock.Read(m.exportMS, m.receivedMS, m.receipt)
+		m.domain.clock.Read(&m.reading, m.exportMS, m.receivedMS, m.receipt)
 	}
 }
 
@@ -37,8 +37,8 @@ func (m *message) checkRelayed(flows []flow.Record) {
 	if m.relayedMS == 0 {
 		return
 	}
-	reading := m.exporter.relayed.Read(0, m.relayedMS, clock.Receipt{})
-	m.exporter.relayed.Correct(flows, &reading, &m.exporter.Clock)
+	m.exporter.relayed.Read(&m.reading, 0, m.relayedMS, clock.Receipt{})
+	m.exporter.relayed.Correct(flows, &m.reading, &m.exporter.Clock)
 }
 
 // ExportMS returns the export time in the header of a datagram, in Unix milliseconds. It returns 0

@@ -74,34 +74,38 @@ type Clock struct {
 	flows  flowClock
 }
 
-// Read takes the times of a message, both in Unix milliseconds. exportMS is 0 if the message has
-// none, as in sFlow.
-func (c *Clock) Read(exportMS, receivedMS int64, receipt Receipt) Reading {
-	r := Reading{receipt: receipt, exportMS: exportMS, receivedMS: receivedMS}
-	if exportMS == 0 {
-		r.exportMS = receivedMS
-		r.fault = faultOfReceiveTime(receipt)
-		return r
+// Read takes the times of a message, both in Unix milliseconds, and writes its reading to r: to
+// return the reading would double the cost. exportMS is 0 if the message has none, as in sFlow.
+func (c *Clock) Read(r *Reading, exportMS, receivedMS int64, receipt Receipt) {
+	r.receipt = receipt
+	r.exportMS = exportMS
+	r.receivedMS = receivedMS
+	r.skewMS, r.fault = c.measure(r)
+}
+
+// measure returns the skew of a message, and why its times cannot be trusted.
+func (c *Clock) measure(r *Reading) (skewMS int64, fault Fault) {
+	if r.exportMS == 0 {
+		r.exportMS = r.receivedMS
+		return 0, faultOfReceiveTime(r.receipt)
 	}
-	isReplay := receipt.Recorded && !within(r.apparentSkewMS(), mostSkew)
+	isReplay := r.receipt.Recorded && !within(r.apparentSkewMS(), mostSkew)
 	if isReplay {
-		return r
+		return 0, None
 	}
-	if r.fault = c.offset.take(&r); r.fault != None {
-		r.skewMS = c.roughSkew(&r)
-		return r
+	if fault = c.offset.take(r); fault != None {
+		return c.roughSkew(r), fault
 	}
-	skewMS := c.offset.ms - receipt.StepMS
+	skewMS = c.offset.ms - r.receipt.StepMS
 	switch {
 	case within(skewMS, tolerance):
-		return r
-	case receipt.Doubted:
-		r.fault = OwnClock
+		return 0, None
+	case r.receipt.Doubted:
+		return skewMS, OwnClock
 	case !within(skewMS, mostSkew):
-		r.fault = TooFar
+		return skewMS, TooFar
 	}
-	r.skewMS = skewMS
-	return r
+	return skewMS, None
 }
 
 // faultOfReceiveTime returns why the receive time cannot stand in for an export time.

@@ -41,7 +41,8 @@ func (l *link) send() bool {
 	flows := []flow.Record{{StartMS: endMS + l.flowsMS - 100, EndMS: endMS + l.flowsMS}}
 	exportMS := (l.trueMS + l.headerMS) / second * second
 	readMS := l.trueMS + l.delayMS + l.ownMS
-	reading := l.clock.Read(exportMS, readMS, l.own.Receipt(readMS, l.ownMS, l.waitedMS))
+	var reading Reading
+	l.clock.Read(&reading, exportMS, readMS, l.own.Receipt(readMS, l.ownMS, l.waitedMS))
 	l.clock.Correct(flows, &reading, &l.status)
 	l.own.Compare([]Status{l.status})
 	got := flows[0]
@@ -99,7 +100,8 @@ func TestRightClockIsLeftAlone(t *testing.T) {
 	var c Clock
 	flows := []flow.Record{{StartMS: 1_800_000_000_100, EndMS: 1_800_000_000_200}}
 	want := flows[0]
-	reading := c.Read(1_800_000_000_000, 1_800_000_001_900, Receipt{})
+	var reading Reading
+	c.Read(&reading, 1_800_000_000_000, 1_800_000_001_900, Receipt{})
 	if c.Correct(flows, &reading, &Status{}); flows[0] != want {
 		t.Errorf("got %+v, want %+v", flows[0], want)
 	}
@@ -263,8 +265,9 @@ func TestOwnClockSteps(t *testing.T) {
 		const nowMS = 1_800_000_000_000
 		var c Clock
 		var own Own
-		c.Read(nowMS, nowMS-hour, own.Receipt(nowMS-hour, 0, 0))
-		if r := c.Read(nowMS, nowMS, own.Receipt(nowMS, hour, 0)); r.fault != None || r.skewMS != 0 {
+		var r Reading
+		c.Read(&r, nowMS, nowMS-hour, own.Receipt(nowMS-hour, 0, 0))
+		if c.Read(&r, nowMS, nowMS, own.Receipt(nowMS, hour, 0)); r.fault != None || r.skewMS != 0 {
 			t.Errorf("got %+v, want no fault and no skew", r)
 		}
 	})
@@ -272,8 +275,9 @@ func TestOwnClockSteps(t *testing.T) {
 
 func TestReceiveTimeAsFlowTime(t *testing.T) {
 	for receipt, want := range map[Receipt]Fault{{}: None, {WaitedMS: minute}: Queued, {Doubted: true}: OwnClock} {
-		if got := new(Clock).Read(0, 1_800_000_000_000, receipt).fault; got != want {
-			t.Errorf("%+v: got %q, want %q", receipt, got, want)
+		var r Reading
+		if new(Clock).Read(&r, 0, 1_800_000_000_000, receipt); r.fault != want {
+			t.Errorf("%+v: got %q, want %q", receipt, r.fault, want)
 		}
 	}
 }
