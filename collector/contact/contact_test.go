@@ -75,7 +75,7 @@ func (w twin) add(r flow.Record, s flow.Slice) {
 	if refusal {
 		r.TCPFlags &^= 0x10
 	}
-	c.took[from] = c.took[from] || !refusal && !r.ICMPError() && (r.Packets > 0 || r.Bytes > 0 || r.Uncounted)
+	c.took[from] = c.took[from] || !refusal && !r.ICMPError() && !r.Bare() && (r.Packets > 0 || r.Bytes > 0 || r.Uncounted)
 	c.uncounted = c.uncounted || r.Uncounted
 	c.begins = c.begins || !r.Continues
 	c.flags |= r.TCPFlags
@@ -144,7 +144,7 @@ func (c *twinContact) judge(r flow.Record, from int) {
 	case other == c.other && port != c.port && other < port && other < c.port:
 		lower()
 	case port != c.port || other != c.other || max(r.StartMS-c.first, c.first-r.StartMS) > 30_000:
-	case r.StartMS == c.first || tcp && r.TCPFlags != 0 && r.TCPFlags&0x02 == 0:
+	case r.StartMS == c.first || r.Sampling > 1 || tcp && r.TCPFlags != 0 && r.TCPFlags&0x02 == 0:
 		lower()
 	case r.StartMS < c.first:
 		destination()
@@ -166,6 +166,13 @@ func (c *twinContact) contact(k pairSlice) flow.Contact {
 	f := flow.Contact{
 		Local: flow.Host{Pseudonym: k.a}, Remote: flow.Host{Pseudonym: k.b}, Slice: k.slice,
 		FirstMS: c.first, LastMS: c.last, Out: sum(0), In: sum(1), Port: c.port, Proto: c.proto, Flags: c.flags,
+	}
+	flagless := c.proto == 6 && c.flags == 0
+	if flagless && c.flows[0] > 0 && c.flows[1] > 0 && c.took == [2]bool{} && !c.told && c.other < c.port {
+		c.server, c.port, c.other, f.Port = 1-c.server, c.other, c.port, c.other
+	}
+	if flagless && c.took != [2]bool{} && f.Out.Bytes|f.In.Bytes > 0 {
+		f.Bits |= flow.BitAnswered
 	}
 	if c.flows[0] > 0 {
 		f.Bits |= flow.BitOut
@@ -540,7 +547,9 @@ func TestWhoCalled(t *testing.T) {
 	nothing := back(half(udp, 0, 1030, 161, 5000))
 	nothing.Packets, nothing.Bytes = 0, 0
 	f("a half without packets", 161, b, false, half(udp, 0, 1000, 5000, 161), nothing)
-	f("the answer of one connection, and the request of the next", 443, b, true, back(half(tcp, 0, 1000, 443, 40000)), half(tcp, 0, 3000, 40001, 443))
+	f("the answer of one connection, and the request of the next", 443, b, true, back(long(half(tcp, 0, 1000, 443, 40000))), half(tcp, 0, 3000, 40001, 443))
+	f("data without flags, one way", 443, b, true, long(half(tcp, 0, 1000, 40000, 443)))
+	f("a probe and its reset without flags, whichever is first", 3389, b, false, half(tcp, 0, 1400, 50000, 3389), back(half(tcp, 0, 1000, 3389, 50000)))
 	f("the same with a high port", 8080, b, true, back(half(udp, 0, 1000, 8080, 40000)), half(udp, 0, 3000, 40001, 8080))
 	f("the same ports five minutes later", 53, b, true, back(half(udp, 0, 1000, 53, 5000)), half(udp, 0, 301_000, 5000, 53))
 	uncounted := func(r flow.Record) flow.Record { r.Packets, r.Bytes, r.Uncounted = 0, 0, true; return r }

@@ -144,8 +144,7 @@ func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
 // established reports whether the counters of a TCP contact without flags show a connection: a record
 // had more than [flow.Record.Bare] packets.
 func (s *slot[K]) established() bool {
-	sized := s.packets != [2]uint32{} && s.bytes != [2]uint64{}
-	return sized && (s.flows[0]|s.flows[1])&took != 0
+	return s.bytes != [2]uint64{} && (s.flows[0]|s.flows[1])&took != 0
 }
 
 // orientBare takes the lower port for the service's, if both hosts of a TCP contact without flags sent

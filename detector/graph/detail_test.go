@@ -32,6 +32,7 @@ func sentTo(g *Graph, from flow.Host) map[flow.Host]Sent {
 func TestDetailsAreBounded(t *testing.T) {
 	g := New(DefaultConfig())
 	flood, syns, scan := stream(1, 100, 5_000_000), stream(2, 100, 200), stream(3, 100, 0)
+	syns.Flags = flow.TCPSyn
 	syns.Proto, scan.Burst, scan.Skipped.Silent = tcp, flow.Burst{}, 1
 	g.Apply(1, []flow.Contact{flood, syns, scan})
 	for i := range maxDetails + 100 {
@@ -63,7 +64,7 @@ func TestDetailOfExtremes(t *testing.T) {
 		g.Apply(1, []flow.Contact{c})
 	}
 	s := sentTo(copyOf(t, NewSaver(g), g.cfg), flow.Host{})[c.Remote]
-	if s.Packets != math.MaxUint64 || s.Skipped != c.Skipped || s.Rate != flow.MaxRate || len(s.Bursts) != 1 {
+	if s.Packets != math.MaxUint64 || s.Skipped != c.Skipped || s.Rate != flow.UnknownRate || len(s.Bursts) != 1 {
 		t.Fatalf("got %+v, want the largest numbers and one burst", s)
 	}
 	b := s.Bursts[0]

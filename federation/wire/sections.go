@@ -75,7 +75,7 @@ func readMarks(out []flow.Contact, b []byte) error {
 		return errSection
 	}
 	for i, mark := range b {
-		out[i].Rate, out[i].Opened = flow.Rate(min(uint32(mark&^openedMark), uint32(flow.UnknownRate))), mark&openedMark != 0
+		out[i].Rate, out[i].Opened = flow.Rate(mark&^openedMark), mark&openedMark != 0
 	}
 	return nil
 }

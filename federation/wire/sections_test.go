@@ -108,7 +108,9 @@ func TestOtherSections(t *testing.T) {
 	f("a later section", cs, marks, counts, later)
 	f("in place of the counts", stripped(cs, 1), marks, later)
 	f("alone", stripped(cs, 0), later)
-	f("a rate beyond the sparsest", stripped(cs, 1), marks[:len(marks)-1], []byte{127})
+	unknown := stripped(cs, 1)
+	unknown[len(unknown)-1].Rate = flow.UnknownRate
+	f("an unknown rate", unknown, marks[:len(marks)-1], []byte{127})
 	f("a mark too few", nil, section(marksSection, 1, 1, 1))
 	f("a mark too many", nil, section(marksSection, 1, 1, 1, 1, 1))
 	f("a length of 4 GB", nil, []byte{marksSection, 255, 255, 255, 255, 1, 1, 1, 1})

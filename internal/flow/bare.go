@@ -2,8 +2,9 @@ package flow
 
 // Sizes of TCP packets without data, in bytes. Each allows for the link header that some exporters count.
 const (
-	mostHeader4 = 88  // IPv4, with the options of a SYN
-	mostHeader6 = 108 // IPv6
+	mostHeader4 = 88     // IPv4, with the options of a SYN
+	mostHeader6 = 108    // IPv6
+	mostRetried = 7 * 60 // a SYN with all its retries, for an exporter that counts no packets
 )
 
 // Single reports whether the exporter saw one packet of the flow, so that the record's flags and size
@@ -21,17 +22,30 @@ func (r *Record) CarriesData() bool {
 // Repeats reports whether a TCP record may be copies of one packet, as retries and floods are. The packets
 // of a connection differ in size, so their mean is hardly ever a multiple of 4, which every header is.
 func (r *Record) Repeats() bool {
-	return r.Single() || r.Packets > 0 && r.Bytes%(4*r.Packets) == 0
+	const mostPackets = 1 << 58 // the products below must not overflow
+	const padded = 46           // Ethernet fills a smaller packet up, which some exporters count
+	oneSize := r.Packets > 0 && r.Packets < mostPackets && (r.Bytes%(4*r.Packets) == 0 || r.Bytes == padded*r.Packets)
+	return oneSize || r.Single() || r.slowRetries()
+}
+
+// slowRetries reports whether a record may be a SYN and two retries. Windows leaves options out of the last
+// one, but no connection takes seconds for its first three packets.
+func (r *Record) slowRetries() bool {
+	const leastMS = 2000
+	return r.Packets == ProbePackets && r.EndMS-r.StartMS >= leastMS && !r.CarriesData()
 }
 
 // Bare reports whether a record is TCP without flags, and holds no more than copies of one packet without
 // data. That may be a connection attempt, a refusal or a keepalive. Any other TCP record without flags
-// shows that the connection was established, if it has both counters.
-func (r *Record) Bare() bool { return r.Flagless() && r.Repeats() && !r.CarriesData() }
-
-// Flagless reports whether a record is TCP without flags, and has the counters that tell what it was.
-func (r *Record) Flagless() bool {
-	return r.TCPFlags == 0 && r.Proto == protoTCP && r.Packets > 0 && r.Bytes > 0
+// shows that the connection was established, if it counts bytes.
+func (r *Record) Bare() bool {
+	switch {
+	case r.TCPFlags != 0 || r.Proto != protoTCP || r.Bytes == 0:
+		return false
+	case r.Packets == 0:
+		return r.Bytes <= mostRetried*uint64(max(r.Sampling, 1))
+	}
+	return r.Repeats() && !r.CarriesData()
 }
 
 // Bare reports whether a contact has only records that are [Record.Bare].
@@ -41,5 +55,5 @@ func (c *Contact) Bare() bool {
 	}
 	packets := c.Out.Packets + c.In.Packets
 	bytes := c.Out.Bytes + c.In.Bytes
-	return bytes > 0 && bytes <= mostHeader6*packets
+	return bytes > 0 && (packets == 0 || bytes <= mostHeader6*packets)
 }

@@ -82,7 +82,7 @@ func (r *Record) Service() (port uint16, ofSource bool) {
 //
 // Of the two records of one connection the caller's began earlier. That says nothing
 // where both began in the same millisecond, or where a TCP record has no SYN: it goes on
-// with a long connection. The times of two connections say nothing either, but a lower
+// with a long connection. Nor do the times of sampled packets. The times of two connections say nothing either, but a lower
 // port that both have is the service's.
 func (x Roles) With(r *Record, from uint8, later int) Roles {
 	port, other := r.DstPort, r.SrcPort
@@ -100,7 +100,7 @@ func (x Roles) With(r *Record, from uint8, later int) Roles {
 		return x
 	case later > 0 && x.Port == r.SrcPort: // as expected
 		return x
-	case later == 0 || r.goesOn():
+	case later == 0 || r.goesOn() || r.Sampling > 1:
 		return lower(r, from)
 	case later < 0:
 		return Roles{r.DstPort, r.SrcPort, from ^ 1, false}

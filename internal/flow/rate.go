@@ -7,12 +7,12 @@ import "math/bits"
 type Rate uint8
 
 const (
-	// MaxRate stands for 1:229,376 and all beyond.
-	MaxRate Rate = 125
+	// MaxRate stands for 1:245,760 and all beyond.
+	MaxRate Rate = 126
 	// UnknownRate is the greatest Rate. It stands for flows that are sampled at a rate that nobody has
 	// stated. Their counters are multiplied by a common rate, so that a transfer still looks like one. A
 	// rule that accuses by volume must count their samples instead.
-	UnknownRate Rate = 126
+	UnknownRate Rate = 127
 
 	assumedN = 1024
 )

@@ -10,14 +10,13 @@ const NeverSure = math.MaxUint32
 // its former holder's peers: a TCP reset, an ICMP error or an echo reply. A record that is
 // [Record.Bare] may be such a reset, which only the other flows of its two hosts can tell.
 func (r *Record) SentMS() (ms int64, ok bool) {
-	const bareTCP = 60 // bytes of a reset at most
 	switch {
 	case r.IdleMS == NeverSure, r.Packets|r.Bytes == 0 && !r.Uncounted:
 		return 0, false
 	case r.Proto == protoICMP, r.Proto == protoICMP6:
 		ok = !r.ICMPError() && !r.echoes()
 	case r.TCPFlags == 0 && r.Proto == protoTCP && !r.Uncounted: // the exporter has no flags
-		ok = r.Flagless() || r.Bytes > bareTCP*max(r.Packets, 1)
+		ok = r.Bytes > 0
 	default:
 		ok = r.TCPFlags&(TCPSyn|TCPRst|TCPPsh|TCPFin) != TCPRst || r.Proto != protoTCP
 	}

@@ -203,6 +203,9 @@ func (e *Encoder) Sent() Sent { return e.sent }
 // counters returns what an exporter sees of a record under sampling.
 func (c Config) counters(r *flow.Record) (packets, bytes uint64) {
 	n := uint64(c.Sampling)
+	if r.Packets == 0 && r.Bytes > 0 { // its meter counts only bytes
+		return 0, max(1, r.Bytes/n)
+	}
 	return max(1, r.Packets/n), max(1, r.Bytes/n)
 }
 
