@@ -38,6 +38,9 @@ func CallOf(c *flow.Contact) (Call, bool) {
 		// the other one took part.
 		Answered: c.Bits&flow.BitAnswered != 0 || c.Proto == tcp && c.Flags&flow.TCPAck != 0,
 	}
+	if c.Bare() && c.Bits&flow.BitOut != 0 && c.Bits&flow.BitIn != 0 { // a keepalive as likely as a refusal
+		call.Answered = true
+	}
 	if c.Proto == tcp && !call.Answered { // all SYNs have one size, but those of a port scan differ
 		call.Size = uint8(c.Port * 40_503 >> 8)
 	}

@@ -42,24 +42,26 @@ func (e *Epoch) ownScoring() *ownScoring {
 	for i := range e.Groups {
 		if g := &e.Groups[i]; g.Key == "" && g.Centre() == nil {
 			j := signs.Judge(e.Facts[i])
-			own.Peerings[i] = e.peerings(g, j.Has(p2p.SameServers))
+			f := &e.Facts[i]
+			own.Peerings[i] = e.peerings(g, j.Has(p2p.SameServers), f.Most(f.Ordinary))
 		}
 	}
 	return own
 }
 
-// peerings returns the peering of each host of a group that this member owns.
-func (e *Epoch) peerings(g *group.Group, hasServers bool) []Peering {
+// peerings returns the peering of each host of a group that this member owns. isOrdinary says that most
+// links of the group use common services.
+func (e *Epoch) peerings(g *group.Group, hasServers, isOrdinary bool) []Peering {
 	all := make([]Peering, len(g.Members))
 	parallel.For(len(all), runtime.GOMAXPROCS(0), func(_, place int) {
 		if x, ok := e.View.Find(g.Members[place].Host); ok && e.owns(x) {
-			all[place] = e.peering(x, g, hasServers)
+			all[place] = e.peering(x, g, hasServers, isOrdinary)
 		}
 	})
 	return all
 }
 
-func (e *Epoch) peering(x graph.Vertex, g *group.Group, hasServers bool) (found Peering) {
+func (e *Epoch) peering(x graph.Vertex, g *group.Group, hasServers, isOrdinary bool) (found Peering) {
 	for _, p := range e.View.Of(x) {
 		if _, in := slices.BinarySearch(g.Hosts, p.Vertex()); !in {
 			continue
@@ -69,7 +71,9 @@ func (e *Epoch) peering(x graph.Vertex, g *group.Group, hasServers bool) (found 
 				return Serving
 			}
 		}
-		if p.Has(graph.Out) { // bots keep sending to an address that a clean host has by now
+		// Bots browse too, so a group can take in some of their web servers, and other visitors of these.
+		onlyVisits := p.Layer().Everyday() && !isOrdinary
+		if p.Has(graph.Out) && !onlyVisits { // bots keep sending to an address that a clean host has by now
 			found = min(found+1, ManyPartners)
 		}
 		if found == ManyPartners && !hasServers {

@@ -35,7 +35,9 @@ func expectsReply(l *graph.Outbound) bool {
 	case TCP:
 		// If the peer sent too, either of them may have refused the other. A sampled packet may be any
 		// ACK of a connection.
-		return l.Bytes > 0 && !l.Heard && l.Rate == 0
+		const mostRetried = 7 * 80 // bytes of a SYN with all its retries
+		isBare := l.Bytes > 0 && uint64(l.Bytes) <= mostRetried*uint64(l.Flows)
+		return isBare && !l.Heard && l.Rate == 0
 	case UDP:
 		return l.Port != 0
 	case ICMP, ICMP6:
@@ -64,15 +66,21 @@ func (w *Window) OneDirection() bool { return 20*w.Receivers < w.Senders }
 // LacksReplies reports whether the flows show that replies to a host are missing from them, so that a
 // missing one says nothing. Where they show neither, this and [Window.SeesReplies] are both false.
 func (w *Window) LacksReplies(x graph.Vertex) bool {
-	return w.servers != nil && (w.servers[x]&oneWayBit != 0 || manyOneWay(w.OneWay, w.TwoWay) || w.OneDirection())
+	return w.servers != nil && (w.servers[x]&oneWayBit != 0 || w.OneWay > w.TwoWay || w.OneDirection())
 }
+
+// LacksReturnPaths reports whether the replies are missing from a good part of all customers' links. It is
+// the same on all nodes.
+func (w *Window) LacksReturnPaths() bool { return manyOneWay(w.OneWay, w.TwoWay) }
 
 // Scans reports whether an owned host called 100 hosts that did not answer, as far as that can be known.
 func (w *Window) Scans(x graph.Vertex) bool {
-	return w.View.Has(x, graph.ScansBySyn) || w.View.Has(x, graph.Scans) && !w.LacksReplies(x)
+	return w.View.Has(x, graph.ScansBySyn) || w.View.Has(x, graph.Scans) && !w.LacksReplies(x) && !w.LacksReturnPaths()
 }
 
 // Unanswered reports whether it is known that nobody answered a host on a link.
 func (w *Window) Unanswered(caller graph.Vertex, l *graph.Link) bool {
-	return !l.Answered && (l.Syn || l.Rate == 0 && !w.LacksReplies(caller))
+	mayBeKeepalive := l.Proto == TCP && l.Mutual // without flags, it looks like a refusal
+	seesReplies := l.Rate == 0 && !w.LacksReplies(caller) && !w.LacksReturnPaths()
+	return !l.Answered && (l.Syn || seesReplies && !mayBeKeepalive)
 }

@@ -42,6 +42,7 @@ func clients(calls map[uint32][]uint32, pairs int) (hosts, servers int) {
 }
 
 // clientServer reports whether the hosts with both roles are fewer than a tenth of the callers, and of the called.
+// A single one makes no P2P network.
 func clientServer(calls map[uint32][]uint32) bool {
 	called, both := map[uint32]bool{}, 0
 	for _, servers := range calls {
@@ -52,5 +53,29 @@ func clientServer(calls map[uint32][]uint32) bool {
 			called[server] = true
 		}
 	}
-	return 10*both < min(len(calls), len(called))
+	return both <= 1 && len(calls) > 0 || 10*both < min(len(calls), len(called))
+}
+
+// settledCalls returns whom each host calls, without the pairs whose roles are probably swapped. If the two
+// directions of a UDP exchange arrive apart, or begin in the same whole second, a reply can pass for a call.
+// Its host then seems to be called on another port each time, as no server and no peer is.
+func settledCalls(pairs []Pair) map[uint32][]uint32 {
+	type socket struct {
+		host uint32
+		port uint16
+	}
+	callers, calling := map[socket]int{}, map[uint32]int{}
+	pairs = slices.DeleteFunc(slices.Clone(pairs), func(p Pair) bool { return p.Flows == 0 || p.Service.Port == 0 })
+	for _, p := range pairs {
+		callers[socket{p.Called, p.Service.Port}]++
+		calling[p.Caller]++
+	}
+	calls := map[uint32][]uint32{}
+	for _, p := range pairs {
+		const callsPerCaller = 5 // a peer is called nearly as often as it calls
+		if callsPerCaller*callers[socket{p.Called, p.Service.Port}] >= calling[p.Called] {
+			calls[p.Caller] = append(calls[p.Caller], p.Called)
+		}
+	}
+	return calls
 }

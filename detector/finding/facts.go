@@ -144,7 +144,7 @@ func (f *Facts) Add(hosts map[uint32]Host, pairs []Pair) {
 		}
 	}
 	f.Clients, f.Servers = clients(calls, f.Pairs)
-	f.ClientServer = clientServer(calls)
+	f.ClientServer = clientServer(settledCalls(pairs))
 	f.addHosts(hosts, calls)
 }
 

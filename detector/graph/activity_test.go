@@ -46,6 +46,9 @@ func edgeContact(rng *rand.Rand, s flow.Slice) flow.Contact {
 	if rng.IntN(3) == 0 {
 		c.In, c.Bits = counters(), c.Bits|flow.BitIn|flow.BitAnswered
 	}
+	if c.Bare() { // the model knows no refusals
+		c.Out.Bytes += 200 * c.Out.Packets
+	}
 	if rng.IntN(6) == 0 { // the other host does it
 		customers := c.Bits & (flow.BitCustomer | flow.BitRemoteCustomer)
 		c.Local, c.Remote, c.Bits = c.Remote, c.Local, c.Bits&^customers|flow.FlipBits(customers)&^flow.BitServes

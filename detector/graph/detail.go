@@ -145,7 +145,8 @@ func newDetail(p *pair, c *flow.Contact) (d Detail) {
 	if c.Sender() == flow.BitIn {
 		back = forward
 	}
-	if _, bytes := p.unpack(); p.live(back) && p.refused()&(1<<back) == 0 {
+	onlyRefused := p.refused()&(1<<back) != 0 && (c.Flags != 0 || !p.mayHaveAsked(c.Proto))
+	if _, bytes := p.unpack(); p.live(back) && !onlyRefused {
 		size := uint64(leastPacket)
 		if b := burstOf(c, 0); LayerOf(c.Proto, 0) == Ping && b.Packets > 0 { // an echo is as large as its request
 			size = max(size, b.Bytes/b.Packets)

@@ -47,7 +47,8 @@ func (c calls) add(p *pair, lo, hi Vertex) {
 		if syn {
 			atomic.AddUint32(&c.syns[caller], 1)
 		}
-		if syn || p.sampling() == 0 {
+		mayBeKeepalive := p.proto == tcp && p.bits&liveBits == liveBits // without flags, it looks like a refusal
+		if syn || p.sampling() == 0 && !mayBeKeepalive {
 			atomic.AddUint32(&c.unanswered[caller], 1)
 		}
 		return

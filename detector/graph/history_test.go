@@ -110,6 +110,7 @@ func (p *pairHistory) outbound(x flow.Host, peer Vertex, l Link) (o Outbound, ac
 		o.Rate, o.Opened = max(o.Rate, c.Rate), o.Opened || c.Opened && c.Bits&flow.BitServes == 0
 		o.Syn, ack = o.Syn || c.Proto == tcp && c.Flags&flow.TCPSyn != 0, ack || c.Proto == tcp && c.Flags&flow.TCPAck != 0
 	}
+	o.Heard = l.Mutual
 	o.Answered = l.Answered || ack || l.Mutual && l.Proto != tcp
 	return o, ack
 }
@@ -166,7 +167,8 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 		if s := p.sent(v.Host(x), o, oldest); sends && (s.Bursts != nil || s.Skipped != flow.Skipped{}) {
 			d.Sent = append(d.Sent, s)
 		}
-		switch tells := ack && p.detailed == nil && l.Bytes > 0 && (o.Rate == 0 || l.Flows >= sampledBoth); {
+		established := ack || l.Proto == tcp && l.Answered && !o.Syn
+		switch tells := established && p.detailed == nil && l.Bytes > 0 && (o.Rate == 0 || l.Flows >= sampledBoth); {
 		case !l.Called && l.Proto == tcp && l.Port == 25 && (l.Answered || ack):
 			d.Counts.MailClients++
 		case l.Called && tells && l.Mutual:

@@ -38,7 +38,15 @@ func TestScan(t *testing.T) {
 			n.send(2, server, tcp, 443, connected(1, 9000))
 		}
 	})
-	expect(t, "no flags", func(n *network) { n.seeReplies(); n.spread(500, tcp, 23, func(c *flow.Contact) { c.Flags = 0 }) })
+	flagless := func(c *flow.Contact) { c.Flags = 0 }
+	expect(t, "no flags", func(n *network) { n.seeReplies(); n.spread(500, tcp, 23, flagless) }, "scan: tried 500 addresses on TCP 23 that did not answer")
+	expect(t, "no flags, one way", func(n *network) { n.spread(500, tcp, 23, flagless) })
+	expect(t, "no flags, sampled", func(n *network) { n.seeReplies(); n.rate = 10; n.spread(500, tcp, 23, flagless) })
+	expect(t, "no flags, resets to a reflection attack of which some records are lost", func(n *network) {
+		n.seeReplies()
+		n.spread(200, tcp, 443, flagless)
+		n.spread(2000, tcp, 443, flagless, func(c *flow.Contact) { c.In, c.Bits = c.Out, c.Bits|flow.BitIn })
+	})
 	expect(t, "BitTorrent's port", func(n *network) { n.spread(500, tcp, 6881) })
 	expect(t, "one port of a file sharer's many", func(n *network) {
 		n.spread(40, tcp, 16881)

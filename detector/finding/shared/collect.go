@@ -107,12 +107,13 @@ func (c *collection) partial(x graph.Vertex) bool {
 // client returns a customer with those of its links that are searched, and which layers these are.
 func (c *collection) client(x graph.Vertex, links []link) (k client, searched [layers]bool) {
 	k = client{Member: c.Member(x), Sources: c.of[x], Via: c.via[x]}
-	hasPort := false
+	hasPort, unseen := false, false
 	if c.knowsCustomers() {
 		k.Partial = c.partial(x)
+		unseen = k.Partial || c.LacksReturnPaths()
 		k.Port, hasPort = ownPort(links)
 	}
-	searched = [layers]bool{open: k.Partial || hasPort || c.near[x], web: c.near[x]}
+	searched = [layers]bool{open: unseen || hasPort || c.near[x], web: c.near[x]}
 	bulk, more := 0, leastPartners
 	for _, l := range links {
 		if l.Bulk {

@@ -183,8 +183,11 @@ func (s *search) worthy(members []int32) bool {
 	if len(members) < leastSeeded {
 		return false
 	}
-	return s.layer == open && len(members) >= leastAlone && s.arePartial(members) || s.hasSeeds(members)
+	return s.layer == open && len(members) >= leastAlone && s.areUnseen(members) || s.hasSeeds(members)
 }
+
+// areUnseen reports whether package p2p may miss a group of some clients. It needs the replies on most links.
+func (n *network) areUnseen(members []int32) bool { return n.lacksReturnPaths || n.arePartial(members) }
 
 func (n *network) arePartial(members []int32) bool {
 	return most(members, func(c int32) bool { return n.clients[c].Partial })

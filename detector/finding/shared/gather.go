@@ -17,6 +17,7 @@ type network struct {
 	peers   []group.Member
 	graphs  [layers]*bipartite.Graph
 	census
+	lacksReturnPaths bool // see [finding.Window.LacksReturnPaths]
 }
 
 // census counts all customers, searched or not.
@@ -56,6 +57,7 @@ func gather(c *collection) (*network, error) {
 	if err != nil || len(n.clients) == 0 {
 		return n, err
 	}
+	n.lacksReturnPaths = c.knowsCustomers() && c.LacksReturnPaths()
 	rests, err := round.Gather(c.Ring, c.rest(n.peers, left))
 	for layer := 0; layer < layers && err == nil; layer++ {
 		n.graphs[layer], err = n.graph(layer, rests)

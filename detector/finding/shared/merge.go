@@ -65,7 +65,7 @@ func stands(n *network, c *candidate, s *group.Shared) bool {
 	case s.OnePort:
 		return !movesData(s)
 	}
-	return c.layer == open && s.Customers >= leastAlone && n.arePartial(c.Members)
+	return c.layer == open && s.Customers >= leastAlone && n.areUnseen(c.Members)
 }
 
 // overlays returns the groups of other searches, and the clients of those that have some.
