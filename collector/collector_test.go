@@ -26,7 +26,7 @@ func TestContactsReachTheLog(t *testing.T) {
 			record{src: "10.0.0.1", dst: "10.0.0.2", sport: 40000, dport: 443, start: -3 * time.Second, end: -time.Second, packets: 5, bytes: 500, flags: 0x1b},
 			record{src: "10.0.0.1", dst: "10.0.0.2", sport: 40001, dport: 443, start: -9 * time.Second, end: -8 * time.Second, packets: 7, bytes: 70, flags: 2}))
 		r.sources[1].feed(r.v5("127.0.0.2",
-			record{src: "10.0.0.2", dst: "10.0.0.1", sport: 443, dport: 40000, start: -2 * time.Second, end: -time.Second, packets: 3, bytes: 300, flags: 0x12}))
+			record{src: "10.0.0.2", dst: "10.0.0.1", sport: 443, dport: 40000, start: -2 * time.Second, end: -time.Second, packets: 3, bytes: 300, flags: 0x1a}))
 		nowMS := r.nowMS()
 		time.Sleep(r.cfg.Flush + time.Millisecond)
 		synctest.Wait()
@@ -37,7 +37,7 @@ func TestContactsReachTheLog(t *testing.T) {
 				Out: flow.Counters{Flows: 2, Packets: 12, Bytes: 570}, Port: 443, Proto: 6, Flags: 0x1b, Bits: flow.BitOut | flow.BitStranger, Opened: true,
 				OutFlow: flow.LastFlow{Second: uint32(nowMS/1000 - 1), SrcPort: 40000, DstPort: 443, Proto: 6}}: true,
 			{Local: a, Remote: b, Slice: flow.SliceOf(nowMS-1000, 300_000), FirstMS: nowMS - 2000, LastMS: nowMS - 1000,
-				In: flow.Counters{Flows: 1, Packets: 3, Bytes: 300}, Port: 443, Proto: 6, Flags: 0x12, Bits: flow.BitIn | flow.BitAnswered | flow.BitStranger,
+				In: flow.Counters{Flows: 1, Packets: 3, Bytes: 300}, Port: 443, Proto: 6, Flags: 0x1a, Bits: flow.BitIn | flow.BitAnswered | flow.BitStranger,
 				InFlow: flow.LastFlow{Second: uint32(nowMS/1000 - 1), SrcPort: 443, DstPort: 40000, Proto: 6}}: true,
 		}
 		pairs := paired(t, got.contacts)

@@ -143,7 +143,7 @@ func TestNewContactsAgainstMap(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 3))
 			limit := 20 + rng.IntN(60)
-			r := startRig(t, setup{config: func(c *Config) { c.NewContacts = limit }})
+			r := startRig(t, setup{config: func(c *Config) { c.NewContacts, c.Dedup.Mode = limit, dedupOff }})
 			left := map[byte]int{}
 			known := map[[2]string]bool{}
 			kept, dropped := uint64(0), 0

@@ -126,7 +126,9 @@ func (m *reverse) add(records []flow.Record, from netip.Addr, customer func(*flo
 // answered reports whether the other end of a flow has sent something, by the flags or by the counters.
 func answered(r *flow.Record) bool {
 	const tcp = 6
-	return r.Proto == tcp && !r.Uncounted && (r.TCPFlags == 0 && !r.Bare() || r.TCPFlags&flow.TCPAck != 0 && !r.Refuses() || r.CarriesData())
+	byFlags := r.TCPFlags&flow.TCPAck != 0 && !r.Refuses()
+	byCounters := r.TCPFlags == 0 && !r.Bare() || r.CarriesData() && !r.Single()
+	return r.Proto == tcp && !r.Uncounted && (byFlags || byCounters)
 }
 
 // of returns the share of an exporter's recent flows that have a reverse flow, and its only direction,

@@ -56,7 +56,7 @@ func (e *edge) play(seconds, messages int, streams ...stream) {
 				if s.inbound {
 					src, dst = dst, src
 				}
-				records[i] = flow.Record{Src: flow.AddrFrom(src), Dst: flow.AddrFrom(dst), Proto: 6, TCPFlags: s.flags, Packets: 1000, Bytes: 500_000}
+				records[i] = flow.Record{Src: flow.AddrFrom(src), Dst: flow.AddrFrom(dst), Proto: 6, TCPFlags: s.flags, Packets: 1000, Bytes: 500_000, Sampling: 1000}
 			}
 			e.tap.See(records, s.router, e.nowMS)
 		}
@@ -85,7 +85,7 @@ func TestDirections(t *testing.T) {
 	}
 	f("both", true, "", false, out, in)
 	f("replies through another router", true, "", false, out, stream{routerB, true, flow.TCPAck})
-	f("both, without flags", true, "", false, stream{routerA, false, 0}, stream{routerA, true, 0})
+	f("both, without flags", true, "", true, stream{routerA, false, 0}, stream{routerA, true, 0})
 	scan := stream{routerA, false, flow.TCPSyn}
 	f("both, mostly a scan", true, "", false, out, in, scan, scan, scan, scan, scan, scan, scan, scan, scan, scan)
 	f("outbound", true, Outbound, false, out)

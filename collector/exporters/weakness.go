@@ -71,8 +71,8 @@ var directionWeaknesses = map[Direction]Weakness{
 	},
 	Unknown: {
 		Kind: oneDirection,
-		Says: "One direction only:",
-		Cost: "outbound traffic from customers is enough, but inbound traffic alone is not.",
+		Says: "One direction only.",
+		Cost: "Outbound traffic from customers is enough, but inbound traffic alone is not.",
 		Fix:  "Set collector.customers to see which direction this router exports.",
 	},
 }

@@ -15,8 +15,9 @@ func addr4(a, b, c, d byte) flow.Addr { return flow.AddrFrom(netip.AddrFrom4([4]
 // The table says what a map without bounds says while it has room.
 func TestFirstComeAgainstMap(t *testing.T) {
 	type owner struct {
-		who  netip.Addr
-		last int64
+		who       netip.Addr
+		direction uint8
+		last      int64
 	}
 	for seed := range uint64(20) {
 		rng := rand.New(rand.NewPCG(seed, 1))
@@ -27,14 +28,14 @@ func TestFirstComeAgainstMap(t *testing.T) {
 			ms += rng.Int64N(400)
 			who := netip.AddrFrom4([4]byte{192, 0, 2, byte(rng.IntN(3))})
 			r := flow.Record{Src: addr4(10, 0, 0, byte(rng.IntN(5))), Dst: addr4(10, 0, 1, byte(rng.IntN(5))), SrcPort: uint16(rng.IntN(5)), Proto: uint8(rng.IntN(2))}
-			want := false
-			if o, ok := model[r]; ok && o.who != who && ms/1000-o.last <= 10 {
+			want, direction := false, uint8(rng.IntN(2)) // egress is another exporter
+			if o, ok := model[r]; ok && (o.who != who || o.direction != direction) && ms/1000-o.last <= 10 {
 				want = true
 			} else {
-				model[r] = owner{who, ms / 1000}
+				model[r] = owner{who, direction, ms / 1000}
 			}
 			got := []flow.Record{r}
-			got[0].Direction = uint8(rng.IntN(2)) // egress counts all the same
+			got[0].Direction = direction
 			f.Mark(got, who, ms)
 			if got[0].Duplicate != want {
 				t.Fatalf("seed %d step %d: duplicate %t, want %t", seed, step, got[0].Duplicate, want)

@@ -66,7 +66,7 @@ func assumeReset(r *flow.Record) {
 	if !r.Bare() {
 		return
 	}
-	size := r.Bytes / r.Packets
+	size := r.Bytes / max(r.Packets, 1)
 	if r.Src.Is4() && (size == 40 || size == padded4) || !r.Src.Is4() && size == bare6 {
 		r.TCPFlags = flow.TCPRst
 	}

@@ -12,7 +12,7 @@ type Profile struct {
 
 	flagged    share // TCP records with flags
 	typed      share // ICMP records with a type other than 0
-	plausible  share // ICMP records with a type and code that exist
+	ending     share // TCP records with a FIN, of those with a FIN or with data
 	inbound    share // TCP records with data that go to a customer, of those that cross the edge
 	interfaces interfaces
 
@@ -31,37 +31,31 @@ func (p *Profile) Learn(records []flow.Record, isCustomer func(*flow.Addr) bool,
 		}
 		switch {
 		case r.Proto == icmp || r.Proto == icmp6:
-			p.learnICMP(r)
+			p.typed.add(r.ICMPType() != 0)
 		case r.Proto != tcp || r.Uncounted:
-		case !r.CarriesData():
-			p.flagged.add(r.TCPFlags != 0)
 		default:
-			p.flagged.add(r.TCPFlags != 0)
-			p.learnConnection(r, toCustomer, nowMS)
-			if fromCustomer || toCustomer {
-				p.inbound.add(toCustomer)
-			}
+			p.learnTCP(r, fromCustomer, toCustomer, nowMS)
 		}
 	}
 }
 
-func (p *Profile) learnConnection(r *flow.Record, toCustomer bool, nowMS int64) {
+func (p *Profile) learnTCP(r *flow.Record, fromCustomer, toCustomer bool, nowMS int64) {
+	p.flagged.add(r.TCPFlags != 0)
+	ends := r.TCPFlags&flow.TCPFin != 0
+	if ends || r.CarriesData() {
+		p.ending.add(ends)
+	}
+	if (fromCustomer || toCustomer) && (r.CarriesData() || r.TCPFlags == 0 && !r.Bare()) {
+		p.inbound.add(toCustomer)
+	}
+	if !r.CarriesData() {
+		return
+	}
 	if toCustomer {
 		p.received.add(r, nowMS)
 	} else {
 		p.sent.add(r, nowMS)
 	}
-}
-
-func (p *Profile) learnICMP(r *flow.Record) {
-	const lastType4, lastError6, firstInfo6, lastInfo6, lastCode = 18, 4, 128, 161, 15
-	t := r.ICMPType()
-	exists := t <= lastType4
-	if r.Proto == icmp6 {
-		exists = t <= lastError6 || t >= firstInfo6 && t <= lastInfo6
-	}
-	p.typed.add(t != 0)
-	p.plausible.add(exists && r.DstPort&0xff <= lastCode)
 }
 
 // Reading returns how to read the exporter's records by what is learnt until now.
@@ -72,7 +66,13 @@ func (p *Profile) Reading() Reading {
 	}
 	g := Reading{Flags: p.flags(connections), ICMPTypes: p.icmpTypes()}
 	g.SeesInbound = !p.hasCustomers || p.inbound.above(0.25)
-	g.Unstated, g.Multiplied = connections.sampling()
+	// Some routers make a flow for each value of the flags. Their records look like samples, but nearly
+	// every connection has one with a FIN.
+	seesEnds := p.ending.above(0.3)
+	if connections.lacksRates() {
+		g.Multiplied = connections.multiplied()
+		g.Unstated = g.Multiplied > 0 || connections.looksSampled() && !seesEnds
+	}
 	return g
 }
 
@@ -95,7 +95,7 @@ func (p *Profile) icmpTypes() ICMPTypes {
 	switch {
 	case p.typed.all < leastRecords:
 		return UnknownTypes
-	case p.typed.yes == 0, !p.plausible.above(0.5):
+	case p.typed.yes == 0:
 		return NoTypes
 	}
 	return AllTypes

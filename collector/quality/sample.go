@@ -2,7 +2,9 @@ package quality
 
 import (
 	"encoding/binary"
+	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -38,7 +40,7 @@ func (s *sample) add(r *flow.Record, nowMS int64) {
 		return
 	}
 	*v = vote{priority: priority, period: period, flags: flagsOf(r), begins: r.TCPFlags&flow.TCPSyn != 0}
-	isBiflow := r.Direction == flow.FromCaller || r.Direction == flow.ToCaller // its meter sees every packet
+	isBiflow := r.Direction == flow.FromCaller || r.Direction == flow.ToCaller || r.LooseEnd // its meter sees every packet
 	if r.Sampling <= 1 && !isBiflow {
 		v.packets = r.Packets
 		v.bytes = r.Bytes
@@ -56,8 +58,6 @@ func flagsOf(r *flow.Record) Flags {
 	case r.TCPFlags&(flow.TCPPsh|flow.TCPFin) != 0:
 		return AllFlags
 	case r.TCPFlags&flow.TCPAck == 0:
-		return FirstFlags
-	case r.Sampling <= 1 && !r.Repeats(): // a sample may have the SYN-ACK and miss every PSH
 		return FirstFlags
 	}
 	return UnknownFlags
@@ -96,42 +96,47 @@ func (t tally) plus(o tally) tally {
 // leastForSampling is the number of votes from which sampling can be told.
 const leastForSampling = 24
 
-// sampling reports whether the records are sampled although they state no rate, and returns the rate if
-// their counters are multiplied by it. An unsampled connection has a SYN and several packets. Most sampled
-// ones have neither.
-func (t tally) sampling() (unstated bool, multiplied uint32) {
-	if len(t.unrated) < leastForSampling || 2*len(t.unrated) < t.all {
-		return false, 0
-	}
-	var factor uint64 // of all counters
+// lacksRates reports whether enough votes state no sampling rate to tell whether they are sampled.
+func (t tally) lacksRates() bool { return len(t.unrated) >= leastForSampling && 2*len(t.unrated) >= t.all }
+
+// multiplied returns the rate by which the counters are multiplied, 0 if they are not. Counters that differ
+// from flow to flow have no other reason for a common factor.
+func (t tally) multiplied() uint32 {
+	var factor uint64
+	sizes := map[uint64]bool{}
 	for _, v := range t.unrated {
 		factor = gcd(gcd(factor, v.packets), v.bytes)
+		sizes[v.bytes] = true
 	}
-	const largestPacket = 9216
-	var begun, single int
+	differ := 4*len(sizes) >= len(t.unrated)
+	hasSingle := slices.ContainsFunc(t.unrated, func(v vote) bool { return v.packets == factor })
+	if factor == 1 || factor > math.MaxUint32 || !differ || !hasSingle {
+		return 0
+	}
+	return uint32(factor)
+}
+
+// looksSampled reports whether the records look like samples. An unsampled connection has a SYN and several
+// packets. Most sampled ones have neither.
+func (t tally) looksSampled() bool {
+	const largestPacket = 1600 // with link headers
+	var begun, single, oversize int
 	for _, v := range t.unrated {
 		if v.begins {
 			begun++
 		}
-		if v.packets == factor && v.bytes <= largestPacket*factor {
+		if v.packets == 1 {
 			single++
+		}
+		if v.bytes/v.packets > largestPacket {
+			oversize++
 		}
 	}
 	fewBegin := 4*begun < len(t.unrated)
 	manySingle := 3*single > len(t.unrated)
-	switch {
-	case !fewBegin || !manySingle:
-		return false, 0
-	case factor == 1:
-		return true, 0
-	case single == len(t.unrated) && factor < leastMultiplied: // traffic whose flows are all alike
-		return false, 0
-	}
-	return true, uint32(min(factor, 1<<31))
+	countsPackets := 10*oversize < len(t.unrated)
+	return fewBegin && manySingle && countsPackets
 }
-
-// leastMultiplied is the rate from which nearly every sampled flow has one packet.
-const leastMultiplied = 100
 
 func gcd(a, b uint64) uint64 {
 	for b != 0 {

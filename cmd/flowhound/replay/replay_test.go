@@ -46,6 +46,7 @@ func random(n int, rng *rand.Rand) []flow.Record {
 				marks.Field(j).SetBool(rng.IntN(8) == 0)
 			}
 		}
+		records[i].RateAssumed = false // a step after the sort sets it
 	}
 	return records
 }
