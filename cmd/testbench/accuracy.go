@@ -51,7 +51,11 @@ In captures with many hosts, the botnets of --overlay are planted too, which tak
 
 If the directory has a file truth.tsv with the columns file, address and label, the first day
 of all captures is merged into one network instead. The output counts the hosts on the infected
-list, the hosts on the watch list and the false alerts, at each sampling rate of --view.`,
+list, the hosts on the watch list and the false alerts, at each sampling rate of --view.
+
+--exports judges the same traffic as many routers export it: without TCP flags, in one direction,
+twice, sampled and more. It counts the benign customers that join the infected list, which must be
+none, and the bots that stay on it. The traffic is generated, and also that of --real and --flows.`,
 		Example: `  testbench accuracy --results accuracy.jsonl --plot accuracy.svg
   testbench accuracy --background isp --overlay chord,none --pops 1
   testbench accuracy --edges links.txt --overlay kademlia --bots 100
@@ -59,7 +63,8 @@ list, the hosts on the watch list and the false alerts, at each sampling rate of
   testbench accuracy --background isp --overlay chord --operators 3
   testbench accuracy --chains --plot chains.svg
   testbench accuracy --real captures/ --overlay none
-  testbench accuracy --real hosts/ --view 1000-outbound --list`,
+  testbench accuracy --real hosts/ --view 1000-outbound --list
+  testbench accuracy --exports --real hosts/ --flows day.csv=192.0.2.0/24`,
 	}
 	var all accuracy.Row
 	overlays := cmd.Flags().StringSlice("overlay", append(overlayNames(), cleanNetwork), "`list` of the botnets' overlays")
@@ -85,8 +90,15 @@ list, the hosts on the watch list and the false alerts, at each sampling rate of
 	cmd.Flags().StringVar(&captures.Captures, "real", "", "analyse the real traffic in a `directory`")
 	var hosts lists.RealConfig
 	views := cmd.Flags().StringSlice("view", lists.RealViews, "with truth.tsv: "+viewUsage)
-	cmd.Flags().Uint64Var(&hosts.Seed, "sampling-seed", 1, "with truth.tsv: random seed `number` for packet sampling")
+	cmd.Flags().Uint64Var(&hosts.Seed, "sampling-seed", 1, "with truth.tsv or --exports: random seed `number` for packet sampling")
 	cmd.Flags().BoolVar(&hosts.Hosts, "list", false, "with truth.tsv: list the infected hosts and the benign ones on either list, with their findings")
+	var poor exportsConfig
+	exports := cmd.Flags().Bool("exports", false, "measure what degraded exports do to the infected list")
+	cmd.Flags().StringArrayVar(&poor.flows, "flows", nil, "with --exports: `file=prefixes` of a network's flows and its customers; may be repeated")
+	cmd.Flags().IntVar(&poor.random, "combinations", 0, "with --exports: `number` of random combinations of faults to add")
+	for _, other := range []string{"overlay", "background", "edges", "together", "chains", "results", "plot", "view"} {
+		cmd.MarkFlagsMutuallyExclusive("exports", other)
+	}
 	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "quiet", "pops", "sampling", "seeds", "together", "results"} {
 		cmd.MarkFlagsMutuallyExclusive("chains", "real", cell)
 	}
@@ -99,6 +111,14 @@ list, the hosts on the watch list and the false alerts, at each sampling rate of
 	cmd.MarkFlagsMutuallyExclusive("real", "plot")
 	cmd.MarkFlagsMutuallyExclusive("together", "plot")
 	return measures(cmd, func(ctx context.Context) (figures, error) {
+		if *exports {
+			poor.hosts = captures.Captures
+			poor.seed = hosts.Seed
+			return measureExports(ctx, poor, cmd.ErrOrStderr())
+		}
+		if len(poor.flows) > 0 || poor.random != 0 {
+			return nil, errors.New("--flows and --combinations need --exports")
+		}
 		if hasTruthFile(captures.Captures) {
 			hosts.Captures = captures.Captures
 			return measureHosts(ctx, hosts, *views)

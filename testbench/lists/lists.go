@@ -71,14 +71,24 @@ type alert struct {
 // judge runs the records that traffic emits through collector and detector. It returns the List and
 // the Findings of the listed hosts, and the alerts.
 func judge(c2 []netip.AddrPort, traffic func(emit func(*flow.Record))) (map[netip.Addr]Host, []alert, error) {
+	r, err := replay.Run(replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: c2Lists(c2)}, replay.Emitted(traffic))
+	if err != nil {
+		return nil, nil, err
+	}
+	return judgeWindow(r)
+}
+
+// c2Lists returns a feed of C2 servers.
+func c2Lists(c2 []netip.AddrPort) seeds.Lists {
 	var feed []seeds.Entry
 	for _, server := range c2 {
 		feed = append(feed, seeds.Entry{Prefix: netip.PrefixFrom(server.Addr(), server.Addr().BitLen()), Role: wire.C2, Port: server.Port()})
 	}
-	r, err := replay.Run(replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: seeds.Lists{"feed": feed}}, replay.Emitted(traffic))
-	if err != nil {
-		return nil, nil, err
-	}
+	return seeds.Lists{"feed": feed}
+}
+
+// judgeWindow is the second half of judge.
+func judgeWindow(r replay.Result) (map[netip.Addr]Host, []alert, error) {
 	cfg := epoch.DefaultConfig()
 	cfg.MaxSuspects = max(1, r.View.Len())
 	e, err := epoch.Compute(r.Window, cfg, time.Now)

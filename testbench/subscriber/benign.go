@@ -18,7 +18,14 @@ var Benign = []Kind{
 	{"monitoring", "", monitoring},
 	{"admin-ssh", "", adminSSH},
 	{"game-browser", "", gameBrowser},
+	{"upload", "", upload},
+	{"scanned", "", scanned},
+	{"latency-test", "", latencyTest},
+	{"ssh-script", "", sshScript},
 }
+
+// Idle is a subscriber who does nothing but the light browsing of [Kind.Play].
+var Idle = Kind{"idle", "", func(*day) {}}
 
 // browse opens web connections, from small requests to video, of which 2 % fail. A public resolver
 // gets one query for five of them; the operator's own is not behind the router.
@@ -258,4 +265,50 @@ func gameBrowser(d *day) {
 		d.repeat(.85*float64(n)/60, datagrams(udp, 2, 55, 2, 150, .1), func() socket { return ask(d.among(gameServers, n)) })
 		d.repeat(.15*float64(n)/60, datagrams(udp, 2, 55, 0, 0, 1), func() socket { return ask(gameServers.host(10_000 + d.rng.IntN(n/6))) })
 	}
+}
+
+// upload sends 10 MB to 1 GB to one server, at 10 to 100 Mbit/s in 1 to 4 TCP connections, 1 to 10 times a day.
+func upload(d *day) {
+	for range int(d.between(1, 10)) {
+		bytes, n := d.between(10e6, 1e9), int64(d.between(1, 5))
+		part := d.during(8 * bytes / d.between(10e6, 100e6))
+		server, port := d.anybody(), oneOf[uint16](d, 443, 443, 22, 8080)
+		for range n {
+			part.hold(session(int64(bytes)/n, 4000, 3, 0), d.to(server, port))
+		}
+	}
+}
+
+// scanned has no firewall, and resets the 1,000 to 6,600 probes that it gets in a day. 300 scanners probe
+// all subscribers, each on one port. A third of them send from one of a few fixed ports.
+func scanned(d *day) {
+	ports := [...]uint16{22, 23, 445, 1433, 3389, 5900, 5901, 8080, 27017, 37215}
+	fixed := [...]uint16{80, 443, 6000, 61000}
+	d.repeat(d.between(1000, 6600)*daily, refused().reversed(), func() socket {
+		n := d.rng.IntN(300)
+		x := d.from(scanners.host(n), ports[n%len(ports)])
+		if n%3 == 0 {
+			x.peerPort = fixed[n%len(fixed)]
+		}
+		return x
+	})
+}
+
+// latencyTest is a VPN client that measures the delay to 200 to 1,000 servers, 1 to 24 times a day, by ping
+// or by UDP. All of them answer.
+func latencyTest(d *day) {
+	servers, n, pings := d.own(), int(d.between(200, 1000)), d.rng.IntN(2) == 0
+	probe, ends := datagrams(udp, 1, 40, 1, 40, 0), func() socket { return d.to(d.among(servers, n), 8888) }
+	if pings {
+		probe, ends = datagrams(icmp, 1, 84, 1, 84, 0), func() socket { return socket{d.self, d.among(servers, n), echoReply, echoRequest} }
+	}
+	for range int(d.between(1, 24)) {
+		d.during(5).repeat(float64(n)/5, probe, ends)
+	}
+}
+
+// sshScript runs a command on its own server every 6 to 10 seconds, for one or two hours.
+func sshScript(d *day) {
+	server := d.anybody()
+	d.during(d.between(3600, 7200)).every(d.between(6, 10), session(1500, 1800, 9, 1), func() socket { return d.to(server, 22) })
 }

@@ -187,3 +187,17 @@ func keepAlive(d *day, seconds float64) shape {
 		in:    half{open: packets{1, synBytes, syn | ack}, data: echo},
 	}
 }
+
+// P2PBot is a kind of bot that only a group of its kind gives away.
+var P2PBot = Kind{"p2p", "overlay", p2pBot}
+
+// p2pBot exchanges a few small datagrams with 60 of 600 outside bots, 5 times with each. Every bot has a
+// port of its own, and the outside bot begins 40 % of the exchanges.
+func p2pBot(d *day) {
+	own, exchange := uint16(10_000+d.rng.IntN(50_000)), datagrams(udp, 2, 130, 2, 300, .1)
+	for _, n := range d.rng.Perm(600)[:60] {
+		peer := func() socket { return socket{d.self, botPeers.host(n), own, uint16(10_000 + 83*n)} }
+		d.repeat(3/d.seconds(), exchange, peer)
+		d.repeat(2/d.seconds(), exchange.reversed(), peer)
+	}
+}

@@ -17,6 +17,10 @@ const (
 type View struct {
 	Sampling uint32 `json:"sampling"` // one packet of so many, at random; at least 1
 	Outbound bool   `json:"outbound"` // only what subscribers send
+	// FirstFlags gives a record the TCP flags of its first packet, not those of all its packets.
+	FirstFlags bool `json:"first_flags,omitempty"`
+	// Roles lets a record say which end opened the connection, as [Router.Forward] needs it.
+	Roles bool `json:"roles,omitempty"`
 }
 
 // String returns "1:1000" or "1:1000 outbound".
@@ -75,11 +79,17 @@ func (r *Router) connections(n int64, s *shape, nth func(int64) (socket, int64))
 		}
 		x, startMS := nth(i)
 		outMS, inMS := startMS, startMS+answerMS
+		outRole, inRole := uint8(flow.FromCaller), uint8(flow.ToCaller)
 		if s.inbound {
 			outMS, inMS = inMS, outMS
+			outRole, inRole = inRole, outRole
 		}
 		sent := flow.Record{Src: x.self, Dst: x.peer, SrcPort: x.port, DstPort: x.peerPort, Proto: s.proto}
 		received := flow.Record{Src: x.peer, Dst: x.self, SrcPort: x.peerPort, DstPort: x.port, Proto: s.proto}
+		if r.view.Roles {
+			sent.Direction = outRole
+			received.Direction = inRole
+		}
 		if s.proto == icmp {
 			sent.SrcPort, received.SrcPort = 0, 0
 		}
@@ -114,7 +124,7 @@ func (r *Router) export(key *flow.Record, h *half, startMS, endMS int64) {
 			r.add(h.close, toMS, toMS)
 		}
 		if r.next.Packets > 0 {
-			r.next.Sampling, r.next.Direction, r.next.Version = r.view.Sampling, flow.Ingress, 10
+			r.next.Sampling, r.next.Version = r.view.Sampling, 10
 			r.emit(&r.next)
 		}
 	}
@@ -136,10 +146,16 @@ func (r *Router) add(p packets, fromMS, toMS int64) {
 		toMS = fromMS + int64(float64(toMS-fromMS)*math.Pow(r.rng.Float64(), 1/float64(n-1)))
 	}
 	x := &r.next
-	if x.Packets == 0 {
+	if x.Packets == 0 || fromMS < x.StartMS {
 		x.StartMS = fromMS
+		if r.view.FirstFlags {
+			x.TCPFlags = p.flags
+		}
 	}
-	x.StartMS, x.EndMS, x.TCPFlags = min(x.StartMS, fromMS), max(x.EndMS, toMS), x.TCPFlags|p.flags
+	if !r.view.FirstFlags {
+		x.TCPFlags |= p.flags
+	}
+	x.EndMS = max(x.EndMS, toMS)
 	x.Packets += uint64(n) * uint64(r.view.Sampling)
 	x.Bytes += uint64(n*p.size) * uint64(r.view.Sampling)
 }

@@ -24,7 +24,7 @@ func TestSampling(t *testing.T) {
 		t.Helper()
 		p, each := 1/float64(rate), float64(s.out.packets())
 		var packets, syns, records float64
-		for _, r := range exported(View{rate, true}, n, s) {
+		for _, r := range exported(View{Sampling: rate, Outbound: true}, n, s) {
 			records, packets, syns = records+1, packets+float64(r.Packets)*p, syns+float64(r.TCPFlags&syn/syn)
 			if r.Sampling != rate || r.Src != ends.self || r.Packets == uint64(rate) && r.TCPFlags&(syn|ack) == syn|ack {
 				t.Fatalf("1:%d: record %+v", rate, r)
@@ -49,7 +49,7 @@ func TestActiveTimeout(t *testing.T) {
 	s := session(1_000_000, 5000, 4, 150)
 	var flags []uint8
 	var packets int64
-	for _, r := range exported(View{1, true}, 1, s) {
+	for _, r := range exported(View{Sampling: 1, Outbound: true}, 1, s) {
 		flags, packets = append(flags, r.TCPFlags), packets+int64(r.Packets)
 		if r.EndMS-r.StartMS > activeMS {
 			t.Errorf("a record of %d ms", r.EndMS-r.StartMS)

@@ -101,8 +101,16 @@ func datagrams(proto uint8, sent, sentSize, received, receivedSize int64, second
 // halfOf guesses the packets of an unsampled record from its counters and the union of its flags.
 func halfOf(r *flow.Record) (h half) {
 	n, bytes, flags := int64(r.Packets), int64(r.Bytes), r.TCPFlags
-	if r.Proto != tcp || n == 0 {
-		return half{data: packets{n: n, size: bytes / max(n, 1)}}
+	if n == 0 {
+		return half{}
+	}
+	if r.Proto != tcp {
+		const stream = 1000 // packets
+		var larger int64
+		if n >= stream { // one size would make a transfer look crafted; two keep its sum
+			larger = bytes % n
+		}
+		return half{data: packets{n: n - larger, size: bytes / n}, acks: packets{n: larger, size: bytes/n + 1}}
 	}
 	answer := uint8(0)
 	if r.Direction == flow.ToCaller {

@@ -145,6 +145,8 @@ const (
 	resolvers
 	listedServers
 	gameServers
+	scanners
+	botPeers
 )
 
 // host returns the nth host of a pool, a public IPv4 address outside [Network].

@@ -1,0 +1,123 @@
+package lists
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/report"
+)
+
+// ExportCell is what became of the customers of one network under one export.
+type ExportCell struct {
+	Network string `json:"network"`
+	Export  string `json:"export"`
+	// Accused are the benign customers that are on the infected list, and not with a perfect export.
+	Accused []Host `json:"accused"`
+	// Bots counts the infected customers by label.
+	Bots       map[string]Count `json:"bots"`
+	Weaknesses []string         `json:"weaknesses"` // the kinds that the collector reports
+}
+
+// ExportTable has a row of cells for each export, with a cell for each network.
+type ExportTable [][]ExportCell
+
+// MeasureExports judges each network under each export. It calls done with the number of finished cells.
+func MeasureExports(ctx context.Context, networks []*Perfect, exports []degrade.Export, seed uint64, done func(int)) (ExportTable, error) {
+	table := make(ExportTable, len(exports))
+	for i, n := range networks {
+		for j, e := range exports {
+			cell, err := n.Measure(e, seed)
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				return nil, fmt.Errorf("%s, %s: %w", n.name, e, err)
+			}
+			table[j] = append(table[j], cell)
+			done(i*len(exports) + j + 1)
+		}
+	}
+	return table, nil
+}
+
+// Measure judges the network under an export. The seed chooses the sampled packets.
+func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
+	cell := ExportCell{Network: n.name, Export: e.String(), Accused: []Host{}, Bots: map[string]Count{}}
+	listed, weaknesses, err := n.judge(e, seed)
+	if err != nil {
+		return cell, err
+	}
+	cell.Weaknesses = weaknesses
+	for address, label := range n.bots {
+		count := cell.Bots[label]
+		count.add(listed[address].List)
+		cell.Bots[label] = count
+	}
+	for _, address := range slices.SortedFunc(maps.Keys(listed), netip.Addr.Compare) {
+		h := listed[address]
+		if _, isBot := n.bots[address]; !isBot && h.List == score.Infected && !n.listedAnyway[address] {
+			h.Name = address.String()
+			h.Label = n.benign[address]
+			cell.Accused = append(cell.Accused, h)
+		}
+	}
+	return cell, nil
+}
+
+// judge returns the listed customers under an export, and the kinds of its weaknesses.
+func (n *Perfect) judge(e degrade.Export, seed uint64) (listed map[netip.Addr]Host, weaknesses []string, err error) {
+	cfg := replay.Config{Customers: n.customers, Feeds: c2Lists(n.c2), Late: degrade.Late}
+	r, err := replay.RunExports(cfg, e.Of(n.records, n.isCustomer, seed))
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, all := range r.Weaknesses {
+		for _, w := range all {
+			weaknesses = append(weaknesses, w.Kind)
+		}
+	}
+	slices.Sort(weaknesses)
+	listed, _, err = judgeWindow(r)
+	return listed, slices.Compact(weaknesses), err
+}
+
+// WriteTable writes the accused customers, if there are any, and a row for each export.
+func (t ExportTable) WriteTable(w io.Writer) error {
+	if len(t) == 0 {
+		return nil
+	}
+	hosts, rows := [][]string{hostColumns}, [][]string{{"export", "benign customers added"}}
+	for _, cell := range t[0] {
+		for _, label := range slices.Sorted(maps.Keys(cell.Bots)) {
+			rows[0] = append(rows[0], fmt.Sprintf("%s: %s of %d", cell.Network, label, cell.Bots[label].Hosts))
+		}
+	}
+	rows[0] = append(rows[0], "weaknesses reported")
+	for _, cells := range t {
+		var found []string
+		accused := 0
+		for _, cell := range cells {
+			accused += len(cell.Accused)
+			hosts = append(hosts, hostRows(cell.Network+": "+cell.Export, cell.Accused)...)
+			for _, label := range slices.Sorted(maps.Keys(cell.Bots)) {
+				found = append(found, cell.Bots[label].found())
+			}
+		}
+		rows = append(rows, slices.Concat([]string{cells[0].Export, fmt.Sprint(accused)}, found, []string{strings.Join(cells[0].Weaknesses, ", ")}))
+	}
+	if len(hosts) == 1 {
+		return report.Markdown(w, rows)
+	}
+	return report.Markdown(w, hosts, rows)
+}
+
+// found returns the hosts on the infected list, and in brackets those on the watch list.
+func (c Count) found() string {
+	return strings.TrimSuffix(fmt.Sprintf("%d (%d)", c.Infected, c.Watch), " (0)")
+}
