@@ -2389,7 +2389,7 @@ components:
     Exporter:
       description: A flow exporter.
       type: object
-      required: [name, configured, versions, rate, packets, records, nat_events, untimed, options, dropped, held, lost, arrived, reordered, duplicates, resets, sequence_forks, templates, template_changes, template_contests, sampling, clock_skew, last_seen_seconds, reverse_share]
+      required: [name, configured, versions, rate, packets, records, nat_events, untimed, options, dropped, held, lost, arrived, reordered, duplicates, resets, sequence_forks, templates, template_changes, template_contests, sampling, clock_skew, last_seen_seconds, reverse_share, spoofed]
       properties:
         name:
           description: The configured name, or else the IP address.
@@ -2497,9 +2497,54 @@ components:
           type: number
           nullable: true
         one_direction:
-          description: The only direction that is exported. Set if `reverse_share` is below 0.2. `outbound` is traffic from customers.
+          description: The only direction that is exported. Set if `reverse_share` is below 0.2, or by the exporter's setting `directions`. `outbound` is traffic from customers.
           type: string
           enum: [outbound, inbound, unknown]
+        tcp_flags:
+          description: The packets of a flow that its TCP flags cover, as set or learnt. Absent while unknown.
+          type: string
+          enum: [all, first, none]
+        icmp_types:
+          description: Whether ICMP records have the message type, as set or learnt. Absent while unknown.
+          type: string
+          enum: [all, none]
+        spoofed:
+          description: The number of flow records that were dropped because they entered on an uplink with a customer's source address.
+          type: integer
+          format: int64
+        proposed_uplinks:
+          description: The interfaces that seem to lead to the Internet, by SNMP index. Absent if the exporter has the setting `uplinks`.
+          type: array
+          items:
+            type: integer
+            format: int64
+        weaknesses:
+          description: What the exporter's records cannot prove. `advice` and `notes` repeat the texts.
+          type: array
+          items:
+            $ref: "#/components/schemas/Weakness"
+
+    Weakness:
+      description: Something that an exporter's records cannot prove.
+      type: object
+      required: [kind, says, cost, fix, accepted]
+      properties:
+        kind:
+          description: The kind of weakness.
+          type: string
+          enum: [no_tcp_flags, first_packet_tcp_flags, no_icmp_types, unstated_sampling, one_direction, spoofed_sources]
+        says:
+          description: What is wrong.
+          type: string
+        cost:
+          description: Which bots are missed, or who may be accused.
+          type: string
+        fix:
+          description: The setting that mends it.
+          type: string
+        accepted:
+          description: Whether the exporter's settings state the weakness, so that it raises no alert.
+          type: boolean
 
     RefusedExporter:
       description: A source whose packets the collector refuses.

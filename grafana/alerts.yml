@@ -80,6 +80,26 @@ groups:
             changed: `flowhound exporters` lists all senders. Exporters that are not in
             collector.exporters share the name "unnamed".
 
+      - alert: FlowHoundPoorExport
+        expr: flowhound_collector_exporter_weakness == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The flow records of {{ $labels.exporter }} have the weakness {{ $labels.kind }}.
+          runbook: >-
+            {{ if eq $labels.kind "no_tcp_flags" }}TCP scans and SYN floods are found only in unsampled
+            flows of both directions. Export tcpControlBits (element 6).
+            {{- else if eq $labels.kind "first_packet_tcp_flags" }}Floods whose packets differ in size are
+            missed. Export the TCP flags of all packets, or set tcp_flags to first.
+            {{- else if eq $labels.kind "no_icmp_types" }}Ping sweeps and ping floods are missed. Export the
+            ICMP type (elements 32 and 139).
+            {{- else if eq $labels.kind "unstated_sampling" }}Most floods are missed. Export the sampler
+            table, or set sampling.default.
+            {{- else if eq $labels.kind "one_direction" }}Without inbound flows, UDP scans and some floods are
+            missed; without outbound flows, all bots are. Export both directions, or set directions.
+            {{- else }}Spoofed packets from the Internet can put an innocent customer on the infected list.
+            Set uplinks.{{ end }} The settings are in collector.exporters. `flowhound exporters` has the details.
+
       - alert: FlowHoundNoticesHeld
         expr: >-
           sum by (job, instance, exporter, reason) (rate(flowhound_collector_exporter_untrusted_times_total[5m]))

@@ -51,6 +51,29 @@ tests:
         eval_time: 65m
         exp_samples: []
 
+  - name: a weakness of an exporter, until it is mended; one of some minutes raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_exporter_weakness{job="flowhound", instance="a", exporter="edge", kind="no_icmp_types"}', values: '1x30 0x29'}
+      - {series: 'flowhound_collector_exporter_weakness{job="flowhound", instance="a", exporter="edge", kind="one_direction"}', values: '1x10 0x49'}
+    promql_expr_test:
+      - expr: group by (alertname, exporter, kind) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="FlowHoundPoorExport", exporter="edge", kind="no_icmp_types"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 40m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: FlowHoundPoorExport
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: flowhound, instance: a, exporter: edge, kind: no_icmp_types, severity: warning}
+            exp_annotations:
+              summary: The flow records of edge have the weakness no_icmp_types.
+              runbook: >-
+                Ping sweeps and ping floods are missed. Export the ICMP type (elements 32 and 139).
+                The settings are in collector.exporters. `flowhound exporters` has the details.
+
   - name: flow times that are not trusted, until the clock is mended; a few, or for a minute, raise nothing
     interval: 1m
     input_series:

@@ -139,8 +139,9 @@ func NewExportersCommand() *cobra.Command {
   SEEN       seconds since the last packet
   PROBLEM    what needs attention, such as unusable packets or a silent exporter
 
-Notes below the table name the routers that export only one direction. They also show
-what is detectable at each sampling rate, and which window length suits it.
+A weak export, such as one without TCP flags, is a problem too: the text says what it costs,
+and which setting mends it. Notes below the table propose uplinks, and show what is
+detectable at each sampling rate and which window length suits it.
 The last lines show how well collector.customers matches the traffic. "Probes dropped"
 counts inbound scans, and the part of a customer's own scan that is counted but not stored.`,
 		Args: cobra.NoArgs,
