@@ -55,19 +55,18 @@ type Deps struct {
 //	               │ queue of flushes, bounded
 //	            publisher                               waits for the log
 type Collector struct {
-	cfg       Config
-	deps      Deps
-	exporters *exporters.Registry
-	firstCome *filter.FirstCome // nil in the other modes of dedup
-	customers *nat.Table
-	flusher   *flusher
-	publisher *publish.Publisher
-	known     *seeds.Known
-	// seedsProblem says why the lists of known bots could not be read last.
-	seedsProblem atomic.Pointer[string]
-	metrics      *metrics
-	failed       chan error
-	noCustomer   recentShare
+	cfg        Config
+	deps       Deps
+	exporters  *exporters.Registry
+	firstCome  *filter.FirstCome // nil in the other modes of dedup
+	customers  *nat.Table
+	flusher    *flusher
+	publisher  *publish.Publisher
+	known      *seeds.Known
+	feeds      atomic.Pointer[seeds.Loaded] // as they were read last
+	metrics    *metrics
+	failed     chan error
+	noCustomer recentShare
 
 	// Set by Start.
 	permuter  *pseudonym.Permuter // each user has a clone
@@ -158,21 +157,17 @@ func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("collector: %w", err)
 	}
-	bots, err := c.readSeeds(cfg)
-	if err != nil {
-		return err
-	}
 	if c.sessions != nil {
 		if err := c.sessions.Reload(cfg.Sessions.TLS); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, seedsTime)
-	defer cancel()
-	if err := c.known.Use(ctx, bots, c.permuter.Clone(), c.formerPermuters()...); err != nil {
+	if err := c.useFeeds(ctx, cfg); err != nil {
 		return err
 	}
-	if err := cfg.Harmless.Publish(ctx, c.deps.Log, c.cfg.Name, c.permuter.Clone(), c.formerPermuters()...); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, seedsTime)
+	defer cancel()
+	if err := c.known.UseRules(ctx, cfg.Harmless, c.permuter.Clone(), c.formerPermuters()...); err != nil {
 		return err
 	}
 	c.exporters.Use(list)

@@ -109,13 +109,13 @@ func TestReloadSwapsExportersAndSeeds(t *testing.T) {
 		send()
 		write("10.0.0.67\nno address\n")
 		err := r.Reload(t.Context(), cfg)
-		if err == nil || !strings.Contains(err.Error(), path+":2:") {
-			t.Errorf("reload of bad seeds: %v, want %s:2:", err, path)
+		if err != nil || !strings.Contains(r.Notice(), path+":2:") {
+			t.Errorf("reload of bad seeds: %v and the notice %q, want one with %s:2:", err, r.Notice(), path)
 		}
 		for _, answer := range []string{`{"error": "rate limit exceeded"}`, "", "\n", "<html>\n<p>Your address 192.0.2.1 is blocked\n</html>\n"} {
 			write(answer) // what a feed gives instead of its list
-			if err := r.Reload(t.Context(), cfg); err == nil {
-				t.Errorf("reload of %q: no error", answer)
+			if err := r.Reload(t.Context(), cfg); err != nil || r.Notice() == "" {
+				t.Errorf("reload of %q: got %v and the notice %q, want only a notice", answer, err, r.Notice())
 			}
 		}
 		if r.metric("seeds_stale") != 1 || !strings.Contains(r.Notice(), path) || !strings.Contains(r.logs.String(), "cannot read a threat feed") {
@@ -134,8 +134,13 @@ func TestReloadSwapsExportersAndSeeds(t *testing.T) {
 		}
 		r.stop()
 		got := r.log.read(t).seeds
-		if len(got) != 2 || len(got[0].Hosts) != 2 || len(got[1].Hosts) != 1 {
-			t.Fatalf("seeds in the log: %+v, want 2 hosts, then 1", got)
+		if len(got) < 3 || len(got[0].Hosts) != 2 || got[2].Feeds[0].Problem == "" {
+			t.Fatalf("seeds in the log: %+v, want 2 hosts, then 1, then a problem", got)
+		}
+		for _, told := range got[1:] {
+			if len(told.Hosts) != 1 {
+				t.Fatalf("seeds in the log: %+v, want the feed to keep its host", told)
+			}
 		}
 		if want := (wire.Seed{Host: r.host("10.0.0.67"), Generation: 1, Feed: "honeypot"}); got[1].Hosts[0] != want || got[1].Source != "pop-1" {
 			t.Errorf("seed %+v of %q, want %+v of pop-1", got[1].Hosts[0], got[1].Source, want)
@@ -205,8 +210,8 @@ func TestListedNetworks(t *testing.T) {
 		}
 		got := first.log.read(t).seeds
 		want := wire.Seed{Host: first.host("10.0.0.1"), Generation: 1, Feed: "drop"}
-		if len(got) != 2 || len(got[0].Hosts) != 0 || len(got[1].Hosts) != 1 || got[1].Hosts[0] != want {
-			t.Errorf("seeds in the log: %+v, want none, then %+v", got, want)
+		if len(got) != 3 || len(got[0].Hosts) != 0 || !slices.Equal(got[1].Hosts, []wire.Seed{want}) || !slices.Equal(got[2].Hosts, got[1].Hosts) {
+			t.Errorf("seeds in the log: %+v, want none, then twice %+v", got, want)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package collector
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -15,9 +16,17 @@ import (
 func (c *Collector) Notice() string {
 	unread := c.seedsUnread()
 	if unread != "" {
-		unread = "a threat feed cannot be read, so all feeds keep their previous entries: " + unread
+		unread = "a threat feed cannot be read, so it keeps its previous entries: " + unread
 	}
-	return cmp.Or(unread, c.stepNotice(), c.softwireNotice())
+	return cmp.Or(unread, c.stepNotice(), c.softwireNotice(), c.exemptNotice())
+}
+
+// exemptNotice says that not all exempt hosts are exempt, "" if they are.
+func (c *Collector) exemptNotice() string {
+	if c.known.TooManyExempt() {
+		return "collector.harmless.exempt covers too many active hosts: only those seen last are exempt"
+	}
+	return ""
 }
 
 // softwireNotice says that recent records do not tell the customers of DS-Lite apart, "" if
@@ -31,25 +40,47 @@ func (c *Collector) softwireNotice() string {
 	return ""
 }
 
-// readSeeds reads the lists of known bots. If one of them cannot be read, no list counts:
-// the bots from before stay, and log, metric and status say so until all can be read.
-func (c *Collector) readSeeds(cfg Config) (seeds.Lists, error) {
-	lists, err := cfg.Seeds.With(cfg.Feeds).Read(c.deps.Now(), func(skipped error) {
-		c.deps.Logger.Warn("lines of a threat feed skipped", "err", skipped)
-	})
-	problem := ""
-	if err != nil {
-		problem = err.Error()
-		c.deps.Logger.Error("cannot read a threat feed: all feeds keep their previous entries until a reload", "err", err)
+// LoadFeeds reads the feeds of the configuration. A feed whose file cannot be read keeps its entries
+// in previous, which may be empty. warn is told of skipped lines and of suspect entries.
+func (c Config) LoadFeeds(now time.Time, previous seeds.Loaded, warn func(error)) seeds.Loaded {
+	loader := seeds.Loader{Now: now, Previous: previous, Warn: warn}
+	for _, p := range c.Customers {
+		loader.Customers = append(loader.Customers, p.Prefix)
 	}
-	c.seedsProblem.Store(&problem)
-	return lists, err
+	return loader.Load(c.Seeds.With(c.Feeds))
 }
 
-// seedsUnread says why the known bots are those from before, "" if they are not.
+// useFeeds reads the feeds and puts them into force. Feeds come from elsewhere, so a file that cannot
+// be read is no error: its feed keeps the entries from before, and log, metric and status say so.
+func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
+	previous, err := c.previousFeeds(ctx)
+	if err != nil {
+		return err
+	}
+	loaded := cfg.LoadFeeds(c.deps.Now(), previous, func(warning error) {
+		c.deps.Logger.Warn("lines of a threat feed skipped", "err", warning)
+	})
+	if loaded.Err != nil {
+		c.deps.Logger.Error("cannot read a threat feed: it keeps its previous entries until a reload", "err", loaded.Err)
+	}
+	c.feeds.Store(&loaded)
+	ctx, cancel := context.WithTimeout(ctx, seedsTime)
+	defer cancel()
+	return c.known.Use(ctx, loaded, c.permuter.Clone(), c.formerPermuters()...)
+}
+
+// previousFeeds returns the feeds in force, or at the start those in the log.
+func (c *Collector) previousFeeds(ctx context.Context) (seeds.Loaded, error) {
+	if loaded := c.feeds.Load(); loaded != nil {
+		return *loaded, nil
+	}
+	return c.known.Recall(ctx, c.permuter.Clone(), c.formerPermuters()...)
+}
+
+// seedsUnread says which feeds have their entries from before and why, "" if none has.
 func (c *Collector) seedsUnread() string {
-	if problem := c.seedsProblem.Load(); problem != nil {
-		return *problem
+	if loaded := c.feeds.Load(); loaded != nil && loaded.Err != nil {
+		return strings.ReplaceAll(loaded.Err.Error(), "\n", "; ")
 	}
 	return ""
 }

@@ -173,7 +173,7 @@ func (m *metrics) contacts() {
 			}
 			return fill
 		})
-	m.add(gauge, "seeds_stale", "Set to 1 if a threat feed cannot be read, so that all feeds keep their previous entries, otherwise 0.",
+	m.add(gauge, "seeds_stale", "Set to 1 if a threat feed cannot be read, so that it keeps its previous entries, otherwise 0.",
 		func(*reading) float64 {
 			if m.c.seedsUnread() != "" {
 				return 1

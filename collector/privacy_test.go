@@ -105,11 +105,10 @@ func TestNoAddressLeaves(t *testing.T) {
 		if err := os.WriteFile(seeds, []byte(canaryHosts[0]+"/33\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		err := r.Reload(t.Context(), r.cfg)
-		if err == nil {
-			t.Fatal("a prefix of 33 bits as a seed: no error")
+		if err := r.Reload(t.Context(), r.cfg); err != nil || r.Notice() == "" {
+			t.Errorf("a prefix of 33 bits as a seed: got %v and the notice %q, want only a notice", err, r.Notice())
 		}
-		all["error"] = []byte(err.Error())
+		all["notice"] = []byte(r.Notice())
 		r.stop()
 		for _, m := range r.log.Entries() {
 			all[m.Key] = append(all[m.Key], m.Payload...)

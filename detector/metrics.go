@@ -121,6 +121,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 		collectAlarms(out, known)
 	}
 	m.collectScores(out, e.Epoch, m.d.Scores())
+	collectFeeds(out, m.d.Feeds().Feeds)
 	for _, s := range m.scored.choose(e.Epoch, e.Suspects) {
 		out.gauge(descTopScore, s.Score, s.Pseudonym)
 	}

@@ -33,6 +33,7 @@ type status struct {
 	Collectors       []api.Collector
 	WrongClocks      []string // names of collectors
 	Seeds            []api.Seed
+	Feeds            map[string][]wire.Feed // by collector
 	Verdicts         []ingest.Verdict
 	Rules            map[string]wire.Rules
 	Renamed          map[wire.Name]wire.Name
@@ -53,6 +54,7 @@ func (d *Detector) refresh() {
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		WindowVisits: time.Duration(d.state.HeldWithVisits()) * d.cfg.Slice,
 		Verdicts:     m.Verdicts,
+		Feeds:        m.Feeds,
 		Rules:        m.Rules,
 		Renamed:      m.Renamed.Now,
 		Said:         m.Said,
@@ -77,7 +79,7 @@ func (d *Detector) refresh() {
 		for _, seed := range m.Seeds[source] {
 			s.Seeds = append(s.Seeds, api.Seed{
 				Pseudonym: seed.Host.Pseudonym.Text(seed.Generation), Source: source, Host: seed.Host,
-				Feed: seed.Feed, Role: seed.Role, Port: seed.Port, Family: seed.Family,
+				Feed: seed.Feed, Role: seed.Role, Port: seed.Port, Family: seed.Family, Doubt: seed.At(time.Now()).Doubt,
 			})
 		}
 	}

@@ -278,6 +278,22 @@ paths:
         "500": {$ref: "#/components/responses/LogFailed"}
         "503": {$ref: "#/components/responses/NoEpoch"}
 
+  /api/v1/feeds:
+    get:
+      operationId: listFeeds
+      tags: [Listed hosts]
+      summary: Show the state of each threat feed
+      x-role: read
+      responses:
+        "200":
+          description: The feeds of all collectors.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Feeds"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "503": {$ref: "#/components/responses/NoDetector"}
+
   /api/v1/seeds:
     get:
       operationId: listSeeds
@@ -846,6 +862,7 @@ components:
         - `brute-force`: password guessing
         - `flood`: DDoS traffic to one address
         - `c2`: connection to a listed C2 server
+        - `popular-server`: connection to a listed C2 server that looks legitimate (a hint, with a case to review)
         - `listed`: a threat feed lists the host itself
         - `overlay`: P2P group
         - `seeded`: group around listed hosts
@@ -858,7 +875,7 @@ components:
         - `family`: traffic that resembles a confirmed malware family
         - `rank`: high PageRank from known bots (hosts that are listed, confirmed or have a finding)
       type: string
-      enum: [scan, spam, brute-force, flood, c2, listed, overlay, seeded, shared-peers, star, fan, league, dead-server, odd-port, family, rank]
+      enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, dead-server, odd-port, family, rank]
 
     CustomerState:
       description: |
@@ -1029,7 +1046,14 @@ components:
           description: True if the case has the verdict `botnet`.
           type: boolean
         family:
-          description: The malware family.
+          description: The malware family, from the verdict or else from a threat feed.
+          type: string
+        feeds:
+          description: The threat feeds that the finding rests on.
+          type: array
+          items: {type: string}
+        server:
+          description: The pseudonym of the listed server that the host connected to.
           type: string
         flow:
           description: The latest evidence flow.
@@ -1111,6 +1135,9 @@ components:
         customers_known:
           description: False if no host in the window is in `collector.customers`. The list can then include outside hosts.
           type: boolean
+        feed_warning:
+          description: Says that no living C2 feed is loaded. Omitted if one is.
+          type: string
         hosts:
           description: The hosts on this page.
           type: array
@@ -1501,9 +1528,9 @@ components:
         kind:
           description: The kind of group, as explained in `FindingKind`. Empty only in the cluster with `id` 0.
           type: string
-          enum: [scan, spam, brute-force, flood, c2, listed, overlay, seeded, shared-peers, star, fan, league, ""]
+          enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, ""]
         key:
-          description: What the members have in common, such as "TCP 23". Only the kinds `scan`, `spam`, `brute-force`, `flood`, `c2` and `listed` have a key.
+          description: What the members have in common, such as "TCP 23". Only the kinds `scan`, `spam`, `brute-force`, `flood`, `c2`, `popular-server` and `listed` have a key.
           type: string
         hosts:
           description: The number of members.
@@ -1578,7 +1605,7 @@ components:
         id:
           description: The stable name of the indicator.
           type: string
-          enum: [known-bots, clients-scan, clients-spam, client-scans, unanswered, little-data, unusual-port, closed-group, same-servers, rare-server, same-interval, most-share-files, some-share-files, client-shares-files, file-sharing-ports, bulk-transfers, known-program, server-pool, common-use, ordinary-use, brute-force-target, may-be-chance, scan, spam, brute-force, flood, c2, listed]
+          enum: [known-bots, clients-scan, clients-spam, client-scans, unanswered, little-data, unusual-port, closed-group, same-servers, rare-server, same-interval, most-share-files, some-share-files, client-shares-files, file-sharing-ports, bulk-transfers, known-program, server-pool, common-use, ordinary-use, brute-force-target, may-be-chance, scan, spam, brute-force, flood, c2, popular-server, listed]
         for:
           description: True if the indicator suggests a botnet.
           type: boolean
@@ -1953,6 +1980,77 @@ components:
               description: True if the host is a listed host.
               type: boolean
 
+    Feeds:
+      description: The state of the threat feeds.
+      type: object
+      required: [feeds]
+      properties:
+        feeds:
+          description: The feeds, ordered by name and collector.
+          type: array
+          items: {$ref: "#/components/schemas/Feed"}
+        warning:
+          description: Says that no living C2 feed is loaded. Omitted if one is.
+          type: string
+
+    Feed:
+      description: A threat feed of one collector, as of the collector's last start or reload.
+      type: object
+      required: [name, collector, state, entries, customers]
+      properties:
+        name:
+          description: The name of the feed.
+          type: string
+        collector:
+          description: The name of the collector that reads the feed.
+          type: string
+        role:
+          description: The configured role. Omitted for a feed in `collector.seeds`.
+          type: string
+          enum: [c2, infected, shared]
+        downloaded:
+          description: True if the feed has a `url`.
+          type: boolean
+        state:
+          description: A `stale` feed has had no new entry for 7 days. An `unreadable` feed keeps its previous entries.
+          type: string
+          enum: [ok, empty, stale, unreadable]
+        entries:
+          description: The entries that are in full use.
+          allOf: [{$ref: "#/components/schemas/RoleCounts"}]
+        set_aside:
+          description: The number of entries that are skipped or give only hints, for each reason.
+          type: object
+          additionalProperties: {type: integer}
+        newest_entry:
+          description: When the feed last added or saw an entry. For a feed without dates, when its file changed. Omitted for an empty feed.
+          type: string
+          format: date-time
+        problem:
+          description: Why the file cannot be read.
+          type: string
+        customers:
+          description: The number of hosts on the infected list with a finding that rests on a feed of this name.
+          type: integer
+
+    RoleCounts:
+      description: Numbers of feed entries by role.
+      type: object
+      required: [c2, infected, shared, none]
+      properties:
+        c2:
+          description: C2 servers.
+          type: integer
+        infected:
+          description: Infected hosts.
+          type: integer
+        shared:
+          description: Shared servers and networks.
+          type: integer
+        none:
+          description: Entries without a role.
+          type: integer
+
     Seeds:
       description: The listed hosts from all sources.
       type: object
@@ -1988,6 +2086,9 @@ components:
           maximum: 65535
         family:
           description: The malware family from the feed.
+          type: string
+        doubt:
+          description: Why the entry gives only hints, such as `offline` or `shared-server`. Omitted if it can put a host on the infected list.
           type: string
         in_graph:
           description: True if the host is in the graph of the latest epoch.

@@ -284,6 +284,17 @@ groups:
             holds the contact log, run `flowhound invite` with this node's name. Replace
             identity.pem in this node's state directory with the new file. No restart is needed.
 
+      - alert: FlowHoundFeedStale
+        expr: max by (collector, feed, state) (flowhound_detector_feed_state{state=~"stale|unreadable"})
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The threat feed {{ $labels.feed }} of collector {{ $labels.collector }} is {{ $labels.state }}."
+          runbook: >-
+            FlowHound misses the bots of new C2 servers. Run `flowhound feeds` for the state of each
+            feed, and `journalctl -u flowhound-feeds` for failed downloads. A stale feed has had no
+            new entry for 7 days. If its downloads succeed, replace it with a feed that is maintained.
+
       - alert: FlowHoundAlarmBudgetExceeded
         expr: flowhound_detector_suspects_left_out > 0
         for: 15m

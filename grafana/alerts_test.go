@@ -56,6 +56,28 @@ func TestRecordsWithoutCustomer(t *testing.T) {
 	s.check()
 }
 
+// A C2 feed whose newest entry is old raises an alert, and a living one does not.
+func TestFeedStale(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs an appliance, about 5 s")
+	}
+	peer.Need(t, "promtool")
+	dir := t.TempDir()
+	for name, text := range map[string]string{"frozen": "ip,first_seen\n192.0.2.1,2022-01-01\n", "living": "192.0.2.2\n"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const config = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], feeds: {frozen: {path: %[1]s/frozen, role: c2}, living: {path: %[1]s/living, role: c2}}}\n"
+	a := startAppliance(t, "run", fmt.Sprintf(config, dir))
+	s := newScrapes(t, map[string]*appliance{"box": a})
+	a.await(t, "flowhound_detector_feed_state", 0)
+	s.take(1)
+	s.goOn(130)
+	s.want(`group by (feed) (ALERTS{alertname="FlowHoundFeedStale", alertstate="firing"})`, 1, `feed="frozen"`)
+	s.check()
+}
+
 // network is three appliances on one log: good is a whole one, pop collects for
 // it, and bad has whatever can go wrong within seconds.
 type network struct {

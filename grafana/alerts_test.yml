@@ -255,3 +255,14 @@ tests:
       - expr: ALERTS
         eval_time: 85m
         exp_samples: []
+
+  - name: a feed that goes stale, one that is unreadable for an hour, and one in order
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_detector_feed_state{job="flowhound", instance="a", collector="pop", feed="old", state="stale"}', values: '1x130'}
+      - {series: 'flowhound_detector_feed_state{job="flowhound", instance="a", collector="pop", feed="mended", state="unreadable"}', values: '1x60'}
+      - {series: 'flowhound_detector_feed_state{job="flowhound", instance="a", collector="pop", feed="living", state="ok"}', values: '1x130'}
+    promql_expr_test:
+      - expr: group by (alertname, feed) (ALERTS{alertstate="firing"})
+        eval_time: 125m
+        exp_samples: [{labels: '{alertname="FlowHoundFeedStale", feed="old"}', value: 1}]

@@ -26,8 +26,11 @@ collector:
   # feed flags only the listed host itself. flowhound-feeds.timer updates the feeds that have a url.
   # feeds:
   #   honeypot: {path: /etc/flowhound/honeypot.txt, role: infected}
-  #   feodo: {path: /var/cache/flowhound/feodo.csv, role: c2, url: "https://feodotracker.abuse.ch/downloads/ipblocklist.csv"}
-  #   botcc: {path: /var/cache/flowhound/botcc.rules, role: c2, url: "https://rules.emergingthreats.net/blockrules/emerging-botcc.rules"}
+  #   threatfox:
+  #     path: /var/cache/flowhound/threatfox.csv.zip
+  #     role: c2
+  #     url: "https://threatfox-api.abuse.ch/v2/files/exports/{key}/full.csv.zip"
+  #     key_file: /run/credentials/flowhound-feeds.service/abuse-ch
 
 detector:
   # The maximum number of suspects (members of cases) at a time.

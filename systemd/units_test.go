@@ -202,7 +202,7 @@ func TestExampleConfiguration(t *testing.T) {
 	}
 	out, err := exec.Command(bin, "check", file).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "edge-fra1") || !strings.Contains(string(out), "100.64.0.0/10") || !strings.Contains(string(out), "/etc/flowhound/honeypot.txt") ||
-		!strings.Contains(string(out), "emerging-botcc.rules") || !strings.Contains(string(out), "customers.jsonl") {
+		!strings.Contains(string(out), "full.csv.zip") || !strings.Contains(string(out), "customers.jsonl") {
 		t.Errorf("flowhound check of the examples: %v\n%s", err, out)
 	}
 }

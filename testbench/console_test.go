@@ -43,6 +43,7 @@ func TestConsole(t *testing.T) {
 	v.behaviour("c2", "C2 connection", "listed by")
 	v.open("infected?kind=spam", "2 found") // the addresses of the pages before
 	v.open("?search=case+"+v.botnet, "1 of ")
+	v.look("feeds", "demo-feed")
 	v.look("health", "FlowHound is processing new data")
 	if *shots != "" {
 		v.shoot()

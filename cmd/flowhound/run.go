@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -123,7 +124,7 @@ line and column. Without FILE, it prints the defaults, which you can use as a te
 		Args:    cobra.MaximumNArgs(1),
 	}
 	output := cli.AddOutputFlag(cmd)
-	reload := cmd.Flags().Bool("reload", false, "test whether a reload would succeed: also read the feeds and certificates, and print only problems")
+	reload := cmd.Flags().Bool("reload", false, "also read the feeds and certificates, as a reload does, and print only problems and the state of each feed")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := ""
 		if len(args) == 1 {
@@ -137,7 +138,7 @@ line and column. Without FILE, it prints the defaults, which you can use as a te
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
 		}
 		if *reload {
-			return cfg.CheckFiles(func(skipped error) { fmt.Fprintln(cmd.ErrOrStderr(), "warning:", skipped) })
+			return errors.Join(cfg.CheckFiles(), admin.CheckFeeds(cmd, cfg.Collector, *output))
 		}
 		return printConfig(cmd.OutOrStdout(), cfg, *output)
 	}

@@ -84,6 +84,7 @@ list, the hosts on the watch list and the false alerts, at each sampling rate of
 	var captures field.Config
 	cmd.Flags().StringVar(&captures.Captures, "real", "", "analyse the real traffic in a `directory`")
 	var hosts lists.RealConfig
+	cmd.Flags().StringVar(&hosts.C2, "c2", "", "with real hosts: load this `file` as a C2 feed")
 	views := cmd.Flags().StringSlice("view", lists.RealViews, "with truth.tsv: "+viewUsage)
 	cmd.Flags().Uint64Var(&hosts.Seed, "sampling-seed", 1, "with truth.tsv: random seed `number` for packet sampling")
 	cmd.Flags().BoolVar(&hosts.Hosts, "list", false, "with truth.tsv: list the infected hosts and the benign ones on either list, with their findings")

@@ -1,10 +1,14 @@
 package seeds
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/gaissmai/bart"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -29,21 +33,53 @@ func CheckKind(kind string) error {
 	return nil
 }
 
-// Validate reports an unknown kind, and too many hosts. Hosts are told apart by so many bits of an
-// IPv6 address.
-func (e Exempt) Validate(ipv6Prefix int) error {
-	hosts := 0
+// Validate reports an unknown kind.
+func (e Exempt) Validate() error {
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
 		if err := CheckKind(kind); err != nil {
 			return err
 		}
-		for _, p := range e[kind] {
-			if hosts += 1 << min(hostBits(p.Prefix, ipv6Prefix), 30); hosts > maxExempt {
-				return fmt.Errorf("%s: more than %d hosts for all kinds together after adding %v", kind, maxExempt, p.Prefix)
-			}
-		}
 	}
 	return nil
+}
+
+func (e Exempt) add(kind string, p netip.Prefix) { e[kind] = append(e[kind], config.Prefix{Prefix: p}) }
+
+// split returns the prefixes whose hosts are all named in the log, the others with their kinds, and
+// how many hosts of those the log has room for. If not all prefixes fit, the smallest ones get up to
+// half of the room. Hosts are told apart by so many bits of an IPv6 address.
+func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]string], room int) {
+	type exemption struct {
+		kind   string
+		prefix netip.Prefix
+		hosts  int
+	}
+	var all []exemption
+	needed := 0
+	for _, kind := range slices.Sorted(maps.Keys(e)) {
+		for _, p := range e[kind] {
+			hosts := 1 << min(hostBits(p.Prefix, ipv6Prefix), 30)
+			all = append(all, exemption{kind, p.Prefix, hosts})
+			needed += hosts
+		}
+	}
+	reserved := 0
+	if needed > maxExempt {
+		reserved = maxExempt / 2
+	}
+	slices.SortStableFunc(all, func(a, b exemption) int { return cmp.Compare(a.hosts, b.hosts) })
+	whole, watched, room = Exempt{}, new(bart.Table[[]string]), maxExempt
+	for _, x := range all {
+		if room-x.hosts >= reserved {
+			whole.add(x.kind, x.prefix)
+			room -= x.hosts
+			continue
+		}
+		network := Cut(x.prefix, ipv6Prefix)
+		kinds, _ := watched.Get(network)
+		watched.Insert(network, append(kinds, x.kind))
+	}
+	return whole, watched, room
 }
 
 // hosts returns the exempt hosts by the names that each permuter gives them. After a key rotation

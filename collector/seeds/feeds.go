@@ -17,11 +17,12 @@ import (
 type Feed struct {
 	// Path is the file that holds the feed, and is required. The file can contain addresses,
 	// prefixes, URLs or Suricata rules. It can also be an export from IntelMQ, MISP, STIX 2,
-	// Shadowserver, abuse.ch, DShield or Cowrie. Default: empty.
+	// Shadowserver, abuse.ch, Maltrail, CrowdSec, RouterOS, DShield or Cowrie. Default: empty.
 	Path string `yaml:"path"`
-	// Role is `c2` or `infected`, and is required. With `c2`, FlowHound flags the customers that
-	// connect to a host in the feed. With `infected`, it flags only the hosts in the feed. Default:
-	// empty.
+	// Role is `c2`, `infected` or `shared`, and is required. With `c2`, FlowHound flags the customers
+	// that connect to a host in the feed. With `infected`, it flags only the hosts in the feed. With
+	// `shared`, the hosts are servers of many sites, such as a CDN, and other feeds cannot flag anybody
+	// for them. Default: empty.
 	Role wire.Role `yaml:"role"`
 	// URL is the address from which `flowhound feeds update` downloads the file. The collector
 	// itself downloads nothing. Default: empty.
@@ -57,8 +58,8 @@ func (f Feeds) Validate() error {
 			return fmt.Errorf("%q: want a name of 1 to %d characters of a-z, 0-9 and \"-\"", name, wire.MaxName)
 		case x.Path == "":
 			return fmt.Errorf("%q: want a path", name)
-		case x.Role != wire.C2 && x.Role != wire.Infected:
-			return fmt.Errorf("%q: role %q, want %s or %s", name, x.Role, wire.C2, wire.Infected)
+		case x.Role != wire.C2 && x.Role != wire.Infected && x.Role != wire.Shared:
+			return fmt.Errorf("%q: role %q, want %s, %s or %s", name, x.Role, wire.C2, wire.Infected, wire.Shared)
 		}
 		if err := f[name].validateURL(); err != nil {
 			return fmt.Errorf("%q: %w", name, err)
@@ -93,38 +94,10 @@ func (p Paths) With(others Feeds) Feeds {
 	return all
 }
 
-// Lists are the entries of feeds, by their names.
-type Lists map[string][]Entry
-
-// maxEntries bounds the entries of all feeds together.
-const maxEntries = 2 * feed.MaxEntries
-
-// Read returns what is in the files now, and tells warn of the lines that were skipped. The
-// error is of the first file, by name, that cannot be a feed.
-func (f Feeds) Read(now time.Time, warn func(error)) (Lists, error) {
-	lists, n := Lists{}, 0
-	for _, name := range slices.Sorted(maps.Keys(f)) {
-		entries, err := f[name].Read(now, warn)
-		if err != nil {
-			return nil, err
-		}
-		lists[name] = entries
-		if n += len(entries); n > maxEntries {
-			return nil, fmt.Errorf("seeds: more than %d addresses and networks in all files", maxEntries)
-		}
+// Read returns what the file states now.
+func (f Feed) Read(now time.Time) (feed.Feed, error) {
+	if f.Role == wire.Shared {
+		return feed.ReadNetworks(f.Path, now)
 	}
-	return lists, nil
-}
-
-// Read returns what is in the file now, and tells warn of what was skipped. The feed may have no
-// role.
-func (f Feed) Read(now time.Time, warn func(error)) ([]Entry, error) {
-	content, err := feed.ReadFile(f.Path, now)
-	if err != nil {
-		return nil, fmt.Errorf("seeds: %w", err)
-	}
-	for _, skipped := range content.Skipped {
-		warn(skipped)
-	}
-	return f.entries(content.Entries, warn), nil
+	return feed.ReadFile(f.Path, now)
 }

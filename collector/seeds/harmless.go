@@ -26,7 +26,7 @@ type Harmless struct {
 	FileSharing bool `yaml:"file_sharing"`
 	// Exempt lists addresses and prefixes that are never flagged for a given kind of finding:
 	// brute-force, c2, flood, scan or spam. For example, {spam: [192.0.2.25]} prevents a false
-	// positive for a mail relay. The limit is 32768 hosts for all kinds together. Default: empty.
+	// positive for a mail relay. A prefix can have any size. Default: empty.
 	Exempt Exempt `yaml:"exempt"`
 }
 
@@ -42,7 +42,7 @@ func (h Harmless) Validate(ipv6Prefix int) error {
 	if len(h.Ports) > wire.MaxPorts {
 		return fmt.Errorf("ports: %d, want at most %d", len(h.Ports), wire.MaxPorts)
 	}
-	if err := h.Exempt.Validate(ipv6Prefix); err != nil {
+	if err := h.Exempt.Validate(); err != nil {
 		return fmt.Errorf("exempt: %w", err)
 	}
 	return nil

@@ -78,7 +78,7 @@ func TestHarmlessBounds(t *testing.T) {
 	f(Harmless{Infrastructure: prefixes(t, "::/0", "0.0.0.0/0")}, "infrastructure: ")
 	f(Harmless{Ports: make([]wire.Port, wire.MaxPorts+1)}, "ports: 1025")
 	f(Harmless{Exempt: Exempt{"scan": prefixes(t, "10.0.0.0/17")}}, "")
-	f(Harmless{Exempt: Exempt{"scan": prefixes(t, "10.0.0.0/17"), "spam": prefixes(t, "192.0.2.1")}}, "exempt: spam: more than 32768 hosts")
+	f(Harmless{Exempt: Exempt{"scan": prefixes(t, "10.0.0.0/17"), "spam": prefixes(t, "2001:db8::/32")}}, "")
 	f(Harmless{Exempt: Exempt{"mail": nil}}, `exempt: kind "mail": want one of brute-force, c2, flood, scan, spam`)
 }
 

@@ -1,7 +1,6 @@
 package seeds
 
 import (
-	"cmp"
 	"iter"
 	"net/netip"
 	"slices"
@@ -54,7 +53,8 @@ func (x *Index) add(feed string, e Entry) {
 
 // seed returns the seed of an entry, without a host.
 func (e Entry) seed(feed string) wire.Seed {
-	return wire.Seed{Feed: feed, Role: e.Role, Port: e.Port, Family: e.Family}
+	s := wire.Seed{Feed: feed, Role: e.Role, Port: e.Port, Family: e.Family, Since: e.Since, Until: e.Until}
+	return s.Doubted(e.Doubt)
 }
 
 // Cut returns the network of the hosts that have an address in p.
@@ -94,7 +94,7 @@ func canonical(seeds []wire.Seed) []wire.Seed {
 		if c := a.Host.Compare(b.Host); c != 0 {
 			return c
 		}
-		return cmp.Or(cmp.Compare(a.Feed, b.Feed), cmp.Compare(a.Role, b.Role), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Family, b.Family))
+		return wire.CompareEntries(a, b)
 	})
 	return slices.Compact(seeds)
 }

@@ -3,8 +3,10 @@ package seeds
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,10 +26,12 @@ type Known struct {
 	log       publish.Log
 	collector string
 	servers   atomic.Pointer[Servers]
+	allowlist *allowlist
 
-	telling sync.Mutex   // held while a message is written; guards the next two
+	telling sync.Mutex   // held while a message is written; guards the next three
 	told    []wire.Seed  // in message
 	message wire.Message // the last one that was made
+	states  []wire.Feed  // for the next message
 
 	mu         sync.Mutex // guards all below
 	used       bool       // lists are in use
@@ -45,22 +49,47 @@ type Known struct {
 
 // NewKnown returns no bots, for which nothing is written.
 func NewKnown(log publish.Log, collector string) *Known {
-	return &Known{log: log, collector: collector, all: new(bart.Lite), watched: new(Index), seen: map[flow.Host]sighting{}}
+	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(bart.Lite), watched: new(Index), seen: map[flow.Host]sighting{}}
 }
 
-// Use makes what the lists have the seeds of the collector, named by p. Hosts that were seen
+// Use makes what the feeds have the seeds of the collector, named by p. Hosts that were seen
 // before a restart stay seeds if p or one of the former permuters named them.
-func (k *Known) Use(ctx context.Context, lists Lists, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
+func (k *Known) Use(ctx context.Context, feeds Loaded, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
+	told, err := k.lastTold(ctx)
+	if err != nil {
+		return err
+	}
+	k.use(feeds.Lists, recall(told.Hosts, p, former), p)
+	k.telling.Lock()
+	k.states = feeds.States[:min(len(feeds.States), wire.MaxFeeds)]
+	k.message = wire.Message{}
+	k.telling.Unlock()
+	return k.tellSeeds(ctx)
+}
+
+// Recall returns the feeds as the log has them from before a restart. The log lacks the hosts of
+// networks and of very large feeds that were never seen.
+func (k *Known) Recall(ctx context.Context, p *pseudonym.Permuter, former ...*pseudonym.Permuter) (Loaded, error) {
+	told, err := k.lastTold(ctx)
+	loaded := Loaded{Lists: Lists{}, States: told.Feeds}
+	for s, a := range recall(told.Hosts, p, former) {
+		ip := a.NetIP()
+		e := Entry{Prefix: netip.PrefixFrom(ip, ip.BitLen()), Role: s.Role, Port: s.Port, Family: s.Family, Doubt: s.Doubt, Since: s.Since, Until: s.Until}
+		loaded.Lists[s.Feed] = append(loaded.Lists[s.Feed], e)
+	}
+	return loaded, err
+}
+
+// lastTold returns the collector's newest message in the log, the zero value if it has none.
+func (k *Known) lastTold(ctx context.Context) (wire.Seeds, error) {
 	last, err := k.log.Last(ctx, wire.SeedsKey(k.collector))
 	if err != nil {
-		return fmt.Errorf("read seeds: %w", err)
+		return wire.Seeds{}, fmt.Errorf("read seeds: %w", err)
 	}
-	var before map[wire.Seed]flow.Addr
 	if told, err := wire.ReadControl(last.Message); last.Seq > 0 && err == nil {
-		before = recall(told.(wire.Seeds).Hosts, p, former)
+		return told.(wire.Seeds), nil
 	}
-	k.use(lists, before, p)
-	return k.Tell(ctx)
+	return wire.Seeds{}, nil
 }
 
 // Orient is [Servers.Orient] with the lists in use.
@@ -117,8 +146,12 @@ func (k *Known) use(lists Lists, before map[wire.Seed]flow.Addr, p *pseudonym.Pe
 	}
 }
 
-// Tell writes the seeds into the log, unless they are there.
+// Tell writes the seeds and the exempt hosts into the log, unless they are there.
 func (k *Known) Tell(ctx context.Context) error {
+	return errors.Join(k.tellSeeds(ctx), k.allowlist.tell(ctx))
+}
+
+func (k *Known) tellSeeds(ctx context.Context) error {
 	k.telling.Lock()
 	defer k.telling.Unlock()
 	seeds, used := k.seeds()
@@ -126,7 +159,7 @@ func (k *Known) Tell(ctx context.Context) error {
 		return nil
 	}
 	if k.message.Key == "" || !slices.Equal(seeds, k.told) {
-		m := wire.Seeds{Source: k.collector, Hosts: seeds}.Message()
+		m := wire.Seeds{Source: k.collector, Hosts: seeds, Feeds: k.states}.Message()
 		if err := wire.Check(m); err != nil {
 			return err
 		}
@@ -158,7 +191,14 @@ func (k *Known) Watch(p *pseudonym.Permuter) (w *Watch, done func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	w = &Watch{Permuter: p, all: k.all, watched: k.watched, some: k.watched.table.Size() > 0, seen: map[flow.Host]flow.Addr{}}
-	return w, func() { k.note(w) }
+	if exempt := k.allowlist.prefixes(); exempt.Size() > 0 {
+		w.exempt = exempt
+		w.exemptSeen = map[netip.Addr]bool{}
+	}
+	return w, func() {
+		k.note(w)
+		k.allowlist.note(w.exemptSeen)
+	}
 }
 
 // note adds the hosts that a flush had. Those that no message would have room for are forgotten:
@@ -188,6 +228,9 @@ type Watch struct {
 	watched *Index
 	some    bool
 	seen    map[flow.Host]flow.Addr
+
+	exempt     *bart.Table[[]string] // nil if all exempt hosts are in the log
+	exemptSeen map[netip.Addr]bool
 }
 
 // Lists reports whether a feed lists a host.
@@ -196,6 +239,9 @@ func (w *Watch) Lists(a *flow.Addr) bool { return w.all.Contains(a.NetIP()) }
 // Name sets h to the host of a.
 func (w *Watch) Name(h *flow.Host, a *flow.Addr) {
 	w.Permuter.Name(h, a)
+	if w.exempt != nil {
+		w.noteExempt(a)
+	}
 	// Beyond what a message holds only C2 servers are noted.
 	if w.some && w.watched.Lists(a) && (len(w.seen) < wire.MaxSeeds || w.watched.priority(*a) <= c2Network) {
 		w.seen[*h] = *a

@@ -14,23 +14,37 @@ import (
 
 // Entry is a host or a network of a feed, with the fields of its [wire.Seed].
 type Entry struct {
-	Prefix netip.Prefix
-	Role   wire.Role
-	Port   uint16 // of a C2 server only
-	Family string
+	Prefix       netip.Prefix
+	Role         wire.Role
+	Port         uint16 // of a C2 server only
+	Family       string
+	Doubt        wire.Doubt
+	Since, Until uint32
 }
 
 // entries gives what a file states its role in this feed. What cannot be a C2 server is left out of
-// a C2 feed, and has no role in a feed without one; warn is told how many these are.
-func (f Feed) entries(stated []feed.Entry, warn func(error)) []Entry {
+// a C2 feed and counted in skipped, and has no role in a feed without one; warn is told how many these are.
+func (f Feed) entries(stated []feed.Entry, skipped map[string]int, warn func(error)) []Entry {
 	entries, families := make([]Entry, 0, len(stated)), map[string]string{}
 	var refused [len(objections)]int
+	unreadablePorts := 0
 	for _, s := range stated {
-		e := Entry{Prefix: s.Prefix, Role: f.roleOf(s.Role)}
+		if f.Role == wire.Shared {
+			entries = append(entries, Entry{Prefix: s.Prefix, Role: wire.Shared})
+			continue
+		}
+		e := Entry{Prefix: s.Prefix, Role: f.roleOf(s.Role), Doubt: s.Doubt, Since: s.Since, Until: s.Until}
+		if e.Doubt == wire.UncertainPort && e.Role != wire.C2 { // only a C2 server's port counts
+			e.Doubt = ""
+		}
+		if e.Doubt == wire.UncertainPort {
+			unreadablePorts++
+		}
 		if e.Role == wire.C2 {
 			if why, ok := objection(e.Prefix); !ok {
 				e.Port = s.Port
 			} else if refused[why]++; f.Role == wire.C2 {
+				skipped[objections[why].reason]++
 				continue
 			} else {
 				e.Role = ""
@@ -48,11 +62,14 @@ func (f Feed) entries(stated []feed.Entry, warn func(error)) []Entry {
 			warn(fmt.Errorf("%s: not used as a C2 server: %s (%d in all)", f.Path, objections[why].text, n))
 		}
 	}
+	if unreadablePorts > 0 {
+		warn(fmt.Errorf("%s: a port that cannot be read, so the entry gives only hints: want a number, a list or a range (%d in all)", f.Path, unreadablePorts))
+	}
 	return entries
 }
 
-// platform is the prefix of Malpedia's names, as in win.emotet.
-var platform = regexp.MustCompile(`^(win|elf|apk|osx|ios|js|jar|ps1|py|php|vbs)\.`)
+// platform is the prefix of Malpedia's and Maltrail's names, as in win.emotet and "elf mirai".
+var platform = regexp.MustCompile(`^((win|elf|apk|osx|ios|js|jar|ps1|py|php|vbs)\.|(elf|android|osx) )`)
 
 // roleOf returns the role of an entry that states one, or none. A host that serves malware is often
 // shared hosting or a CDN: a connection to it proves nothing.
@@ -78,19 +95,20 @@ const (
 // objections are the reasons why an entry is no C2 server. One such mistake in a feed would accuse
 // thousands of customers.
 var objections = [...]struct {
+	reason  string // in the state of a feed
 	text    string
 	applies func(netip.Prefix) bool
 }{
-	{fmt.Sprintf("a prefix shorter than /%d, or /%d for IPv6", leastC2Bits4, leastC2Bits6), func(p netip.Prefix) bool {
+	{"too-large", fmt.Sprintf("a prefix shorter than /%d, or /%d for IPv6", leastC2Bits4, leastC2Bits6), func(p netip.Prefix) bool {
 		return p.Bits() < leastC2Bits4 || p.Addr().Is6() && p.Bits() < leastC2Bits6
 	}},
 	// RFC 6890, less those that no feed can list and those for documentation and benchmarks, with
 	// which operators test.
-	{"a private, shared or other special-purpose address", overlaps(
+	{"special-purpose", "a private, shared or other special-purpose address", overlaps(
 		"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.0.0.0/24", "192.88.99.0/24", "192.168.0.0/16",
 		"::/8", "100::/64", "2001::/23", "fc00::/7")},
 	// Malware uses them as everybody does, so sandboxes report them.
-	{"a public DNS resolver", overlaps(
+	{"public-resolver", "a public DNS resolver", overlaps(
 		"1.0.0.1/32", "1.1.1.1/32", "8.8.4.4/32", "8.8.8.8/32", "9.9.9.9/32", "149.112.112.112/32", "208.67.220.220/32", "208.67.222.222/32",
 		"2001:4860:4860::/64", "2606:4700:4700::/64", "2620:fe::/64")},
 }

@@ -24,7 +24,9 @@ func TestRoles(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got, warnings []string
-		entries, err := Feed{Path: path, Role: role}.Read(time.Now(), func(err error) { warnings = append(warnings, err.Error()) })
+		loader := Loader{Now: time.Now(), Warn: func(err error) { warnings = append(warnings, err.Error()) }}
+		loaded := loader.Load(Feeds{"f": {Path: path, Role: role}})
+		entries, err := loaded.Lists["f"], loaded.Err
 		for _, e := range entries {
 			got = append(got, fmt.Sprintf("%v %s:%d:%s", e.Prefix, e.Role, e.Port, e.Family))
 		}
@@ -104,7 +106,7 @@ func TestC2ServersComeFirst(t *testing.T) {
 	long, old, rotated, log := strings.Repeat("x", wire.MaxName), permuter(t, 1), permuter(t, 2), memlog.New()
 	servers := hosts(wire.MaxSeeds+1, "198.18.0.0", Entry{Role: wire.C2, Port: 443, Family: "emotet"})
 	drones := hosts(2*wire.MaxSeeds, "100.64.0.0", Entry{Role: wire.Infected, Family: long})
-	lists := Lists{"c2": append(servers, Entry{servers[7].Prefix, wire.C2, 8080, "qakbot"}), long: drones}
+	lists := Lists{"c2": append(servers, Entry{Prefix: servers[7].Prefix, Role: wire.C2, Port: 8080, Family: "qakbot"}), long: drones}
 	f := func(p *pseudonym.Permuter, seeds []wire.Seed) {
 		t.Helper()
 		host := p.Host(flow.AddrFrom(servers[7].Prefix.Addr()))
@@ -118,13 +120,13 @@ func TestC2ServersComeFirst(t *testing.T) {
 		}
 	}
 	k := NewKnown(log, "pop-1")
-	if err := k.Use(t.Context(), lists, old); err != nil {
+	if err := k.Use(t.Context(), Loaded{Lists: lists}, old); err != nil {
 		t.Fatal(err)
 	}
 	f(old, flush(t, k, old, append(slices.Clip(drones), servers[7])...))
 	f(old, flush(t, k, old, drones[wire.MaxSeeds:]...))
 	k = NewKnown(log, "pop-1")
-	if err := k.Use(t.Context(), lists, rotated, old); err != nil {
+	if err := k.Use(t.Context(), Loaded{Lists: lists}, rotated, old); err != nil {
 		t.Fatal(err)
 	}
 	f(rotated, flush(t, k, rotated))

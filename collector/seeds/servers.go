@@ -26,7 +26,7 @@ func NewServers(lists Lists) *Servers {
 	s := &Servers{sockets: map[socket]bool{}}
 	for _, list := range lists {
 		for _, e := range list {
-			if e.Role == wire.C2 && e.Port >= firstUserPort && e.Prefix.IsSingleIP() {
+			if e.Role == wire.C2 && e.Doubt == "" && e.Port >= firstUserPort && e.Prefix.IsSingleIP() {
 				s.sockets[socket{flow.AddrFrom(e.Prefix.Addr()), e.Port}] = true
 				s.ports[e.Port/64] |= 1 << (e.Port % 64)
 			}

@@ -51,6 +51,8 @@ type Detector interface {
 	Scores() *score.Lists
 	// Seeds returns the known bots of all sources, as far as the log was read.
 	Seeds() []Seed
+	// Feeds returns the threat feeds of all collectors, as far as the log was read.
+	Feeds() Feeds
 	// Members returns the detectors of the ring, by name; none for one that is alone.
 	Members() []Member
 	// Ask asks another member something that its Answer answers.
@@ -101,10 +103,11 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	}
 	a.handle(Read, "GET /api/v1/members", a.getMembers)
 	a.handle(Admin, "POST /api/v1/members/{name}/drain", a.postDrain)
+	a.handle(Read, "GET /api/v1/feeds", a.getFeeds)
 	a.handle(Read, "GET /api/v1/seeds", a.getSeeds)
 	a.handle(Admin, "POST /api/v1/seeds", a.postSeeds)
 	a.handle(Admin, "DELETE /api/v1/seeds", a.deleteSeeds)
-	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "seeds"} {
+	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "seeds"} {
 		a.handle(Read, "/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})

@@ -24,8 +24,10 @@ type Infected struct {
 	// Kinds counts the hosts of this list by the kinds of their findings.
 	Kinds map[string]int `json:"kinds"`
 	// CustomersKnown is false without customer prefixes: then outside hosts can be listed, too.
-	CustomersKnown bool         `json:"customers_known"`
-	Hosts          []ListedHost `json:"hosts"` // the highest score first, unless another order was asked for
+	CustomersKnown bool `json:"customers_known"`
+	// FeedWarning says that no living C2 feed is loaded, "" if one is.
+	FeedWarning string       `json:"feed_warning,omitempty"`
+	Hosts       []ListedHost `json:"hosts"` // the highest score first, unless another order was asked for
 }
 
 // ListedHost is a host on one of the lists.
@@ -48,6 +50,7 @@ func (a *API) getInfected(w http.ResponseWriter, r *http.Request) error {
 	}
 	answer := a.customers().page(s)
 	answer.Epoch = recent[0]
+	answer.FeedWarning = a.detector.Feeds().Warning
 	return writeJSON(w, answer)
 }
 

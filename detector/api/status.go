@@ -50,13 +50,14 @@ type Collector struct {
 
 // Seed is a known bot.
 type Seed struct {
-	Pseudonym string    `json:"pseudonym"`
-	Source    string    `json:"source"`         // who named it: a collector, or api
-	Feed      string    `json:"feed,omitempty"` // the source's list that has it
-	Role      wire.Role `json:"role,omitempty"`
-	Port      uint16    `json:"port,omitempty"` // of a C2 server
-	Family    string    `json:"family,omitempty"`
-	InGraph   bool      `json:"in_graph"` // the last epoch has it
+	Pseudonym string     `json:"pseudonym"`
+	Source    string     `json:"source"`         // who named it: a collector, or api
+	Feed      string     `json:"feed,omitempty"` // the source's list that has it
+	Role      wire.Role  `json:"role,omitempty"`
+	Port      uint16     `json:"port,omitempty"` // of a C2 server
+	Family    string     `json:"family,omitempty"`
+	Doubt     wire.Doubt `json:"doubt,omitempty"` // why the entry gives only hints
+	InGraph   bool       `json:"in_graph"`        // the last epoch has it
 
 	Host   flow.Host   `json:"-"`
 	Others []flow.Host `json:"-"` // the same by its other names, while the keys rotate

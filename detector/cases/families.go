@@ -44,10 +44,24 @@ func (c *Cases) Verdicts() finding.Verdicts {
 			}
 		}
 	}
+	v.Targets = c.targets(former)
 	for _, bot := range confirmed.Bots {
 		v.Bots = append(v.Bots, bot.Host)
 	}
 	return v
+}
+
+// targets returns [finding.Verdicts.Targets].
+func (c *Cases) targets(former map[flow.Pseudonym][]flow.Pseudonym) map[string][]flow.Pseudonym {
+	targets := map[string][]flow.Pseudonym{}
+	for i := range c.Known {
+		x := &c.Known[i]
+		hasTarget := x.Key != "" && x.Centre != flow.Pseudonym{}
+		if hasTarget && x.Life != Gone && !c.Confirmed(x) {
+			targets[x.Kind] = append(append(targets[x.Kind], x.Centre), former[x.Centre]...)
+		}
+	}
+	return targets
 }
 
 // addTo adds the hosts of a case to a family, under their newest and their former names.

@@ -1,4 +1,4 @@
-// Package console serves the pages that people look at: overview, customers, cases, routers, health.
+// Package console serves the pages that people look at: overview, customers, cases, routers, feeds, health.
 // They read the API like any other program, and need no build step. The overview and the lists are
 // written here, so that they are there at once, and without JavaScript too; of the other
 // pages Go only writes the frame. Nothing here can turn a pseudonym into an address.
@@ -36,7 +36,7 @@ type page struct {
 var (
 	menu = []page{
 		{"./", "Overview", "overview", newOverview}, {"customers", "Customers", "customers", newCustomers}, {"cases", "Cases", "cases", newList},
-		{"routers", "Routers", "routers", nil}, {"health", "Health", "health", nil},
+		{"routers", "Routers", "routers", nil}, {"feeds", "Feeds", "feeds", newFeeds}, {"health", "Health", "health", nil},
 	}
 	// others are reached by a link: case?number=7, host?pseudonym=p1.1.…
 	others = []page{{"case", "Case", "case", nil}, {"host", "Host", "host", nil}}

@@ -18,6 +18,7 @@ type overview struct {
 	api.Overview
 	Problem string // why there is nothing to show, "" if there is
 	Blind   blind
+	Feeds   api.Feeds
 
 	open int // cases that are to be looked at
 }
@@ -28,6 +29,7 @@ func newOverview(s source) any {
 	if err := cmp.Or(s.get("/api/v1/overview", &o.Overview), s.get("/api/v1/cases?top=0", &list)); err != nil {
 		o.Problem = err.Error()
 	}
+	_ = s.get("/api/v1/feeds", &o.Feeds) // it fails only if the overview does
 	o.open = list.Open - len(list.Folded.Cases)
 	return o
 }

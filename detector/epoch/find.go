@@ -32,6 +32,7 @@ func (e *Epoch) applyRules(searches []finding.Search) ([]group.Group, error) {
 	e.in.Activity, e.in.End, e.in.Exempt, e.in.Feeds = e.Activity, e.End, e.Rules, e.feeds
 	e.in.Families, e.in.Verdicts, e.Families, e.Verdicts = e.Families, e.Verdicts, nil, finding.Verdicts{}
 	applied, err := finding.Apply(e.rules, &e.in)
+	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
 	for _, s := range searches {
 		if r, ok := s.(finding.Reader); ok && err == nil {
 			err = r.Read(&e.in, applied.Subjects)

@@ -1,9 +1,9 @@
 package epoch
 
 import (
-	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -32,15 +32,16 @@ func FindSeeds(v *graph.View, sources map[string][]wire.Seed) []graph.Vertex {
 // feeds has the entries of each known bot, ascending. Each has the name of its list as Feed.
 type feeds map[flow.Pseudonym][]wire.Seed
 
-// newFeeds returns those of the seeds that several members have heard of.
-func newFeeds(heard ...map[string][]wire.Seed) feeds {
+// newFeeds returns those of the seeds that several members have heard of, as they count at a time.
+func newFeeds(at time.Time, heard ...map[string][]wire.Seed) feeds {
 	f := feeds{}
 	for _, sources := range heard {
 		for source, seeds := range sources {
 			for _, s := range seeds {
+				s = s.At(at)
 				s.Feed = s.ListedBy(source)
 				entries := f[s.Host.Pseudonym]
-				if i, known := slices.BinarySearchFunc(entries, s, compareEntries); !known {
+				if i, known := slices.BinarySearchFunc(entries, s, wire.CompareEntries); !known {
 					f[s.Host.Pseudonym] = slices.Insert(entries, i, s)
 				}
 			}
@@ -49,8 +50,19 @@ func newFeeds(heard ...map[string][]wire.Seed) feeds {
 	return f
 }
 
-func compareEntries(a, b wire.Seed) int {
-	return cmp.Or(cmp.Compare(a.Feed, b.Feed), cmp.Compare(a.Role, b.Role), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Family, b.Family))
+// takeFeeds notes what the feeds say of the listed hosts, which are in Seeds. It leaves only the known
+// bots there: a host that all its entries doubt speaks against no group, and starts no PageRank.
+func (e *Epoch) takeFeeds(heard ...map[string][]wire.Seed) {
+	var end time.Time
+	if e.End != nil {
+		end = e.End(e.Slice)
+	}
+	e.feeds = newFeeds(end, heard...)
+	e.in.ListedHosts = e.Seeds
+	e.Seeds = slices.DeleteFunc(slices.Clone(e.Seeds), func(x graph.Vertex) bool {
+		entries := e.feeds[e.View.Host(x).Pseudonym]
+		return len(entries) > 0 && !slices.ContainsFunc(entries, func(s wire.Seed) bool { return s.Doubt == "" })
+	})
 }
 
 // Feeds returns the names of the lists that have a known bot, ascending: none for an edge list.

@@ -125,7 +125,7 @@ func (w *Window) matches(rules []Rule, s flow.Shard, exempt map[exemption]bool) 
 		for i := range rules {
 			r := &rules[i]
 			hit := r.Check(w, x)
-			if hit.Key == "" && hit.Text == "" || exempt[exemption{r.Name, w.View.Host(x)}] {
+			if hit.Key == "" && hit.Text == "" || exempt[exemption{cmp.Or(r.Exemption, r.Name), w.View.Host(x)}] {
 				continue
 			}
 			m := match{Rule: i, Finding: r.finding(hit), Bot: w.Member(x)}
@@ -153,6 +153,8 @@ func (m *match) check(rules []Rule) error {
 		return fmt.Errorf("rule %s: key %.70q: want at most %d bytes of text", rules[m.Rule].Name, f.Key, maxKey)
 	case len(f.Text) > maxText || !utf8.ValidString(f.Text) || f.Weight < 1 || f.Weight > 99:
 		return fmt.Errorf("rule %s: %.70q with weight %d: want at most %d bytes of text, and 1 to 99", rules[m.Rule].Name, f.Text, f.Weight, maxText)
+	case f.Listing != nil && !f.Listing.valid():
+		return errors.New("rule " + rules[m.Rule].Name + ": a feed or a family is no name")
 	case rules[m.Rule].Target != "" && f.Key != "" && m.Target.Host == m.Bot.Host:
 		return errors.New("rule " + rules[m.Rule].Name + ": a host is its own target")
 	}

@@ -22,4 +22,6 @@ type Verdicts struct {
 	Bots []flow.Host // of confirmed cases
 	// Cleared has the kinds of a host's findings whose cases are harmless.
 	Cleared map[flow.Pseudonym][]string
+	// Targets has, by kind, the servers or victims of the cases of rules that are still found, and not confirmed.
+	Targets map[string][]flow.Pseudonym
 }

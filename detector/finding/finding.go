@@ -51,7 +51,10 @@ type Window struct {
 	Bots    []flow.Host     // the known bots on all nodes
 	Probing []graph.Probing // by vertex; nil if an older node does not send it
 	League  wire.League     // what operators found together
-	// Feeds has what the feeds say of each known bot, ordered by the feed's name.
+	// ListedHosts are the hosts in View that a feed lists, ascending: the known bots, and those whose
+	// entries give only hints.
+	ListedHosts []graph.Vertex
+	// Feeds has what the feeds say of each listed host, ordered by the feed's name.
 	Feeds map[flow.Pseudonym][]wire.Seed
 	Roles bool // all nodes heed the roles in Feeds; an older one does not
 	// SharedPeers says that all nodes search for shared peers, and allow for sampling in signs.
@@ -67,6 +70,19 @@ func (w *Window) Listed(h flow.Host) []wire.Seed { return w.Feeds[h.Pseudonym] }
 func (w *Window) IsSeed(x graph.Vertex) bool {
 	_, ok := slices.BinarySearch(w.Seeds, x)
 	return ok
+}
+
+// IsListed reports whether a feed lists a host.
+func (w *Window) IsListed(x graph.Vertex) bool {
+	_, ok := slices.BinarySearch(w.ListedHosts, x)
+	return ok
+}
+
+// Acquit takes listed hosts out of the known bots. Only [Rule.Prepare] may call it, with the same
+// hosts on all nodes.
+func (w *Window) Acquit(hosts map[flow.Host]bool) {
+	w.Seeds = slices.DeleteFunc(slices.Clone(w.Seeds), func(x graph.Vertex) bool { return hosts[w.View.Host(x)] })
+	w.Bots = slices.DeleteFunc(slices.Clone(w.Bots), func(h flow.Host) bool { return hosts[h] })
 }
 
 // Owns reports whether this node owns a host.

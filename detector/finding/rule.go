@@ -25,6 +25,8 @@ type Rule struct {
 	Report Report // by default a [BotnetReport]
 	// Hearsay says that its findings rest on a third party's word, not on the host's own traffic.
 	Hearsay bool
+	// Exemption is the kind of exemption that covers the rule. It is Name by default.
+	Exemption string
 
 	// Check judges a customer that this node owns, or any such host if no customer is known. It is
 	// called concurrently.
@@ -51,6 +53,8 @@ type Hit struct {
 	// the place of Last.
 	Flow   flow.OwnFlow
 	Weight int // by default [Convicts] for a rule that is [Likely], else half of that
+
+	Listing *Listing // if it rests on a feed
 }
 
 // finding returns the finding of a hit, without its target and time.
@@ -61,7 +65,7 @@ func (r *Rule) finding(h Hit) Finding {
 	}
 	return Finding{
 		Kind: r.Name, Text: cmp.Or(h.Text, "is "+r.Does+" "+h.Key), Count: h.Count, Slice: h.Last, Weight: cmp.Or(h.Weight, weight), Key: h.Key,
-		Flow: h.Flow,
+		Flow: h.Flow, Listing: h.Listing,
 	}
 }
 

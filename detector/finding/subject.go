@@ -1,9 +1,11 @@
 package finding
 
 import (
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -38,6 +40,20 @@ type Finding struct {
 	// Folded says that the host is in its kind's case with the key [Others] instead, because there
 	// are too many cases.
 	Folded bool
+	// Listing is the entry of a feed that it rests on, nil if there is none.
+	Listing *Listing
+}
+
+// Listing is what threat feeds say of the host or the server that a finding is about.
+type Listing struct {
+	Feeds  []string  // whose entries support the finding, ascending
+	Family string    // of malware, "" if no feed names one
+	Server wire.Name // that the host connected to; zero if the host itself is listed
+}
+
+func (l *Listing) valid() bool {
+	isNoName := func(name string) bool { return name != "" && wire.CheckName(name) != nil }
+	return !isNoName(l.Family) && !slices.ContainsFunc(l.Feeds, isNoName)
 }
 
 // Convicts is the least weight of a finding that justifies a notice.

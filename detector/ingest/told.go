@@ -11,6 +11,7 @@ import (
 // Told is what the log tells of hosts beside their contacts.
 type Told struct {
 	Seeds    map[string][]wire.Seed // by source
+	Feeds    map[string][]wire.Feed `json:",omitempty"` // by collector; never changed, only replaced
 	Verdicts []Verdict              // the newest ones, oldest first
 	Rules    map[string]wire.Rules  // by collector
 	Renamed  Renamed                // hosts, since the keys rotated
@@ -65,6 +66,7 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		if t.Seeds[c.Source] = c.Hosts; len(c.Hosts) == 0 {
 			delete(t.Seeds, c.Source)
 		}
+		t.hearFeeds(c)
 		return
 	case wire.League:
 		t.League = League{c, open}
@@ -83,6 +85,21 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		return
 	}
 	t.Said = at
+}
+
+// hearFeeds takes the states of a collector's feeds.
+func (t *Told) hearFeeds(c wire.Seeds) {
+	feeds := map[string][]wire.Feed{c.Source: c.Feeds}
+	for source, states := range t.Feeds {
+		if source != c.Source {
+			feeds[source] = states
+		}
+	}
+	maps.DeleteFunc(feeds, func(_ string, states []wire.Feed) bool { return len(states) == 0 })
+	t.Feeds = nil
+	if len(feeds) > 0 {
+		t.Feeds = feeds
+	}
 }
 
 // forget forgets, at the end of a slice, what no host in the window has to do with.

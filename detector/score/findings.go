@@ -1,6 +1,8 @@
 package score
 
 import (
+	"cmp"
+
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -21,9 +23,22 @@ func (s *scorer) addFindings() {
 				continue
 			}
 			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: f.Flow.Evidence()}
+			p.setListing(f.Listing)
 			p.setCase(x)
 			ev.add(sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym})
 		}
+	}
+}
+
+// setListing notes what feeds say of a part. l may be nil.
+func (p *Part) setListing(l *finding.Listing) {
+	if l == nil {
+		return
+	}
+	p.Feeds = l.Feeds
+	p.Family = l.Family
+	if l.Server.Pseudonym != (flow.Pseudonym{}) {
+		p.Server = l.Server.Pseudonym.Text(l.Server.Generation)
 	}
 }
 
@@ -41,6 +56,6 @@ func (p *Part) setCase(x *cases.Case) {
 	}
 	p.Case = x.Number
 	if x.Verdict.Is == cases.Botnet {
-		p.Confirmed, p.Family, p.Weight = true, x.Verdict.Family, max(confirmedWeight, (100+p.Weight)/2)
+		p.Confirmed, p.Family, p.Weight = true, cmp.Or(x.Verdict.Family, p.Family), max(confirmedWeight, (100+p.Weight)/2)
 	}
 }

@@ -65,6 +65,7 @@ type Lists struct {
 
 	entries map[flow.Pseudonym]*Entry // by all names
 	kinds   map[[2]string]int         // hosts by list and kind
+	feeds   map[string]int            // infected hosts by the feeds that convict them
 }
 
 // Of returns the entry of a host by any of its names, the zero Entry if its score is 0.
@@ -77,6 +78,19 @@ func (l *Lists) Of(p flow.Pseudonym) Entry {
 
 // Count returns how many hosts on a list have a part of a kind.
 func (l *Lists) Count(list, kind string) int { return l.kinds[[2]string{list, kind}] }
+
+// Convicted returns how many infected hosts have a finding that convicts and rests on a feed.
+func (l *Lists) Convicted(feed string) int { return l.feeds[feed] }
+
+func (e *Entry) convictingFeeds() (feeds []string) {
+	for _, p := range e.Parts {
+		if p.Convicts() {
+			feeds = append(feeds, p.Feeds...)
+		}
+	}
+	slices.Sort(feeds)
+	return slices.Compact(feeds)
+}
 
 // Kinds returns the kinds that a part can have.
 func Kinds() (names []string) {
@@ -101,11 +115,15 @@ func (s *scorer) lists() *Lists {
 	}
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Score, a.Score), a.Host.Compare(b.Host)) })
 	l := &Lists{CustomersKnown: s.Scoring.CustomersKnown, entries: make(map[flow.Pseudonym]*Entry, len(entries)), kinds: map[[2]string]int{}}
+	l.feeds = map[string]int{}
 	infected, former := 0, s.known.Former()
 	for i := range entries {
 		e := &entries[i]
 		if e.List() == Infected {
 			infected++
+			for _, feed := range e.convictingFeeds() {
+				l.feeds[feed]++
+			}
 		}
 		l.entries[e.Host.Pseudonym] = e
 		for _, name := range former[e.Host.Pseudonym] {

@@ -144,7 +144,7 @@ func ReadControl(m Message) (Control, error) {
 	}
 	if name, ok := strings.CutPrefix(m.Key, seedsKey); ok {
 		s := Seeds{Source: name}
-		return read(m, &s, func() bool { return s.valid() && len(m.Payload) <= MaxSeedBytes+len(`{"hosts":[]}`) })
+		return read(m, &s, func() bool { return s.valid() && len(m.Payload) <= maxSeedsPayload })
 	}
 	if name, ok := strings.CutPrefix(m.Key, rulesKey); ok {
 		r := Rules{Collector: name}

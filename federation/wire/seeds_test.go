@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -31,7 +33,7 @@ func TestLargestMessages(t *testing.T) {
 			t.Errorf("%s of %d bytes: got %v, want it to fit: %t", m.Key, len(m.Payload), err, fits)
 		}
 	}
-	widest := Seed{host, 255, name, Infected, 65535, name}
+	widest := Seed{host, 255, name, Infected, 65535, name, Doubt(name), 1<<32 - 1, 1<<32 - 1}
 	for _, s := range []Seed{widest, {Host: host, Generation: 255}} {
 		if b, _ := s.MarshalJSON(); len(b)+len(",") != s.Size() {
 			t.Errorf("%s: got a size of %d, want %d", b, s.Size(), len(b)+1)
@@ -41,9 +43,25 @@ func TestLargestMessages(t *testing.T) {
 		return
 	}
 	seeds := slices.Repeat([]Seed{widest}, MaxSeedBytes/widest.Size()+1)
-	f(Seeds{Source: name, Hosts: seeds[1:]}, true)
-	f(Seeds{Source: name, Hosts: seeds}, false)
+	feeds := widestFeeds(name)
+	f(Seeds{Source: name, Hosts: seeds[1:], Feeds: feeds}, true)
+	f(Seeds{Source: name, Hosts: slices.Repeat([]Seed{widest}, limit/widest.Size())}, false)
+	f(Seeds{Source: name, Feeds: []Feed{feeds[0], feeds[0]}}, false)
 	hosts := slices.Repeat([]Host{{host, 255}}, MaxSeeds)
 	f(Rules{name, hosts, slices.Repeat([]Port{{65535, 6}}, MaxPorts), true, map[string][]Host{name: hosts}}, true)
 	f(Rules{Collector: name, Exempt: map[string][]Host{"scan": hosts, "spam": hosts[:1]}}, false)
+}
+
+// widestFeeds returns the states that take the most room. JSON escapes each "<" with six bytes.
+func widestFeeds(name string) (feeds []Feed) {
+	numbered := func(i int) string { return fmt.Sprintf("%0*d", MaxName, i) }
+	f := Feed{Role: Role(name), Downloaded: true, SetAside: map[string]int{}, Problem: strings.Repeat("<", MaxProblem)}
+	for i := range maxReasons {
+		f.SetAside[numbered(i)] = math.MaxInt32
+	}
+	for i := range MaxFeeds {
+		f.Name = numbered(i)
+		feeds = append(feeds, f)
+	}
+	return feeds
 }

@@ -26,8 +26,11 @@ const (
 	// MaxSeeds is the largest number of seeds in a Seeds message, and of infrastructure hosts
 	// and of exempt hosts in a Rules message, which then stays below the log's message limit.
 	MaxSeeds = 1 << 16
-	// MaxSeedBytes bounds the sum of [Seed.Size] in a Seeds message, for the same limit.
-	MaxSeedBytes = 8<<20 - 4<<10
+	// MaxSeedBytes bounds the sum of [Seed.Size] in a Seeds message, for the same limit. The rest is
+	// for the states of the feeds.
+	MaxSeedBytes = 7 << 20
+	// maxSeedsPayload bounds a whole Seeds message.
+	maxSeedsPayload = 8<<20 - 4<<10 + len(`{"hosts":[]}`)
 	// MaxNames is the largest number of hosts in a Names message.
 	MaxNames = 1 << 15
 	// MaxPorts is the largest number of ports in a Rules message.

@@ -105,7 +105,7 @@ func goldens() []golden {
 		{name: "close-ring", c: ring()},
 		{name: "seeds", c: Seeds{Source: "api", Hosts: []Seed{{Host: host, Generation: 1}, {}}}},
 		{name: "seeds-feeds", c: Seeds{Source: "pop-1", Hosts: []Seed{{Host: host, Generation: 1, Feed: "feodo"}, {Host: host, Generation: 1, Feed: "honeypot"}}}},
-		{name: "seeds-roles", c: Seeds{Source: "pop-1", Hosts: []Seed{{host, 1, "feodo", C2, 443, "emotet"}, {host, 1, "honeypot", Infected, 0, ""}}}},
+		{name: "seeds-roles", c: Seeds{Source: "pop-1", Hosts: []Seed{{host, 1, "feodo", C2, 443, "emotet", "", 0, 0}, {host, 1, "honeypot", Infected, 0, "", "", 0, 0}}}},
 		{name: "rules-exempt", c: Rules{Collector: "pop-1", Exempt: map[string][]Host{"spam": {{host, 1}}, "scan": {{host, 1}, {host, 2}}}}},
 		{name: "seeds-none", c: Seeds{Source: "pop-1"}},
 		{name: "rules", c: Rules{

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"reflect"
+	"time"
 )
 
 // Random sets all that p points to, at any depth, to random values that are not zero: numbers
@@ -16,6 +17,9 @@ func Random(rng *rand.Rand, p any) { random(rng, reflect.ValueOf(p).Elem()) }
 func random(rng *rand.Rand, v reflect.Value) {
 	n := 1 + rng.IntN(99)
 	switch kind := v.Kind(); {
+	case v.Type() == reflect.TypeFor[time.Time]():
+		v.Set(reflect.ValueOf(time.Unix(int64(n), 0).UTC()))
+		return
 	case kind == reflect.Bool:
 		v.SetBool(true)
 	case v.CanInt():

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/flowfile"
+	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -61,6 +62,7 @@ func readTruth(dir string) (all []truth, err error) {
 type network struct {
 	hosts   []*watched // the nth has subscriber.Address(n)
 	records []flow.Record
+	feed    []seeds.Entry
 }
 
 // watched is a host whose truth is known.

@@ -89,7 +89,7 @@ func (c GeneratedConfig) measure(k subscriber.Kind, v subscriber.View) (Cell, er
 	if cell.Bot {
 		most = c.BotDays
 	}
-	listed, _, err := judge(c2Feed(), func(emit func(*flow.Record)) {
+	listed, _, err := judge(feedOf(c2Feed()), func(emit func(*flow.Record)) {
 		router := subscriber.NewRouter(v, c.Seed, func(r *flow.Record) { cell.Records++; emit(r) })
 		for ; days < c.LeastDays || days < most && cell.Records < c.Records; days++ {
 			for i := range max(1, c.Window) {

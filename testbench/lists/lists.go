@@ -62,6 +62,23 @@ func ParseView(text string) (subscriber.View, error) {
 	return subscriber.View{Sampling: uint32(n), Outbound: outbound}, nil
 }
 
+// feedOf returns a feed of C2 servers.
+func feedOf(servers []netip.AddrPort) (feed []seeds.Entry) {
+	for _, server := range servers {
+		feed = append(feed, seeds.Entry{Prefix: netip.PrefixFrom(server.Addr(), server.Addr().BitLen()), Role: wire.C2, Port: server.Port()})
+	}
+	return feed
+}
+
+// readFeed reads a file as a collector reads a C2 feed. No path means no feed.
+func readFeed(path string) ([]seeds.Entry, error) {
+	if path == "" {
+		return nil, nil
+	}
+	loaded := seeds.Loader{Now: time.Now(), Warn: func(error) {}}.Load(seeds.Feeds{"feed": {Path: path, Role: wire.C2}})
+	return loaded.Lists["feed"], loaded.Err
+}
+
 // alert is a case that raises one.
 type alert struct {
 	says  string
@@ -70,11 +87,7 @@ type alert struct {
 
 // judge runs the records that traffic emits through collector and detector. It returns the List and
 // the Findings of the listed hosts, and the alerts.
-func judge(c2 []netip.AddrPort, traffic func(emit func(*flow.Record))) (map[netip.Addr]Host, []alert, error) {
-	var feed []seeds.Entry
-	for _, server := range c2 {
-		feed = append(feed, seeds.Entry{Prefix: netip.PrefixFrom(server.Addr(), server.Addr().BitLen()), Role: wire.C2, Port: server.Port()})
-	}
+func judge(feed []seeds.Entry, traffic func(emit func(*flow.Record))) (map[netip.Addr]Host, []alert, error) {
 	r, err := replay.Run(replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: seeds.Lists{"feed": feed}}, replay.Emitted(traffic))
 	if err != nil {
 		return nil, nil, err

@@ -18,6 +18,7 @@ var RealViews = []string{"1", "10", "100", "1000", "4096", "1-outbound", "10-out
 // RealConfig says what [MeasureReal] measures.
 type RealConfig struct {
 	Captures string // a directory with a [TruthFile]
+	C2       string // the file of a C2 feed, "" for none
 	Views    []subscriber.View
 	Seed     uint64 // of the sampling
 	Hosts    bool   // name the infected hosts, and the benign ones that are listed
@@ -48,11 +49,14 @@ type Outcome struct {
 	Hosts  []Host `json:"hosts,omitempty"`
 }
 
-// MeasureReal joins the first day of all captures into one network, without feeds, and judges it in
+// MeasureReal joins the first day of all captures into one network, and judges it in
 // each view. Benign hosts count if they sent a packet.
 func MeasureReal(ctx context.Context, c RealConfig) (*Real, error) {
 	n, err := readNetwork(c.Captures)
 	if err != nil {
+		return nil, err
+	}
+	if n.feed, err = readFeed(c.C2); err != nil {
 		return nil, err
 	}
 	result, mixed := new(Real), n.mixed()
@@ -82,7 +86,7 @@ func MeasureReal(ctx context.Context, c RealConfig) (*Real, error) {
 
 // judge returns the listed hosts of the network with some more records.
 func (n *network) judge(v subscriber.View, seed uint64, more []flow.Record) (map[netip.Addr]Host, []alert, error) {
-	return judge(nil, func(emit func(*flow.Record)) {
+	return judge(n.feed, func(emit func(*flow.Record)) {
 		router := subscriber.NewRouter(v, seed, emit)
 		for _, records := range [][]flow.Record{n.records, more} {
 			for i := range records {

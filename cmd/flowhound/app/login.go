@@ -93,11 +93,10 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	return w, nil
 }
 
-// CheckFiles reads the files that a reload would read, and says what is wrong. It tells
-// warn of the lines of feeds that are skipped.
-func (c Config) CheckFiles(warn func(error)) error {
+// CheckFiles reads the logins and certificates that a reload would read, and says what is wrong.
+func (c Config) CheckFiles() error {
 	if _, err := c.HTTP.readWebConfig(); err != nil {
 		return err
 	}
-	return c.Collector.CheckFiles(warn)
+	return c.Collector.Sessions.TLS.Check()
 }

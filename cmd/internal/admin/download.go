@@ -11,10 +11,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/flowhound/flowhound/collector/seeds"
-	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
 // Bounds of a download.
@@ -24,26 +22,7 @@ const (
 	maxRedirects = 5
 )
 
-// updateFeed replaces the file of a feed by a download that a collector can read, and returns its
-// entries.
-func updateFeed(ctx context.Context, f seeds.Feed, timeout time.Duration, warn func(error)) (entries []seeds.Entry, err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	next := seeds.Feed{Path: f.Path + atomicfile.TempSuffix, Role: f.Role}
-	_ = os.Remove(next.Path) // left by a crash
-	defer os.Remove(next.Path)
-	err = createFeed(next.Path, func(w io.Writer) error { return download(ctx, f, w) })
-	if err != nil {
-		return nil, err
-	}
-	if entries, err = next.Read(time.Now(), warn); err != nil {
-		return nil, err
-	}
-	return entries, atomicfile.Rename(next.Path, f.Path)
-}
-
-// ensureFeed writes an empty feed unless there is a file: one missing feed would keep a collector
-// from reading all others.
+// ensureFeed writes an empty feed unless there is a file, so that the configuration passes its check.
 func ensureFeed(path string) error {
 	err := createFeed(path, func(w io.Writer) error {
 		_, err := io.WriteString(w, "# not downloaded yet\n")
@@ -64,13 +43,14 @@ func createFeed(path string, write func(io.Writer) error) error {
 	return errors.Join(f.Chmod(0o644), write(f), f.Sync(), f.Close())
 }
 
-// download copies the content at a feed's URL to w. No error has the URL or the key.
-func download(ctx context.Context, f seeds.Feed, w io.Writer) error {
+// download copies the content at a feed's URL to w. No error has the URL or the key. delimited
+// says that the server marked the end of the content, and did not just close the connection.
+func download(ctx context.Context, f seeds.Feed, w io.Writer) (delimited bool, err error) {
 	key, err := readFeedKey(f.KeyFile)
 	if err != nil {
-		return err
+		return false, err
 	}
-	err = get(ctx, strings.ReplaceAll(f.URL, seeds.KeyMark, key), w)
+	delimited, err = get(ctx, strings.ReplaceAll(f.URL, seeds.KeyMark, key), w)
 	var withURL *url.Error
 	if errors.As(err, &withURL) {
 		err = withURL.Err
@@ -78,29 +58,30 @@ func download(ctx context.Context, f seeds.Feed, w io.Writer) error {
 	if err != nil && key != "" { // such as in a redirect that cannot be parsed
 		err = errors.New(strings.ReplaceAll(err.Error(), key, seeds.KeyMark))
 	}
-	return err
+	return delimited, err
 }
 
-func get(ctx context.Context, address string, w io.Writer) error {
+func get(ctx context.Context, address string, w io.Writer) (delimited bool, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return err
+		return false, err
 	}
 	request.Header.Set("User-Agent", "flowhound")
 	request.Close = true
 	response, err := (&http.Client{CheckRedirect: checkRedirect}).Do(request)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("HTTP status %d %s", response.StatusCode, http.StatusText(response.StatusCode))
+		return false, fmt.Errorf("HTTP status %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	}
 	n, err := io.Copy(w, io.LimitReader(response.Body, maxDownload+1))
 	if n > maxDownload {
-		return fmt.Errorf("larger than the limit of %d MiB", maxDownload>>20)
+		return false, fmt.Errorf("larger than the limit of %d MiB", maxDownload>>20)
 	}
-	return err
+	isChunked := len(response.TransferEncoding) > 0
+	return response.ContentLength >= 0 || isChunked || response.Uncompressed || response.ProtoMajor >= 2, err
 }
 
 // checkRedirect keeps a download on HTTPS, for whoever can change a feed can accuse customers.

@@ -1,9 +1,9 @@
 package admin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"time"
@@ -11,66 +11,132 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/query"
+	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
 // NewFeedsCommand returns flowhound feeds.
 func NewFeedsCommand() *cobra.Command {
-	update := &cobra.Command{
+	cmd := &cobra.Command{
+		Use:   "feeds",
+		Short: "show the state of the threat feeds, or update them",
+		Long: `Shows each threat feed of a running appliance: its ENTRIES by role, those that are set aside
+and why, the age of its NEWEST_ENTRY, and the CUSTOMERS that it puts on the infected list.
+Entries that are set aside put nobody on that list. STATE is one of:
+
+  ok          the feed is in use
+  empty       it has no entries
+  stale       it has had no new entry for 7 days
+  unreadable  its file is invalid, so it keeps its previous entries
+
+With --config, it reads the files of a configuration instead of asking an appliance.`,
+		Example: "  flowhound feeds\n  flowhound feeds --output json",
+		Args:    cobra.NoArgs,
+	}
+	ask := query.AddServerFlag(cmd)
+	file := cmd.Flags().StringP("config", "c", "", "read the feeds of this configuration `file`")
+	output := cli.AddOutputFlag(cmd, cli.CSV)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *file == "" {
+			return query.PrintFeeds(cmd, ask(), *output)
+		}
+		cfg, err := app.LoadConfig(*file, nil)
+		if err != nil {
+			return err
+		}
+		return CheckFeeds(cmd, cfg.Collector, *output)
+	}
+	cmd.AddCommand(newUpdateCommand())
+	return cmd
+}
+
+// CheckFeeds reads the feeds of a collector and prints their states. The error names the files that
+// cannot be read.
+func CheckFeeds(cmd *cobra.Command, cfg collector.Config, output cli.Format) error {
+	loaded := loadFeeds(cmd, cfg)
+	answer := api.NewFeeds(map[string][]wire.Feed{cfg.Name: loaded.States}, new(score.Lists), time.Now())
+	if output == cli.JSON {
+		return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), answer), loaded.Err)
+	}
+	return cmp.Or(query.ListFeeds(&answer, false).Print(cmd.OutOrStdout(), output), loaded.Err)
+}
+
+func loadFeeds(cmd *cobra.Command, cfg collector.Config) seeds.Loaded {
+	return cfg.LoadFeeds(time.Now(), seeds.Loaded{}, func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning) })
+}
+
+func newUpdateCommand() *cobra.Command {
+	cmd := &cobra.Command{
 		Use:   "update --config FILE",
 		Short: "download the feeds that have a url",
-		Long: `Downloads each feed in collector.feeds that has a url, checks that it can be parsed, and
-replaces the file at its path atomically. If a download fails or returns an error page,
-the old file stays, the other feeds are still updated, and the exit status is 1.
-A feed that was never downloaded gets an empty file, so that the other feeds still load.
+		Long: `Downloads each feed in collector.feeds that has a url, and replaces the file at its path
+atomically. The old file stays if the download fails, is an error page, looks cut off, or
+has lost half of the entries. The other feeds are still updated, and the exit status is 1.
+A feed that was never downloaded gets an empty file.
 
 A running collector reads the files at its next reload. flowhound-feeds.timer runs the
 download and the reload every hour.`,
 		Example: "  flowhound feeds update --config /etc/flowhound/flowhound.yaml && systemctl reload flowhound",
 		Args:    cobra.NoArgs,
 	}
-	file := update.Flags().StringP("config", "c", "", "configuration `file` (YAML)")
-	_ = update.MarkFlagRequired("config")
-	timeout := update.Flags().Duration("timeout", 5*time.Minute, "`time` limit for each download")
-	update.RunE = func(cmd *cobra.Command, _ []string) error {
-		if *timeout <= 0 {
-			return fmt.Errorf("--timeout %v: want more than 0", *timeout)
+	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML)")
+	_ = cmd.MarkFlagRequired("config")
+	var u updater
+	cmd.Flags().DurationVar(&u.timeout, "timeout", 5*time.Minute, "`time` limit for each download")
+	cmd.Flags().BoolVar(&u.force, "force", false, "accept a download that looks cut off or has lost half of the entries")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if u.timeout <= 0 {
+			return fmt.Errorf("--timeout %v: want more than 0", u.timeout)
 		}
 		cfg, err := app.LoadConfig(*file, nil)
 		if err != nil {
 			return err
 		}
-		return updateFeeds(cmd, cfg.Collector.Feeds, *timeout)
+		return u.updateAll(cmd, cfg.Collector)
 	}
-	cmd := &cobra.Command{Use: "feeds", Short: "keep threat feeds current"}
-	cmd.AddCommand(update)
 	return cmd
 }
 
-func updateFeeds(cmd *cobra.Command, feeds seeds.Feeds, timeout time.Duration) (failed error) {
+func (u updater) updateAll(cmd *cobra.Command, cfg collector.Config) (failed error) {
+	feeds := maps.Clone(cfg.Feeds)
 	maps.DeleteFunc(feeds, func(_ string, f seeds.Feed) bool { return f.URL == "" })
 	if len(feeds) == 0 {
 		return errors.New("collector.feeds: no feed has a url")
 	}
-	warn := func(skipped error) { fmt.Fprintln(cmd.ErrOrStderr(), "warning:", skipped) }
+	updated := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(feeds)) {
-		entries, err := updateFeed(cmd.Context(), feeds[name], timeout, warn)
+		err := u.update(cmd.Context(), feeds[name])
+		updated[name] = err == nil
 		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("feed %s not updated: %w", name, err), ensureFeed(feeds[name].Path))
-			continue
+			failed = errors.Join(failed, fmt.Errorf("feed %s not updated, the old file stays: %w", name, err), ensureFeed(feeds[name].Path))
 		}
-		tellFeed(cmd.OutOrStdout(), name, entries)
+	}
+	for _, state := range loadFeeds(cmd, cfg).States {
+		if updated[state.Name] {
+			fmt.Fprintln(cmd.OutOrStdout(), sayUpdated(state))
+		}
 	}
 	return failed
 }
 
-// tellFeed says how many entries a feed has of each role.
-func tellFeed(w io.Writer, name string, entries []seeds.Entry) {
-	roles := map[wire.Role]int{}
-	for _, e := range entries {
-		roles[e.Role]++
+// sayUpdated says what a feed has after its download.
+func sayUpdated(f wire.Feed) string {
+	n := f.Entries
+	text := finding.English.Sprintf("%s: %d c2, %d infected, %d without a role", f.Name, n.C2, n.Infected, n.None)
+	if f.Role == wire.Shared {
+		text = finding.English.Sprintf("%s: %d shared", f.Name, n.Shared)
 	}
-	_, _ = finding.English.Fprintf(w, "%s: %d c2, %d infected, %d without a role\n", name, roles[wire.C2], roles[wire.Infected], roles[""])
+	if aside := api.SetAside(f); aside != "" {
+		text += "; set aside: " + aside
+	}
+	if now := time.Now(); f.State(now) == wire.FeedStale {
+		text += "; stale: the newest entry is from " + api.Age(f, now)
+	}
+	return text
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/config"
 )
@@ -22,7 +23,7 @@ func (f *graphFlags) readC2(cmd *cobra.Command) (seeds.Lists, error) {
 		if path == "" {
 			return nil, errors.New("--c2: want a file")
 		}
-		if _, err := readFeed(cmd, lists, seeds.Feed{Path: path, Role: wire.C2}); err != nil {
+		if _, err := f.readFeed(cmd, lists, seeds.Feed{Path: path, Role: wire.C2}); err != nil {
 			return nil, err
 		}
 	}
@@ -30,14 +31,18 @@ func (f *graphFlags) readC2(cmd *cobra.Command) (seeds.Lists, error) {
 }
 
 // readFeed adds a feed to lists, unless it has no path, and returns the number of its entries.
-func readFeed(cmd *cobra.Command, lists seeds.Lists, f seeds.Feed) (int, error) {
-	if f.Path == "" {
+func (f *graphFlags) readFeed(cmd *cobra.Command, lists seeds.Lists, feed seeds.Feed) (int, error) {
+	if feed.Path == "" {
 		return 0, nil
 	}
-	entries, err := f.Read(time.Now(), func(skipped error) { fmt.Fprintln(cmd.ErrOrStderr(), skipped) })
-	name := feedName(f.Path)
-	lists[name] = append(lists[name], entries...)
-	return len(entries), err
+	loader := seeds.Loader{Now: time.Now(), Customers: f.customers, Warn: func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), warning) }}
+	name := feedName(feed.Path)
+	loaded := loader.Load(seeds.Feeds{name: feed})
+	if aside := api.SetAside(loaded.States[0]); aside != "" {
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s: set aside: %s\n", feed.Path, aside)
+	}
+	lists[name] = append(lists[name], loaded.Lists[name]...)
+	return len(loaded.Lists[name]), loaded.Err
 }
 
 // feedName returns the name that evidence has for a file: "feodo-tracker" for Feodo_Tracker.csv.gz.

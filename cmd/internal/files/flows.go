@@ -91,7 +91,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	if err != nil {
 		return nil, nil, err
 	}
-	known, unread := readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
+	known, unread := f.readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
 	cfg, chains := replay.Config{Customers: f.customers, Feeds: feeds, Exempt: f.exempt, Transition: f.transition, Slice: f.slice}, family.NewChains()
 	if members != nil {
 		cfg.Observe = func(records []flow.Record) { chains.AddAll(records, 1) }

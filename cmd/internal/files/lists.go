@@ -2,12 +2,14 @@ package files
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // listedHost is a host on the infected list or the watch list.
@@ -22,10 +24,23 @@ func listed(g *loadedGraph, entries []score.Entry) []listedHost {
 	hosts := make([]listedHost, 0, len(entries))
 	for _, h := range entries {
 		if x, ok := g.view.Find(h.Host); ok {
-			hosts = append(hosts, listedHost{g.name(x), h.Score, h.Parts})
+			hosts = append(hosts, listedHost{g.name(x), h.Score, withServerNames(g, h.Parts)})
 		}
 	}
 	return hosts
+}
+
+// withServerNames returns parts whose servers have their names in the files, not pseudonyms.
+func withServerNames(g *loadedGraph, parts []score.Part) []score.Part {
+	parts = slices.Clone(parts)
+	for i, p := range parts {
+		if server, _, err := flow.ParsePseudonym(p.Server); err == nil {
+			if x, ok := g.view.FindPseudonym(server); ok {
+				parts[i].Server = fmt.Sprint(g.name(x))
+			}
+		}
+	}
+	return parts
 }
 
 // Hosts of each list that the table shows without --top.

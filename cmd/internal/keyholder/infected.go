@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -148,9 +149,14 @@ func (r *revealCall) printInfected(w io.Writer, hosts []infectedHost) error {
 
 // reportInfected prints a report for each host. Hints are no part of it.
 func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
+	servers, refused := r.revealServers(hosts)
 	incidents := make([]xarf.Incident, len(hosts))
 	for i, h := range hosts {
 		incidents[i].Host = h.host
+		if p, ok := c2Finding(h.Findings); ok {
+			incidents[i].Server = servers[p.Server]
+			incidents[i].ServerPort = p.Flow.DstPort
+		}
 		for _, p := range h.Findings {
 			if !p.Convicts() {
 				continue
@@ -162,5 +168,35 @@ func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
 			incidents[i].Findings = append(incidents[i].Findings, f)
 		}
 	}
-	return r.report(w, incidents)
+	return cmp.Or(r.report(w, incidents), refused)
+}
+
+// c2Finding returns the heaviest finding that convicts a host of connecting to a listed server.
+func c2Finding(findings []score.Part) (score.Part, bool) {
+	i := slices.IndexFunc(findings, func(p score.Part) bool { return p.Convicts() && p.Server != "" && p.Flow != nil })
+	if i < 0 {
+		return score.Part{}, false
+	}
+	return findings[i], true
+}
+
+// revealServers returns the C2 servers of some hosts by pseudonym, as far as the key file has them.
+func (r *revealCall) revealServers(hosts []infectedHost) (map[string]netip.Prefix, error) {
+	servers := map[string]netip.Prefix{}
+	var members []api.CaseMember
+	for _, h := range hosts {
+		p, ok := c2Finding(h.Findings)
+		if _, known := servers[p.Server]; ok && !known {
+			servers[p.Server] = netip.Prefix{}
+			members = append(members, api.CaseMember{Pseudonym: p.Server})
+		}
+	}
+	if members == nil {
+		return nil, nil
+	}
+	named, err := revealMembers(*r.key, r.audit(), members, pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason})
+	for _, s := range named {
+		servers[s.Pseudonym] = s.host
+	}
+	return servers, err
 }

@@ -3,7 +3,6 @@ package keyholder
 import (
 	"fmt"
 	"io"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -42,7 +41,8 @@ func (r *revealCall) printReports(w io.Writer, hosts []revealedHost) error {
 		in := xarf.Incident{Host: h.host, Findings: []xarf.Finding{f}}
 		// Who left before the server joined called another one.
 		if server >= 0 && (h.Until.IsZero() || !h.Until.Before(hosts[server].Since)) {
-			in.Server = netip.AddrPortFrom(hosts[server].Address, h.Port)
+			in.Server = hosts[server].host
+			in.ServerPort = h.Port
 		}
 		incidents = append(incidents, in)
 	}

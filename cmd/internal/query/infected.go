@@ -151,5 +151,8 @@ func infectedOutro(l *api.Infected) string {
 	if !l.CustomersKnown {
 		b.WriteString(NoCustomers)
 	}
+	if l.FeedWarning != "" {
+		fmt.Fprintln(&b, cli.Wrap(l.FeedWarning+" See flowhound feeds.", 0, 0))
+	}
 	return b.String()
 }

@@ -124,7 +124,13 @@ func (k *keyring) reveal(queue []queued) ([]output.Event, error) {
 				return nil, errors.Join(fmt.Errorf("event %s: the key file has no address for %s", q.ID, name), k.err)
 			}
 		}
-		events[i] = output.Event{Event: q.Event, Host: k.prefix(addresses[q.Pseudonym]), Public: addresses}
+		servers := map[string]netip.Prefix{}
+		for _, f := range q.Findings {
+			if f.Server != "" {
+				servers[f.Server] = k.prefix(addresses[f.Server])
+			}
+		}
+		events[i] = output.Event{Event: q.Event, Host: k.prefix(addresses[q.Pseudonym]), Public: addresses, Servers: servers}
 	}
 	return events, nil
 }

@@ -32,8 +32,9 @@ type Incident struct {
 	// Findings have the heaviest first. The first one with a flow gives the report its type, time
 	// and ports.
 	Findings []Finding
-	// Server is the host's C2 server, if one is known.
-	Server netip.AddrPort
+	// Server is the host's C2 server in the form of Host, if one is known.
+	Server     netip.Prefix
+	ServerPort uint16
 }
 
 // Finding is one reason to report a host.
@@ -89,7 +90,7 @@ func New(in Incident) (Report, error) {
 		r.Source = lead.Public.String()
 	}
 	if in.Server.IsValid() {
-		r.Server, r.ServerPort = in.Server.Addr().String(), in.Server.Port()
+		r.Server, r.ServerPort = Name(in.Server), in.ServerPort
 	}
 	r.describe(in.Findings)
 	r.classify(all.KindOf(lead.Kind).Report)

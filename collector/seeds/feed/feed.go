@@ -5,7 +5,11 @@
 //	table.go    text with a line of column names; each row is a record
 //	json.go     each object is a record
 //	record.go   records of an unknown structure
+//	columns.go  which of several fields has the listed host
+//	doubts.go   confidence, status and dates of a record
+//	ports.go    the ports of a record
 //	schemas.go  records of IntelMQ, MISP, Shadowserver, abuse.ch and Cowrie
+//	crowdsec.go, maltrail.go, routeros.go  the lists of these programs
 //	stix.go     STIX 2 indicators
 //	rules.go    Suricata and Snort rules
 //	word.go     one address, in the ways that it is written
@@ -14,12 +18,15 @@
 package feed
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -37,6 +44,13 @@ type Entry struct {
 	Family string       // of malware, as the feed spells it; "" if not stated
 	Port   uint16       // on which the host serves, never a bot's source port; 0 if not stated
 	Role   Role
+	// Doubt is why the entry should give only hints, "" if the feed gives no reason.
+	Doubt wire.Doubt
+	// Since is when the entry was listed, and Until when it becomes outdated. Both are Unix seconds,
+	// 0 if not stated.
+	Since, Until uint32
+
+	named bool // the name of its field says that it is the listed host
 }
 
 // Role is what a listed host does.
@@ -58,33 +72,64 @@ func (r Role) String() string {
 
 // Feed is the content of one file.
 type Feed struct {
-	// Entries has each pair of address and port once, as it was stated first.
+	// Entries has each pair of address and port once, as it was stated first. A pair that is stated
+	// both with and without a doubt is there twice.
 	Entries []Entry
-	// Skipped has one warning for each reason why lines gave no entry, with their numbers.
+	// Skipped has one warning for each reason why lines gave no entry or an uncertain one, with
+	// their numbers.
 	Skipped []error
+	// UnusedPorts warns of lines that may state a port which no entry has, nil if there are none. It
+	// matters in a list of C2 servers.
+	UnusedPorts error
+	// Newest is the latest date on which the feed added or saw an entry, zero if it states none.
+	Newest time.Time
+	// Ending is how a text file ends. A download that ends otherwise than the last one may be cut.
+	Ending Ending
 }
 
+// Ending is the end of a file.
+type Ending uint8
+
+// The endings, the most complete one last.
+const (
+	MidLine Ending = iota // the last line has no line break
+	WholeLine
+	Footer // a comment follows the entries, or the format shows a cut by itself
+)
+
 // ReadFile reads the feed at path as [Read] does.
-func ReadFile(path string, now time.Time) (Feed, error) {
+func ReadFile(path string, now time.Time) (Feed, error) { return readFile(path, &parser{now: now}) }
+
+// ReadNetworks reads a list of networks that accuses nobody, such as that of a CDN. Unlike
+// [ReadFile] it takes the addresses in all fields of an unknown structure.
+func ReadNetworks(path string, now time.Time) (Feed, error) {
+	return readFile(path, &parser{now: now, allFields: true})
+}
+
+func readFile(path string, p *parser) (Feed, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return Feed{}, err
 	}
 	defer f.Close()
-	return Read(f, path, now)
+	return p.read(f, path)
 }
 
-// Read reads a feed, packed or not, without the indicators that have expired by now. It
-// refuses one that has as many bad lines as good ones, such as an error page, and one of
-// an unknown structure with several address fields. Errors and warnings begin with
-// name:line.
+// Read reads a feed, packed or not. It refuses an error page, and a file that has as many bad lines
+// as good ones. Errors and warnings begin with name:line.
 func Read(in io.Reader, name string, now time.Time) (Feed, error) {
+	return (&parser{now: now}).read(in, name)
+}
+
+func (p *parser) read(in io.Reader, name string) (Feed, error) {
 	text, err := textfile.Open(in)
 	if err != nil {
 		return Feed{}, fmt.Errorf("%s:1: %w", name, err)
 	}
-	p := &parser{now: now}
-	if begin, _ := text.Peek(1 << 16); isJSON(begin) {
+	peeked, _ := text.Peek(1 << 16)
+	begin := string(peeked)
+	if isJSON(peeked) {
+		p.ending = Footer
 		err = p.json(textfile.Limit(text, maxFile))
 	} else {
 		err = p.lines(textfile.Limit(text, maxFile))
@@ -92,16 +137,64 @@ func Read(in io.Reader, name string, now time.Time) (Feed, error) {
 	if err == nil {
 		err = p.finish()
 	}
+	if err == nil && p.known == 0 && isErrorPage(begin, len(p.sure.entries)) {
+		p.line, err = 1, errErrorPage
+	}
 	if err != nil {
 		return Feed{}, fmt.Errorf("%s:%d: %w", name, max(p.line, 1), err)
 	}
-	return Feed{p.sure.entries, p.sure.warnings(name)}, nil
+	return Feed{
+		Entries: p.sure.entries, Newest: p.newest, Ending: p.ending,
+		Skipped:     append(p.sure.warnings(name), p.uncertainties(name)...),
+		UnusedPorts: p.unusedPorts.warning(name, errUnusedPort),
+	}, nil
+}
+
+var errUnusedPort = errors.New("a possible port is not used, so all ports match: write ADDRESS:PORT, or name the column port")
+
+// uncertainties returns the warnings about entries whose column is a choice.
+func (p *parser) uncertainties(name string) (all []error) {
+	const remedy = "keep only the column with the listed hosts, for example with cut or jq"
+	if p.allFields {
+		return nil
+	}
+	if p.known == 0 && p.fields.clash != "" {
+		outcome := "the first one is used"
+		if slices.ContainsFunc(p.sure.entries, func(e Entry) bool { return e.Doubt == wire.UncertainColumn }) {
+			outcome = "uncertain entries give only hints"
+		}
+		all = append(all, fmt.Errorf("%s:%d: %s: %s; %s", name, p.fields.clashLine, p.fields.clash, outcome, remedy))
+	}
+	all = append(all,
+		p.severalAddresses.warning(name, errors.New("several addresses in a line: uncertain entries give only hints; "+remedy)),
+		p.afterText.warning(name, errors.New("JSON or a rule after other text: its first address gives only hints; remove the text")),
+		p.severalLists.warning(name, errors.New("several address lists, so all entries give only hints: export only one list")))
+	return slices.DeleteFunc(all, func(err error) bool { return err == nil })
+}
+
+// doubtScattered doubts the entries of records that have their address in different fields, unless
+// the field's name tells that it is the listed host.
+func (p *parser) doubtScattered() {
+	if !p.fields.scattered || p.allFields {
+		return
+	}
+	for i, e := range p.guessed.entries {
+		if !e.named {
+			doubt(p.guessed.entries[i:i+1], wire.UncertainColumn)
+		}
+	}
 }
 
 // parser reads one feed.
 type parser struct {
-	now  time.Time
-	line int // at hand; after an error, the one that it is about
+	now       time.Time
+	allFields bool // see [ReadNetworks]
+	line      int  // at hand; after an error, the one that it is about
+	newest    time.Time
+	ending    Ending
+
+	// Lines that give entries and deserve a warning.
+	severalAddresses, severalLists, afterText, unusedPorts lineSet
 
 	sure     list // from lines, and from records of a known structure
 	guessed  list // from other records; they count in a feed without known ones
@@ -122,14 +215,14 @@ func (p *parser) full() error {
 // finish settles what only the whole feed tells, and returns why it is refused.
 func (p *parser) finish() error {
 	p.stix.settle(&p.sure)
-	switch {
-	case p.known > 0:
+	if p.known > 0 {
 		p.sure.skips[outside] = p.guessed.taken
-	case p.fields.clash != nil:
-		p.line = p.fields.clashLine
-		return p.fields.clash
-	default:
+	} else {
+		p.doubtScattered()
 		p.sure.merge(&p.guessed)
+	}
+	if p.severalLists.count > 0 && !p.allFields {
+		doubt(p.sure.entries, wire.UncertainColumn)
 	}
 	good := p.sure.taken.count
 	bad, line, why := p.sure.faults()

@@ -15,7 +15,7 @@ var today = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 
 func parse(text string) (Feed, error) { return Read(strings.NewReader(text), "f", today) }
 
-// show writes entries as address[:port][=family][@role].
+// show writes entries as address[:port][=family][@role][?doubt].
 func show(entries []Entry) string {
 	var all []string
 	for _, e := range entries {
@@ -31,6 +31,9 @@ func show(entries []Entry) string {
 		}
 		if e.Role != Unstated {
 			s += "@" + e.Role.String()
+		}
+		if e.Doubt != "" {
+			s += "?" + string(e.Doubt)
 		}
 		all = append(all, s)
 	}
@@ -48,7 +51,8 @@ func want(t *testing.T, text, entries string, skipped ...string) {
 		}
 		ok := len(f.Skipped) == len(skipped)
 		for i := 0; ok && i < len(skipped); i++ {
-			ok = strings.HasPrefix(f.Skipped[i].Error(), "f:"+strings.Replace(skipped[i], " ", ": skipped: ", 1))
+			warning := strings.Replace(f.Skipped[i].Error(), ": skipped: ", ": ", 1)
+			ok = strings.HasPrefix(warning, "f:"+strings.Replace(skipped[i], " ", ": ", 1))
 		}
 		if !ok {
 			t.Errorf("%q: got the warnings %q, want %q", text, f.Skipped, skipped)
@@ -102,7 +106,7 @@ func TestSkippedLinesAreNamed(t *testing.T) {
 	want(t, "192.0.2.10, ssh\n198.51.100.7, telnet\n192.0.2.300, typo\n", two, "3 a malformed IP address")
 	want(t, "# firehol\n192.0.2.10\n198.51.100.7\n224.0.0.0/3\n", two, "4 a prefix shorter than /8")
 	want(t, "127.0.0.1 localhost\n192.0.2.10\n198.51.100.7\n", two, "1 not a valid address for an Internet host")
-	want(t, "192.0.2.10\n198.51.100.7\n203.0.113.1 called 203.0.113.2\n", two, "3 several addresses")
+	want(t, "192.0.2.10\n198.51.100.7\n203.0.113.1 called 203.0.113.2\n", two+" 203.0.113.1?uncertain-column", "3 several addresses")
 	want(t, "[\n\"192.0.2.10\",\n\"192.0.2.300\",\n\"a.example\",\n\"198.51.100.7\"]", two, "3 a malformed", "4 a host name")
 	want(t, "a.example\n192.0.2.10\nb.example\nc.example\n", "192.0.2.10", "1 a host name, not an IP address (3 in all, in lines 1, 3, 4)")
 	want(t, "192.0.2.10\n"+strings.Repeat("a.example\n", 12), "192.0.2.10", "2 a host name, not an IP address (12 in all, first in lines 2, 3, 4, 5, 6, 7, 8, 9, 10, 11)")
@@ -131,19 +135,6 @@ func TestURLs(t *testing.T) {
 	want(t, "http://a.example/?to=1,203.0.113.1\nhxxps://192[.]0[.]2[.]10/a#b\nhttp://u:p@198.51.100.7:81?x\nhttp://[2001:db8::1]/\n"+
 		"http://203.0.113.1.example/\n198.51.100.8/bin.sh\nhttp://203.0.113.1@a.example/\n",
 		"192.0.2.10:443 198.51.100.7:81 2001:db8::1:80 198.51.100.8", "1 a host name, not an IP address (3 in all, in lines 1, 5, 7)")
-}
-
-func TestUnknownStructureIsNotGuessed(t *testing.T) {
-	const hint = `an unknown structure with addresses in "from" and in "to": keep only`
-	refused(t, "from,to\n192.0.2.10,203.0.113.1\n", "2: "+hint)
-	refused(t, "from,to\n192.0.2.10,\n,203.0.113.1\n", "3: "+hint)
-	refused(t, `[{"from": "192.0.2.10", "to": "203.0.113.1"}]`, "1: "+hint)
-	refused(t, `{"from": ["192.0.2.10"], "to": ["203.0.113.1"]}`, "1: "+hint)
-	refused(t, `{"src": {"ip": "192.0.2.10"}, "dst": {"ip": "203.0.113.1"}}`, `1: an unknown structure with addresses in "src.ip" and in "dst.ip"`)
-	refused(t, `[["192.0.2.10", "203.0.113.1"]]`, `1: an unknown structure with addresses in "column 1" and in "column 2"`)
-	refused(t, "ssh,192.0.2.10,203.0.113.1\nssh,192.0.2.11,203.0.113.1\n", "1: several addresses")
-	refused(t, "192.0.2.10 203.0.113.1\n192.0.2.11 203.0.113.1\n", "1: several addresses")
-	want(t, "url,ip\nhttp://192.0.2.10/a,192.0.2.10\nhttp://a.example/,198.51.100.7\n", two)
 }
 
 // What comes instead of a list is an error, with the place.
@@ -213,7 +204,8 @@ func FuzzRead(f *testing.F) {
 	for _, text := range []string{
 		"10.0.0.1\n# c\n2001:db8::1 # bot\n", "10.0.0.0/8\n\x00", "10.0.0.0 255.255.0.0\n10.1.0.0\t10.1.0.255\t24\n10.2.0.1-9\nhxxp://10[.]0.0.1:81/a",
 		"a,b\n10.0.0.1,\"x\n10.0.0.2\"\n", `{"10.0.0.1":{"a":["10.0.0.2"]},"b":{"c":"10.0.0.3"}}`,
-		intelMQEvents, mispEvent, mispCSV, sinkholeReport, threatFoxCSV, stixBundle, rules,
+		intelMQEvents, mispEvent, mispCSV, sinkholeReport, threatFoxCSV, stixBundle, rules, routerOSExport, maltrailFile, maltrailCSV, crowdSecCSV,
+		"ip,ports,confidence,last_seen,sensor\n10.0.0.1,\"80,8000-8003\",0.4,31/12/25,10.0.0.2\n",
 	} {
 		f.Add(text)
 	}

@@ -39,7 +39,8 @@ type walker struct {
 	open  record // the fields of all open objects
 	held  int    // their bytes
 	depth int
-	muted int // open values whose content is no entry
+	muted int    // open values whose content is no entry
+	about record // what is told of the key that is being read, see [walker.keyed]
 }
 
 // json reads one JSON value or several.
@@ -107,6 +108,9 @@ func (w *walker) plain(name string, alone bool) error {
 	case err != nil && err != tooLong:
 		return err
 	case w.muted > 0:
+		if _, why := value(text); w.about != nil && len(w.about) < maxPorts && why >= noAddress {
+			w.about = append(w.about, field{name: name, key: keyOf(name), value: text})
+		}
 		return nil
 	case err == tooLong && name != "data": // which is an attachment of MISP
 		w.sure.skip(w.line, tooLong)
@@ -205,17 +209,38 @@ func (w *walker) member() error {
 	if err != nil {
 		return err
 	}
+	next, _ := w.peek()
 	mute := false
 	switch name {
 	case "ShadowAttribute", "RelatedAttribute", "RelatedEvent", "Sighting", "Galaxy": // MISP's proposals and context
 		mute = true
+	case "deleted": // the decisions that CrowdSec's stream takes back
+		mute = next == '['
 	default:
-		// If the name is an address, its value tells more of it.
-		mute = w.muted == 0 && strings.ContainsAny(name, "0123456789") && w.unknownRecord(record{{name: "the keys", key: "thekeys", value: name}})
+		if w.muted == 0 && strings.ContainsAny(name, "0123456789") {
+			if _, why := value(name); why != noAddress && why != hostName {
+				return cmp.Or(w.keyed(name), w.full())
+			}
+		}
 	}
 	if mute {
 		w.muted++
 		defer func() { w.muted-- }()
 	}
 	return cmp.Or(w.value(name, false), w.full())
+}
+
+// keyed reads the value of a key that is an address. The value tells more of that address, such as
+// its port, and has no entries itself.
+func (w *walker) keyed(address string) error {
+	line := w.line
+	outer := w.about
+	w.about = record{{name: "the keys", key: "thekeys", value: address}}
+	w.muted++
+	err := w.value(address, false)
+	w.muted--
+	w.line = line
+	w.unknownRecord(w.about)
+	w.about = outer
+	return err
 }

@@ -2,12 +2,14 @@ package feed
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"errors"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -19,6 +21,9 @@ type text struct {
 	table   table
 	pairs   lineSet // lines of exactly two addresses
 	heading bool    // nothing but titles and comments came so far
+
+	routerOS          routerOS
+	trails, trailRows bool // the file is one of Maltrail's: of a family, or trails.csv
 }
 
 var errQuote = errors.New("a quote that is not closed")
@@ -26,6 +31,7 @@ var errQuote = errors.New("a quote that is not closed")
 // lines reads comments, rules, the rows of a table, and lines of addresses.
 func (p *parser) lines(r io.Reader) error {
 	t := &text{parser: p, in: bufio.NewScanner(r), heading: true}
+	t.in.Split(t.splitLines)
 	for t.in.Scan() {
 		t.read++
 		p.line = t.read
@@ -39,10 +45,25 @@ func (p *parser) lines(r io.Reader) error {
 		return textfile.LineError(err)
 	}
 	if t.pairs.count > 1 && t.pairs.count == p.sure.taken.count { // columns, such as source and destination
-		p.line = int(t.pairs.first[0])
-		return several
+		p.severalAddresses = t.pairs
+		doubt(p.sure.entries, wire.UncertainColumn)
 	}
 	return nil
+}
+
+// splitLines is [bufio.ScanLines], and notes how the last line that has text ends.
+func (t *text) splitLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	advance, line, err = bufio.ScanLines(data, atEOF)
+	switch trimmed := bytes.TrimSpace(line); {
+	case len(trimmed) == 0:
+	case trimmed[0] == '#' && !t.heading:
+		t.ending = Footer
+	case data[advance-1] == '\n':
+		t.ending = WholeLine
+	default:
+		t.ending = MidLine
+	}
+	return advance, line, err
 }
 
 func (t *text) take(raw string) error {
@@ -51,6 +72,7 @@ func (t *text) take(raw string) error {
 	case strings.Trim(line, ",;|\t \"") == "" || strings.HasPrefix(line, "```"):
 	case t.isComment(line):
 		t.comments++
+		t.trails = t.trails || isTrailComment(line)
 		t.table.offerComment(line)
 	case isRule(line):
 		for strings.HasSuffix(line, `\`) && t.join(&line, len(line)-1, " ") {
@@ -60,7 +82,11 @@ func (t *text) take(raw string) error {
 		if why == fine || why >= noAddress {
 			t.known++
 		}
+		t.qualify(entries, metadataOf(line))
 		t.sure.put(t.line, entries, why)
+	case !t.trails && t.routerOS.owns(line):
+		t.command(line)
+	case t.trail(line):
 	case t.table.offer(raw, t.heading):
 		if t.heading { // what came before was a title
 			t.sure.skips[unreadable], t.sure.skips[noAddress] = lineSet{}, lineSet{}
@@ -116,15 +142,16 @@ func (t *text) row(line string) error {
 }
 
 // free reads a line whose columns, if it has any, have no names. All of its addresses
-// count if it has nothing else; otherwise it must have only one.
+// count if it has nothing else; otherwise only one does.
 func (t *text) free(line string) {
 	line = cutComment(line)
 	if entries, why := value(line); why == fine && len(entries) == 1 {
+		t.noteNumber(line, entries[0])
 		t.sure.put(t.line, entries, fine)
 		return
 	}
 	if strings.Contains(line, `":`) || strings.Contains(line, "sid:") { // their names and flags would be lost
-		t.sure.skip(t.line, misplaced)
+		t.guess(line)
 		return
 	}
 	found, wrong, others := scan(splitWords(line))
@@ -138,8 +165,9 @@ func (t *text) free(line string) {
 	case len(found) == 0:
 		t.sure.skip(t.line, cmp.Or(wrong, noAddress))
 	case others && (wrong == mistyped || slices.ContainsFunc(found, func(e []Entry) bool { return !sameAddresses(e, found[0]) })):
-		t.sure.skip(t.line, several)
+		t.choose(found, wrong == fine)
 	default:
+		t.noteNumber(line, found[0][0])
 		if wrong != fine && !others {
 			t.sure.skip(t.line, wrong)
 		}
@@ -147,6 +175,46 @@ func (t *text) free(line string) {
 			t.pairs.add(t.line)
 		}
 		t.sure.put(t.line, slices.Concat(found...), fine)
+	}
+}
+
+// choose takes one of the different addresses of a line that has other words too. complete is false
+// if the line also has a malformed address, which may be the one that is meant.
+func (t *text) choose(found [][]Entry, complete bool) {
+	var columns []column
+	for _, entries := range found[:min(len(found), maxItems)] {
+		columns = append(columns, column{entries: entries})
+	}
+	chosen, sure := chooseColumn(columns)
+	if t.allFields {
+		chosen.entries = slices.Concat(found...)
+	} else if !sure || !complete {
+		doubt(chosen.entries, wire.UncertainColumn)
+	}
+	t.severalAddresses.add(t.line)
+	t.sure.put(t.line, chosen.entries, fine)
+}
+
+// guess takes the first address of JSON or a rule that follows other text, as a hint.
+func (t *text) guess(line string) {
+	found, _, _ := scan(splitWords(line))
+	if len(found) == 0 {
+		t.sure.skip(t.line, misplaced)
+		return
+	}
+	doubt(found[0], wire.UncertainColumn)
+	t.afterText.add(t.line)
+	t.sure.put(t.line, found[0], fine)
+}
+
+// noteNumber notes a line in which a number follows an address without a port. Without a column name
+// the number may be a port or a count.
+func (t *text) noteNumber(line string, e Entry) {
+	if e.Port != 0 || !e.Prefix.IsSingleIP() || !strings.ContainsAny(line, " \t,;|") {
+		return
+	}
+	if slices.ContainsFunc(splitWords(line), func(word string) bool { return port(strings.TrimSuffix(word, "/tcp")) > 0 }) {
+		t.unusedPorts.add(t.line)
 	}
 }
 

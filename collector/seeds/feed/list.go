@@ -40,7 +40,6 @@ const (
 	// The feed has an address, and says that it is no indicator.
 	notForDetection
 	revoked
-	expired
 	innocent
 	conditional
 
@@ -69,7 +68,6 @@ var reasonTexts = [reasons]string{
 	outside:         "an address outside the feed's indicators",
 	notForDetection: "not for detection (to_ids is false)",
 	revoked:         "revoked, deleted or replaced",
-	expired:         "expired (valid_until)",
 	innocent:        "listed as benign, as vulnerable or as a victim, not as a bot",
 	conditional:     "a rule that matches on content, not on the address alone",
 }
@@ -99,7 +97,7 @@ type tally struct {
 type list struct {
 	tally
 	entries []Entry
-	seen    map[uint64]struct{} // hashes: a third of the memory of the keys
+	seen    map[uint64]int32 // places in entries, by hashes: a third of the memory of the keys
 }
 
 var seed = maphash.MakeSeed()
@@ -108,8 +106,9 @@ func (e *Entry) key() uint64 {
 	type key struct {
 		prefix netip.Prefix
 		port   uint16
+		sure   bool
 	}
-	return maphash.Comparable(seed, key{e.Prefix, e.Port})
+	return maphash.Comparable(seed, key{e.Prefix, e.Port, e.Doubt == ""})
 }
 
 // put takes the entries of a line, or notes why it has none.
@@ -126,11 +125,18 @@ func (l *list) skip(line int, why reason) { l.skips[why].add(line) }
 
 func (l *list) add(entries []Entry) {
 	if l.seen == nil {
-		l.seen = map[uint64]struct{}{}
+		l.seen = map[uint64]int32{}
 	}
 	for _, e := range entries {
-		if l.seen[e.key()] = struct{}{}; len(l.seen) > len(l.entries) {
+		place, known := l.seen[e.key()]
+		if !known {
+			l.seen[e.key()] = int32(len(l.entries))
 			l.entries = append(l.entries, e)
+			continue
+		}
+		// A newer report of the same server keeps it current.
+		if first := &l.entries[place]; first.Until != 0 && (e.Until == 0 || e.Until > first.Until) {
+			first.Until = e.Until
 		}
 	}
 }
@@ -198,24 +204,30 @@ func (t *tally) withdrawn() (n int) {
 // warnings names the skipped lines of a file, by reason.
 func (t *tally) warnings(name string) (all []error) {
 	for why := range reasons {
-		s := &t.skips[why]
-		if s.count == 0 {
-			continue
+		if s := &t.skips[why]; s.count > 0 {
+			all = append(all, s.warning(name, fmt.Errorf("skipped: %w", why)))
 		}
-		var numbers []string
-		for _, line := range s.lines() {
-			numbers = append(numbers, strconv.Itoa(int(line)))
-		}
-		more := ""
-		switch {
-		case len(numbers) == len(s.first) && s.count > len(numbers):
-			more = fmt.Sprintf(" (%d in all, first in lines %s)", s.count, strings.Join(numbers, ", "))
-		case len(numbers) > 1:
-			more = fmt.Sprintf(" (%d in all, in lines %s)", s.count, strings.Join(numbers, ", "))
-		case s.count > 1:
-			more = fmt.Sprintf(" (%d in all)", s.count)
-		}
-		all = append(all, fmt.Errorf("%s:%s: skipped: %w%s", name, numbers[0], why, more))
 	}
 	return all
+}
+
+// warning names the lines of a file with what is wrong with them, nil if there are none.
+func (s *lineSet) warning(name string, what error) error {
+	if s.count == 0 {
+		return nil
+	}
+	var numbers []string
+	for _, line := range s.lines() {
+		numbers = append(numbers, strconv.Itoa(int(line)))
+	}
+	more := ""
+	switch {
+	case len(numbers) == len(s.first) && s.count > len(numbers):
+		more = fmt.Sprintf(" (%d in all, first in lines %s)", s.count, strings.Join(numbers, ", "))
+	case len(numbers) > 1:
+		more = fmt.Sprintf(" (%d in all, in lines %s)", s.count, strings.Join(numbers, ", "))
+	case s.count > 1:
+		more = fmt.Sprintf(" (%d in all)", s.count)
+	}
+	return fmt.Errorf("%s:%s: %w%s", name, numbers[0], what, more)
 }

@@ -1,11 +1,11 @@
 package feed
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/flowhound/flowhound/federation/wire"
 )
 
 // field is a cell of a row, or a member of a JSON object.
@@ -98,7 +98,7 @@ var asides = strings.Fields(`comment comments description note notes remark rema
 	reference references reporter version netmask mask subnetmask`)
 
 // unknownRecord takes the address of a record whose structure is not known, and reports
-// whether it has one, good or bad. A feed must have its addresses in one field.
+// whether it has one, good or bad.
 func (p *parser) unknownRecord(r record) bool {
 	entries, why, in := p.addressesOf(r)
 	if why == noAddress {
@@ -109,32 +109,77 @@ func (p *parser) unknownRecord(r record) bool {
 		why = r.withdrawn()
 	}
 	if why == fine {
-		describe(entries, port(r.get("port")), r.get("malware", "family", "malwarefamily"), roleOf(r.get("role", "threattype", "threat", "category", "type")))
+		ports, unused := r.ports(in)
+		if unused && entries[0].Port == 0 {
+			p.unusedPorts.add(p.line)
+		}
+		describe(entries, 0, r.get(familyNames...), roleOf(r.get("role", "threattype", "threat", "category", "type")))
+		entries = onPorts(entries, ports)
+		p.qualify(entries, r)
 	}
 	p.guessed.put(p.line, entries, why)
 	return true
 }
+
+// familyNames are the fields that name an entry's malware.
+var familyNames = strings.Fields(`malware family malwarefamily malwarename malwareprintable`)
 
 // addressesOf returns the addresses of an unknown record, and the fields that have them.
 func (p *parser) addressesOf(r record) (entries []Entry, why reason, in []field) {
 	if entries, why, ok := r.network(); ok {
 		return entries, why, nil
 	}
+	columns, why := r.columns()
+	if len(columns) == 0 {
+		return nil, why, nil
+	}
+	if p.allFields {
+		for _, c := range columns {
+			entries = append(entries, c.entries...)
+		}
+		return entries, fine, nil
+	}
+	chosen, sure := chooseColumn(columns)
+	for _, c := range columns {
+		if sameAddresses(c.entries, chosen.entries) {
+			in = append(in, c.field)
+			chosen.entries = withPortsOf(chosen.entries, c.entries)
+		} else {
+			p.fields.noteClash(chosen.field, c.field, p.line)
+		}
+	}
+	if !sure {
+		doubt(chosen.entries, wire.UncertainColumn)
+	}
+	for i := range chosen.entries {
+		chosen.entries[i].named = chosen.namesSubject()
+	}
+	return chosen.entries, fine, in
+}
+
+// withPortsOf returns the entries of the same addresses that have a port: a URL beside an address has one.
+func withPortsOf(entries, same []Entry) []Entry {
+	if entries[0].Port == 0 {
+		return same
+	}
+	return entries
+}
+
+// columns returns the fields that have addresses, or why none has.
+func (r record) columns() (columns []column, why reason) {
 	why = noAddress
 	for _, f := range r {
 		if f.item || slices.Contains(asides, f.key) {
 			continue
 		}
-		switch found, wrong := value(f.value); {
-		case wrong == fine && in != nil && !sameAddresses(found, entries):
-			p.fields.refuse(in[0], f, p.line)
-		case wrong == fine:
-			entries, why, in = found, fine, append(in, f)
-		case wrong < noAddress && why == noAddress:
+		found, wrong := value(f.value)
+		if wrong == fine && len(columns) < maxItems {
+			columns = append(columns, column{f, found})
+		} else if wrong != fine && wrong < noAddress && why == noAddress {
 			why = wrong
 		}
 	}
-	return entries, why, in
+	return columns, why
 }
 
 // network reads a record that tells one network in two fields: its first and last
@@ -153,59 +198,4 @@ func (r record) network() (entries []Entry, why reason, ok bool) {
 		}
 	}
 	return nil, fine, false
-}
-
-// addressFields watches in which fields the unknown records of a feed have addresses.
-type addressFields struct {
-	first     field
-	keys      []string // of first, and of fields that had the same address as one of these
-	clash     error
-	clashLine int
-}
-
-// families takes the address family out of a key: ipv4 and ipv6 are one field.
-var families = strings.NewReplacer("v4", "", "v6", "", "4", "", "6", "")
-
-// note notes the fields in which one record has its address.
-func (a *addressFields) note(fields []field, line int) {
-	const most = 16
-	if len(fields) == 0 || len(fields) == 1 && fields[0].key == a.first.key && a.keys != nil {
-		return
-	}
-	var keys []string
-	for _, f := range fields {
-		if strings.HasPrefix(f.key, "column") {
-			keys = append(keys, f.key)
-		} else {
-			keys = append(keys, families.Replace(f.key))
-		}
-	}
-	if a.keys == nil {
-		a.first = fields[0]
-	} else if !slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(a.keys, key) }) {
-		a.refuse(a.first, fields[0], line)
-		return
-	}
-	for _, key := range keys {
-		if len(a.keys) < most && !slices.Contains(a.keys, key) {
-			a.keys = append(a.keys, key)
-		}
-	}
-}
-
-func (a *addressFields) refuse(x, y field, line int) {
-	if a.clash == nil {
-		a.clash = fmt.Errorf("an unknown structure with addresses in %s and in %s: keep only the field with the bots, for example with cut or jq", x.title(), y.title())
-		a.clashLine = line
-	}
-}
-
-// plainName is a name that cannot have an address in it.
-var plainName = regexp.MustCompile(`^[\pL_. -]{1,60}[0-9]{0,3}[\pL_. -]{0,20}$`)
-
-func (f *field) title() string {
-	if plainName.MatchString(f.name) {
-		return fmt.Sprintf("%q", f.name)
-	}
-	return "another field"
 }

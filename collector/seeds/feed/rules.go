@@ -41,7 +41,7 @@ func rule(line string) ([]Entry, reason) {
 		return nil, why
 	}
 	entries, why := addressList(words[5])
-	service := port(strings.Trim(words[6], "[]"))
+	service := words[6]
 	switch {
 	case why != fine:
 		return nil, why
@@ -52,7 +52,7 @@ func rule(line string) ([]Entry, reason) {
 	case len(sources) > 0 && len(entries) > 0:
 		return nil, several
 	case len(sources) > 0:
-		entries, service = sources, port(strings.Trim(words[3], "[]"))
+		entries, service = sources, words[3]
 	}
 	family, role := "", Unstated
 	if m := ruleFamily.FindStringSubmatch(options); m != nil {
@@ -61,8 +61,19 @@ func rule(line string) ([]Entry, reason) {
 	if m := ruleMessage.FindStringSubmatch(options); m != nil {
 		role = roleOf(m[1])
 	}
-	describe(entries, service, family, role)
-	return entries, fine
+	describe(entries, 0, family, role)
+	return onPorts(entries, strings.ReplaceAll(service, "$HTTP_PORTS", "80")), fine // the default of Suricata
+}
+
+// ruleMetadata matches the confidence and the dates in the rules of ThreatFox and Emerging Threats.
+var ruleMetadata = regexp.MustCompile(`\b(confidence[_ ]level|confidence|first_seen):? (\w+)`)
+
+// metadataOf returns what the options of a rule say of its addresses.
+func metadataOf(line string) (r record) {
+	for _, m := range ruleMetadata.FindAllStringSubmatch(line, maxItems) {
+		r = append(r, field{key: keyOf(m[1]), value: m[2]})
+	}
+	return r
 }
 
 // headerWords splits a header at the blanks outside of brackets.

@@ -21,6 +21,7 @@ var schemas = []schema{
 	{isThreatFox, threatFox},
 	{isFeodo, feodo},
 	{isURLhaus, urlhaus},
+	{isCrowdSec, crowdSec},
 }
 
 func schemaOf(r record) *schema {
@@ -40,6 +41,10 @@ func (p *parser) knownRecord(r record) bool {
 	}
 	p.known++
 	entries, why := s.read(r)
+	p.qualify(entries, r)
+	if isMISP(r) && r.get("type") == "port" { // an attribute of its own, which is tied to no address here
+		p.unusedPorts.add(p.line)
+	}
 	p.sure.put(p.line, entries, why)
 	return true
 }
@@ -50,8 +55,8 @@ func listed(text, service, family string, role Role) ([]Entry, reason) {
 	if why == noAddress && text != "" {
 		why = unreadable
 	}
-	describe(entries, port(service), family, role)
-	return entries, why
+	describe(entries, 0, family, role)
+	return onPorts(entries, service), why
 }
 
 // maxFamily bounds the name of a family, in bytes. A longer text is none.
@@ -180,7 +185,11 @@ func shadowserver(r record) ([]Entry, reason) {
 	case roleOf(family) == Attacker: // honeypots name what they saw, such as ssh-brute-force
 		family, role = "", Attacker
 	}
-	return listed(r.get("srcip", "ip"), "", family, role)
+	service := ""
+	if role == C2 {
+		service = r.get("srcport")
+	}
+	return listed(r.get("srcip", "ip"), service, family, role)
 }
 
 // isThreatFox recognises an indicator of abuse.ch's ThreatFox, in its exports or its API.
@@ -200,7 +209,7 @@ func isFeodo(r record) bool {
 }
 
 func feodo(r record) ([]Entry, reason) {
-	return listed(r.get("dstip", "ipaddress"), r.get("dstport", "port"), r.get("malware"), C2)
+	return listed(r.get("dstip", "ipaddress"), r.all("dstport", "port", "ports"), r.get("malware"), C2)
 }
 
 // isURLhaus recognises a URL of abuse.ch's URLhaus.

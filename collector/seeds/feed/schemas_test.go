@@ -15,7 +15,6 @@ const intelMQEvents = `{"destination.ip": "203.0.113.1", "source.network": "192.
 func TestIntelMQ(t *testing.T) {
 	want(t, intelMQEvents, "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "4 a host name", "3 listed as benign")
 	want(t, "# from the CERT\n```json\n"+intelMQEvents+"```", "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "6 a host name", "5 listed as benign")
-	refused(t, "From the CERT\n"+intelMQEvents, "1: ")
 	want(t, `{"__type": "Event", "destination.ip": "203.0.113.1", "source.ip": "192.0.2.10"}`, "192.0.2.10")
 	want(t, "destination.ip;source.ip;classification.type\n203.0.113.1;192.0.2.10;scanner\n203.0.113.1;;scanner\n", "192.0.2.10@attacker", "3 no IP address")
 }
@@ -73,7 +72,7 @@ const threatFoxCSV = `################
 func TestAbuseCH(t *testing.T) {
 	want(t, threatFoxCSV, "192.0.2.10:8080=Pushdo@c2", "5 a host name")
 	want(t, `{"1": [{"ioc_value": "http://192.0.2.10/a", "ioc_type": "url", "threat_type": "payload_delivery", "malware_printable": "Unknown malware"}]}`, "192.0.2.10:80@distribution")
-	want(t, "#\n\"first_seen_utc\",\"dst_ip\",\"dst_port\",\"c2_status\",\"malware\"\n\"2021-01-17 07:30:05\",\"192.0.2.10\",\"443\",\"offline\",\"Dridex\"\n", "192.0.2.10:443=Dridex@c2")
+	want(t, "#\n\"first_seen_utc\",\"dst_ip\",\"dst_port\",\"c2_status\",\"malware\"\n\"2021-01-17 07:30:05\",\"192.0.2.10\",\"443\",\"offline\",\"Dridex\"\n", "192.0.2.10:443=Dridex@c2?offline")
 	want(t, `[{"ip_address": "192.0.2.10", "port": 443, "hostname": "203.0.113.1", "last_online": "2026-10-01", "malware": "QakBot"}]`, "192.0.2.10:443=QakBot@c2")
 	want(t, "# Firstseen,DstIP,DstPort\n2026-10-01 00:00:00,192.0.2.10,443\n", "192.0.2.10:443@c2")
 	want(t, "# id,url,url_status,tags\n\"1\",\"http://192.0.2.10:81/i\",\"online\",\"elf,203.0.113.1\"\n\"2\",\"http://a.example/\",\"online\",\"203.0.113.1\"\n",
@@ -99,7 +98,7 @@ const stixBundle = `{"type": "bundle", "id": "bundle--1", "objects": [
 {"type": "malware", "id": "malware--1", "name": "Mirai"}]}`
 
 func TestSTIX(t *testing.T) {
-	want(t, stixBundle, "192.0.2.10=Mirai 198.51.100.7@bot", "9 an address outside", "4 revoked, deleted or replaced (3 in all", "7 expired", "8 listed as benign")
+	want(t, stixBundle, "192.0.2.10=Mirai 198.51.100.7@bot 203.0.113.4?outdated", "9 an address outside", "4 revoked, deleted or replaced (3 in all", "8 listed as benign")
 	want(t, `{"objects": [{"type": "ipv4-addr", "id": "ipv4-addr--1", "value": "192.0.2.10"}]}`, "192.0.2.10")
 	indicator := func(pattern string) string { return fmt.Sprintf(`{"type": "indicator", "pattern": %q}`, pattern) }
 	f := func(pattern, entries string, skipped ...string) {

@@ -94,15 +94,13 @@ func (p *parser) indicator(r record) {
 	if x.id != 0 {
 		s.newest[x.id] = max(s.newest[x.id], x.modified)
 	}
-	until, ok := timeOf(r.get("validuntil"))
+	_, ok := timeOf(r.get("validuntil"))
 	labels, why := r.all("indicatortypes", "labels"), noAddress
 	switch language, pattern := keyOf(r.get("patterntype")), strings.ReplaceAll(r.get("pattern"), "\u00a0", " "); {
 	case x.modified == never:
 		why = revoked
 	case !readable || !ok:
 		why = badTime
-	case !until.IsZero() && !until.After(p.now):
-		why = expired
 	case slices.Contains(strings.Split(labels, ","), "benign"):
 		why = innocent
 	case strings.Contains(labels, `misp:to_ids="False"`):
@@ -117,6 +115,7 @@ func (p *parser) indicator(r record) {
 		return
 	}
 	describe(x.entries, 0, cmp.Or(x.entries[0].Family, galaxyFamily(labels)), cmp.Or(x.entries[0].Role, roleOf(labels+","+r.get("name"))))
+	p.qualify(x.entries, r)
 	s.pending, s.entries = append(s.pending, x), s.entries+len(x.entries)
 }
 
@@ -156,8 +155,8 @@ var comparison = regexp.MustCompile(`([a-z0-9-]+:(?:[\w.*-]|\[[0-9*]+\]|'[^']*')
 // observation is what one pair of brackets in a pattern compares.
 type observation struct {
 	hosts, sources, destinations, excluded []Entry
-	ports                                  []uint16
-	either                                 bool // it has an OR
+	ports                                  []string // as the pattern lists them
+	either                                 bool     // it has an OR
 }
 
 // stixPattern returns the addresses that a pattern looks for.
@@ -172,9 +171,7 @@ func stixPattern(pattern string) (all []Entry, why reason) {
 			if len(o.sources) > 0 && len(o.destinations) > 0 && !o.either { // one of them is the victim
 				return nil, several
 			}
-			if len(o.ports) == 1 && !o.either {
-				describe(o.destinations, o.ports[0], "", Unstated)
-			}
+			o.applyPorts()
 			all = append(all, without(slices.Concat(o.hosts, o.sources, o.destinations), o.excluded)...)
 			o = observation{}
 		default:
@@ -194,6 +191,14 @@ func stixPattern(pattern string) (all []Entry, why reason) {
 	return all, fine
 }
 
+// applyPorts limits the servers of an observation to its ports. With an OR, several servers may each
+// have a port of their own; then each gets all.
+func (o *observation) applyPorts() {
+	ports := strings.Join(o.ports, ",")
+	o.hosts = onPorts(o.hosts, ports)
+	o.destinations = onPorts(o.destinations, ports)
+}
+
 // compare takes one comparison.
 func (o *observation) compare(path string, not bool, operator, literals string) (why reason) {
 	if operator == "!=" || operator == "<>" {
@@ -208,9 +213,10 @@ func (o *observation) compare(path string, not bool, operator, literals string) 
 	case "network-traffic:dst_ref.value":
 		to = &o.destinations
 	case "network-traffic:dst_port":
-		if operator == "=" && !not {
-			o.ports = append(o.ports, port(strings.Trim(literals, "'")))
+		if not || operator != "=" && operator != "IN" {
+			literals = operator // which no port can be read from
 		}
+		o.ports = append(o.ports, literals)
 		return fine
 	default:
 		return fine

@@ -18,7 +18,9 @@ type table struct {
 
 // addressNames are what feeds call a column of addresses, as [keyOf] spells it.
 var addressNames = strings.Fields(`ip ips ipv4 ipv6 ipaddr ipaddress address addr host cidr network prefix subnet url
-	value ioc iocvalue indicator srcip dstip sourceip destinationip sourceurl sourcenetwork start startip firstip`)
+	value ioc iocvalue indicator c2 c2ip srcip dstip sourceip destinationip sourceurl sourcenetwork start startip firstip`)
+
+func isAddressName(name string) bool { return slices.Contains(addressNames, keyOf(name)) }
 
 // header returns the table whose column names a line is, if it may be such a line.
 func header(line string) (t table, ok bool) {

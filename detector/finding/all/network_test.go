@@ -3,6 +3,7 @@ package all
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,7 @@ type network struct {
 	next     int // the newest outside host
 	feeds    map[flow.Pseudonym][]wire.Seed
 	exempt   map[string]wire.Rules
+	verdicts finding.Verdicts
 }
 
 // subject is the customer that most tests look at.
@@ -100,8 +102,15 @@ func (n *network) list(x int, entry wire.Seed) {
 func (n *network) apply(t *testing.T) finding.Applied {
 	t.Helper()
 	g := graph.New(graph.DefaultConfig())
-	g.Apply(1, n.contacts)
-	w := finding.Window{Ring: &round.Ring{}, Feeds: n.feeds, Exempt: n.exempt, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
+	bySlice := map[flow.Slice][]flow.Contact{}
+	for _, c := range n.contacts {
+		bySlice[c.Slice] = append(bySlice[c.Slice], c)
+	}
+	for _, s := range slices.Sorted(maps.Keys(bySlice)) { // access chains grow at the end of a slice
+		g.Apply(1, bySlice[s])
+		g.Expire(0)
+	}
+	w := finding.Window{Ring: &round.Ring{}, Feeds: n.feeds, Exempt: n.exempt, Verdicts: n.verdicts, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
 	w.View, _, w.Activity = g.FreezeActivity(func(v *graph.View) []graph.Vertex {
 		for _, entries := range n.feeds {
 			if x, ok := v.Find(entries[0].Host); ok {
@@ -109,6 +118,7 @@ func (n *network) apply(t *testing.T) finding.Applied {
 			}
 		}
 		slices.Sort(w.Seeds)
+		w.ListedHosts = w.Seeds
 		return w.Seeds
 	})
 	applied, err := finding.Apply(Rules, &w)

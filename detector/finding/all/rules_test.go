@@ -160,18 +160,13 @@ func TestC2(t *testing.T) {
 	f("no role", wire.Seed{}, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo (3 flows)")
 	f("an infected host", wire.Seed{Role: wire.Infected}, tcp, 447, talks)
 
-	crowd := func(clients int) func(*network) {
-		return func(n *network) {
-			server := n.outside()
-			n.list(server, wire.Seed{Role: wire.C2})
-			for customer := range clients {
-				n.send(customer, server, tcp, 443, talks)
-			}
-		}
-	}
-	const web = "c2: connected to a C2 server on TCP 443, listed by feodo (3 flows)"
-	expect(t, "a large botnet", crowd(500), web)
-	expect(t, "a CDN in the feed", crowd(1000), "hint "+web)
+	doubted := wire.Seed{Role: wire.C2, Port: 447, Since: 1_700_000_000}.Doubted(wire.Offline)
+	f("a doubt", doubted, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo since 2023-11-14, but marked as offline (3 flows)")
+	f("a doubt, and another port", doubted, tcp, 443, talks)
+	expect(t, "listed itself, with a doubt", func(n *network) {
+		n.list(subject, wire.Seed{Role: wire.Infected, Doubt: wire.LowConfidence})
+		n.spread(1, tcp, 443, talks)
+	}, "hint listed: is listed by feodo, but with low confidence")
 	expect(t, "listed itself", func(n *network) { n.list(subject, wire.Seed{Role: wire.Infected}); n.spread(1, tcp, 443, talks) }, "listed: is infected, listed by feodo")
 }
 

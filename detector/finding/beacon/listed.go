@@ -31,7 +31,7 @@ func (s *Search) listingOf(g *group.Group) (l listing) {
 			continue
 		}
 		entries, centre := s.Listed(m.Host), m.Host == g.Clock.Centre.Host
-		noRole := len(entries) == 0 || slices.ContainsFunc(entries, func(e wire.Seed) bool { return e.Role != wire.C2 && e.Role != wire.Infected })
+		noRole := len(entries) == 0 || slices.ContainsFunc(entries, func(e wire.Seed) bool { return e.Role != wire.C2 && e.Role != wire.Infected && e.Doubt == "" })
 		server := centre == (g.Kind == Star)
 		controls := server && (noRole || slices.ContainsFunc(entries, func(e wire.Seed) bool { return isC2(g, uint32(place), e) }))
 		if controls || !server && centre {

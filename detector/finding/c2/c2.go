@@ -3,7 +3,10 @@
 package c2
 
 import (
+	"cmp"
+	"iter"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -14,49 +17,112 @@ import (
 var Rule = finding.Rule{
 	Title: "C2 connection", Advice: "Check that the feed's entry is current, and consider blocking the server.",
 	Name: "c2", Is: "hosts that connect to a server which a threat feed lists as C2", Does: "connecting to",
-	Level: finding.Likely, Target: finding.Server, Check: check,
+	Level: finding.Likely, Target: finding.Server, Prepare: prepare,
 }
 
 const answeredWeight, silentWeight, hintWeight = 90, 75, 25
 
-// A server that so many customers use is a wrong entry, such as a CDN or a public resolver.
-const crowd, oneCustomerIn = 1000, 10
-
-func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	if len(w.Seeds) == 0 {
-		return hit
+// prepare returns the check for a window, nil if no feed lists a host.
+func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {
+	if len(w.Feeds) == 0 {
+		return nil, nil
 	}
-	links := w.Activity.Links(x)
-	for i := range links {
-		l := &links[i]
-		if !w.IsSeed(l.Peer) {
-			continue
+	popular, err := surveyServers(w)
+	return popular.check, err
+}
+
+// check returns the heaviest hit of a customer's connections to listed hosts. It leaves those to
+// [Popular] that the server's other clients explain.
+func (p popularServers) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
+	for c := range connections(w, x) {
+		weight := c.weight()
+		if weight >= hit.Weight && !p.explains(w, c) {
+			hit = c.hit(w)
+			hit.Weight = weight
 		}
-		for _, entry := range w.Listed(w.View.Host(l.Peer)) {
-			if h := match(w, x, l, entry); h.Weight > 0 && h.Weight >= hit.Weight {
-				hit = h
-			}
-		}
+	}
+	if hit.Weight >= finding.Convicts {
+		hit.Key = "a listed C2 server"
 	}
 	return hit
 }
 
-// match judges a link to a listed host.
-func match(w *finding.Window, x graph.Vertex, l *graph.Outbound, entry wire.Seed) (hit finding.Hit) {
-	if entry.Role == wire.Infected || entry.Port != 0 && entry.Port != l.Port || l.Port == 0 || !l.Opened && !established(l) {
-		return hit
+// connection is a customer's link to a listed host.
+type connection struct {
+	client graph.Vertex
+	*graph.Outbound
+	// entries are those that match the link. If some of them convict, it has only these.
+	entries  []wire.Seed
+	convicts bool
+}
+
+// connections yields the links of a customer that match an entry of a feed, the oldest first.
+func connections(w *finding.Window, x graph.Vertex) iter.Seq[connection] {
+	return func(yield func(connection) bool) {
+		links := w.Activity.Links(x)
+		for i := range links {
+			l := &links[i]
+			if !w.IsListed(l.Peer) || l.Port == 0 || !l.Opened && !established(l) {
+				continue
+			}
+			if c := match(x, l, w.Listed(w.View.Host(l.Peer))); c.entries != nil && !yield(c) {
+				return
+			}
+		}
 	}
-	flows := w.Connections(x, l)
-	hit = finding.Hit{Target: l.Peer, Text: say(l, entry, flows), Count: flows, Last: l.Last, Flow: w.Flow(x, l), Weight: hintWeight}
-	clients, isClient := w.Peers(l.Peer), l.Opened || slices.Contains(serverPorts, l.Port)
-	if entry.Role != wire.C2 || !isClient || entry.Port == 0 && incidental(l) || clients >= crowd && oneCustomerIn*clients >= w.Customers() {
-		return hit
+}
+
+// match compares a link with the entries of its server.
+func match(x graph.Vertex, l *graph.Outbound, entries []wire.Seed) connection {
+	var convicting, hinting []wire.Seed
+	isClient := l.Opened || slices.Contains(serverPorts, l.Port)
+	for _, e := range entries {
+		otherPort := e.Port != 0 && e.Port != l.Port
+		unchosen := e.Port == 0 && incidental(l)
+		switch {
+		case e.Role == wire.Infected || otherPort:
+		case e.Role == wire.C2 && e.Doubt == "" && isClient && !unchosen:
+			convicting = append(convicting, e)
+		default:
+			hinting = append(hinting, e)
+		}
 	}
-	hit.Key, hit.Weight = "a listed C2 server", silentWeight
-	if l.Answered {
-		hit.Weight = answeredWeight
+	if convicting != nil {
+		return connection{x, l, convicting, true}
 	}
-	return hit
+	return connection{x, l, hinting, false}
+}
+
+func (c connection) weight() int {
+	switch {
+	case !c.convicts:
+		return hintWeight
+	case c.Answered:
+		return answeredWeight
+	}
+	return silentWeight
+}
+
+// hit returns a hit without key and weight.
+func (c connection) hit(w *finding.Window) finding.Hit {
+	flows := w.Connections(c.client, c.Outbound)
+	entry, listing := describe(c.entries)
+	listing.Server = wire.Name{Pseudonym: w.View.Host(c.Peer).Pseudonym, Generation: w.View.Generation(c.Peer)}
+	return finding.Hit{
+		Target: c.Peer, Text: say(c.Outbound, entry, flows), Count: flows, Last: c.Last, Flow: w.Flow(c.client, c.Outbound), Listing: listing,
+	}
+}
+
+// describe returns the entry that tells the most, and what some entries say together.
+func describe(entries []wire.Seed) (wire.Seed, *finding.Listing) {
+	detail := func(e wire.Seed) int { return 2*min(len(e.Family), 1) + int(min(e.Since, 1)) }
+	best := slices.MaxFunc(entries, func(a, b wire.Seed) int { return cmp.Compare(detail(a), detail(b)) })
+	listing := &finding.Listing{Family: best.Family}
+	for _, e := range entries {
+		listing.Feeds = append(listing.Feeds, e.Feed)
+	}
+	listing.Feeds = slices.Compact(listing.Feeds)
+	return best, listing
 }
 
 // serverPorts are so usual for web and IRC servers that the other end is the client, whatever its port.
@@ -88,9 +154,28 @@ func say(l *graph.Outbound, entry wire.Seed, flows uint64) string {
 	return text + " on " + finding.ServiceOf(l).String() + ", " + listedBy(entry) + " (" + finding.Plural(int(flows), "flow") + ")"
 }
 
+// listedBy says who lists a host, for what and since when, and why the entry is doubted.
 func listedBy(entry wire.Seed) string {
-	if entry.Family == "" {
-		return "listed by " + entry.Feed
+	text := "listed by " + entry.Feed
+	if entry.Family != "" {
+		text += " for " + entry.Family
 	}
-	return "listed by " + entry.Feed + " for " + entry.Family
+	if entry.Since != 0 {
+		text += " since " + time.Unix(int64(entry.Since), 0).UTC().Format(time.DateOnly)
+	}
+	if entry.Doubt != "" {
+		text += ", but " + cmp.Or(doubts[entry.Doubt], "the entry is doubtful")
+	}
+	return text
+}
+
+var doubts = map[wire.Doubt]string{
+	wire.LowConfidence:   "with low confidence",
+	wire.Offline:         "marked as offline",
+	wire.Outdated:        "the entry is outdated",
+	wire.Compromised:     "marked as a compromised site",
+	wire.UncertainColumn: "the feed may mean another address",
+	wire.UncertainPort:   "the entry's port cannot be read",
+	wire.SharedServer:    "it is a shared server",
+	wire.OwnNetwork:      "the entry is a whole network of customers",
 }

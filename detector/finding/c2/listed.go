@@ -15,19 +15,39 @@ var Listed = finding.Rule{
 // listedWeight is the least of all that convict: the address may have had another subscriber then.
 const listedWeight = finding.Convicts + 5
 
-func checkListed(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	if !w.IsSeed(x) {
-		return hit
+func checkListed(w *finding.Window, x graph.Vertex) finding.Hit {
+	if !w.IsListed(x) {
+		return finding.Hit{}
 	}
+	var sure, doubted []wire.Seed
 	for _, entry := range w.Listed(w.View.Host(x)) {
 		switch {
-		case w.Customers() > 0 && entry.Role == wire.C2:
-			return finding.Hit{Key: "a threat feed", Text: "is a C2 server, " + listedBy(entry), Count: 1, Weight: listedWeight}
-		case w.Customers() > 0:
-			return finding.Hit{Key: "a threat feed", Text: "is infected, " + listedBy(entry), Count: 1, Weight: listedWeight}
-		case entry.Role == wire.Infected: // most listed hosts are outside, and worth no alert
-			return finding.Hit{Text: "is infected, " + listedBy(entry), Count: 1, Weight: listedWeight}
+		case w.Customers() == 0 && entry.Role != wire.Infected: // most listed hosts are outside
+		case entry.Doubt == "" && w.IsSeed(x):
+			sure = append(sure, entry)
+		default:
+			doubted = append(doubted, entry)
 		}
+	}
+	switch {
+	case sure != nil:
+		return listedHit(w, sure)
+	case doubted != nil:
+		entry, listing := describe(doubted)
+		return finding.Hit{Text: "is " + listedBy(entry), Count: 1, Weight: hintWeight, Listing: listing}
+	}
+	return finding.Hit{}
+}
+
+// listedHit returns the hit of a host whose entries convict it.
+func listedHit(w *finding.Window, entries []wire.Seed) finding.Hit {
+	entry, listing := describe(entries)
+	hit := finding.Hit{Text: "is infected, " + listedBy(entry), Count: 1, Weight: listedWeight, Listing: listing}
+	if entry.Role == wire.C2 {
+		hit.Text = "is a C2 server, " + listedBy(entry)
+	}
+	if w.Customers() > 0 { // else the host may be outside, and is worth no alert
+		hit.Key = "a threat feed"
 	}
 	return hit
 }

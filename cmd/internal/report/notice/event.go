@@ -44,12 +44,16 @@ type Event struct {
 // Flow returns the evidence flow, which gives the event its time, protocol and ports.
 func (e *Event) Flow() flow.Evidence { return *e.Findings[0].Flow }
 
-// Pseudonyms returns all that the event has: the customer's, and those of public NAT addresses.
+// Pseudonyms returns all that the event has: the customer's, and those of public NAT addresses and
+// of C2 servers.
 func (e *Event) Pseudonyms() []string {
 	names := []string{e.Pseudonym}
 	for _, f := range e.Findings {
 		if f.Flow.Public != "" {
 			names = append(names, f.Flow.Public)
+		}
+		if f.Server != "" {
+			names = append(names, f.Server)
 		}
 	}
 	return names

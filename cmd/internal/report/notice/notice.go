@@ -127,9 +127,13 @@ func (e *Event) Rename(newest func(string) string) bool {
 	return e.Pseudonym != "" && RenamePublic(e.Findings, newest)
 }
 
-// RenamePublic is [Event.Rename] for the public NAT addresses of findings.
+// RenamePublic is [Event.Rename] for the public NAT addresses and the servers of findings. A server
+// without a name is left out: the customer can be identified without it.
 func RenamePublic(findings []score.Part, newest func(string) string) bool {
-	for _, p := range findings {
+	for i, p := range findings {
+		if p.Server != "" {
+			findings[i].Server = newest(p.Server)
+		}
 		if p.Flow != nil && p.Flow.Public != "" {
 			if p.Flow.Public = newest(p.Flow.Public); p.Flow.Public == "" {
 				return false

@@ -26,7 +26,19 @@ type ecsRecord struct {
 	Rule struct {
 		Name string `json:"name"`
 	} `json:"rule"`
-	FlowHound ecsOwn `json:"flowhound"`
+	Threat    ecsThreat `json:"threat,omitzero"`
+	FlowHound ecsOwn    `json:"flowhound"`
+}
+
+type ecsThreat struct {
+	Software struct {
+		Name string `json:"name"`
+	} `json:"software,omitzero"`
+	Indicator struct {
+		IP   netip.Addr `json:"ip,omitzero"`
+		Name string     `json:"name"`
+		Port uint16     `json:"port,omitempty"`
+	} `json:"indicator,omitzero"`
 }
 
 type ecsEvent struct {
@@ -60,16 +72,21 @@ type ecsOwn struct {
 
 func ecs(e *Event, _ xarf.Contact) any {
 	p, f := e.Findings[0], e.Flow()
+	m := e.malware()
 	r := ecsRecord{
 		Time: f.Time, Message: e.message(),
 		Event: ecsEvent{ID: e.ID, Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
 			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Created: e.Created, Score: e.Score},
 		Source:      ecsEndpoint{Address: xarf.Name(e.Host), IP: e.Host.Addr(), Port: f.SrcPort},
-		Destination: ecsEndpoint{Port: f.DstPort},
-		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: p.Family},
+		Destination: ecsEndpoint{Address: nameOf(e.destination()), IP: addressOf(e.destination()), Port: f.DstPort},
+		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: m.family},
 	}
 	r.ECS.Version, r.Rule.Name, r.FlowHound.Case.Number = "8.11.0", p.Kind, p.Case
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]
+	r.Threat.Software.Name = m.family
+	r.Threat.Indicator.IP = addressOf(m.server)
+	r.Threat.Indicator.Name = nameOf(m.server)
+	r.Threat.Indicator.Port = m.port
 	if e.Type.Accuses() {
 		r.Event.Kind = "alert"
 	}

@@ -3,6 +3,7 @@ package output
 import (
 	"fmt"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
@@ -20,10 +21,13 @@ type nativeEvent struct {
 	Created  time.Time   `json:"created"`
 	Address  string      `json:"address"` // a prefix for IPv6
 	flow.Evidence
-	Message   string       `json:"message"`
-	Pseudonym string       `json:"pseudonym"`
-	Score     int          `json:"score"`
-	Findings  []score.Part `json:"findings"`
+	Family     string       `json:"family,omitempty"`
+	Server     string       `json:"server,omitempty"` // the C2 server; a prefix for IPv6
+	ServerPort uint16       `json:"server_port,omitempty"`
+	Message    string       `json:"message"`
+	Pseudonym  string       `json:"pseudonym"`
+	Score      int          `json:"score"`
+	Findings   []score.Part `json:"findings"`
 }
 
 func native(e *Event, _ xarf.Contact) any {
@@ -31,7 +35,12 @@ func native(e *Event, _ xarf.Contact) any {
 		ID: e.ID, Incident: e.Incident, Type: e.Type, Created: e.Created, Address: xarf.Name(e.Host),
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score,
 	}
+	m := e.malware()
+	n.Family = m.family
+	n.Server = nameOf(m.server)
+	n.ServerPort = m.port
 	for _, p := range e.Findings {
+		p.Server = nameOf(e.Servers[p.Server])
 		revealed := *p.Flow
 		if revealed.Public != "" {
 			revealed.Public = e.Public[revealed.Public].String()
@@ -46,7 +55,7 @@ func native(e *Event, _ xarf.Contact) any {
 // message tells the event in words. It has only the finding of the evidence flow: at the time of
 // another one the address may have been somebody else's.
 func (e *Event) message() string {
-	switch text := e.Findings[0].Text; e.Type {
+	switch text := e.text(); e.Type {
 	case notice.Quiet:
 		return "This host is quiet again. The last finding was that it " + text
 	case notice.Retracted:
@@ -56,14 +65,22 @@ func (e *Event) message() string {
 	}
 }
 
+// text returns that of the finding of the evidence flow, with the address of its server.
+func (e *Event) text() string {
+	if server := nameOf(e.destination()); server != "" {
+		return strings.Replace(e.Findings[0].Text, "a C2 server", "the C2 server "+server, 1)
+	}
+	return e.Findings[0].Text
+}
+
 // xarfReport has reports of abuse only: XARF cannot say that one has ended.
 func xarfReport(e *Event, reporter xarf.Contact) any {
 	if !e.Type.Accuses() {
 		return nil
 	}
-	p := e.Findings[0]
-	r, err := xarf.New(xarf.Incident{ID: e.ID, Reporter: reporter, Host: e.Host,
-		Findings: []xarf.Finding{{Kind: p.Kind, Text: p.Text, Family: p.Family, Flow: p.Flow, Public: e.public()}}})
+	p, m := e.Findings[0], e.malware()
+	r, err := xarf.New(xarf.Incident{ID: e.ID, Reporter: reporter, Host: e.Host, Server: m.server, ServerPort: m.port,
+		Findings: []xarf.Finding{{Kind: p.Kind, Text: e.text(), Family: m.family, Flow: p.Flow, Public: e.public()}}})
 	if err != nil {
 		panic(fmt.Sprintf("BUG: event %s: %v", e.ID, err))
 	}

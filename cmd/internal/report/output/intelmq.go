@@ -24,6 +24,8 @@ type intelMQEvent struct {
 	Network    netip.Prefix `json:"source.network,omitzero"`
 	LocalIP    netip.Addr   `json:"source.local_ip,omitzero"`
 	SrcPort    uint16       `json:"source.port,omitempty"`
+	DstIP      netip.Addr   `json:"destination.ip,omitzero"`
+	DstNetwork netip.Prefix `json:"destination.network,omitzero"`
 	DstPort    uint16       `json:"destination.port,omitempty"`
 	Transport  string       `json:"protocol.transport,omitempty"`
 	Malware    string       `json:"malware.name,omitempty"`
@@ -33,6 +35,8 @@ type intelMQEvent struct {
 	Event      notice.Type  `json:"extra.event_type"`
 	Score      int          `json:"extra.bot_score"`
 	Case       uint32       `json:"extra.case,omitempty"`
+	Server     string       `json:"extra.c2_server,omitempty"`
+	ServerPort uint16       `json:"extra.c2_port,omitempty"`
 	Pseudonym  string       `json:"extra.pseudonym"`
 }
 
@@ -66,7 +70,15 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 	if public := e.public(); public.IsValid() {
 		m.IP, m.LocalIP, m.Network = public, m.IP, netip.Prefix{}
 	}
-	if name := strings.ToLower(strings.TrimSpace(p.Family)); malwareName.MatchString(name) {
+	if server := e.destination(); server.IsSingleIP() {
+		m.DstIP = server.Addr()
+	} else {
+		m.DstNetwork = server
+	}
+	infection := e.malware()
+	m.Server = nameOf(infection.server)
+	m.ServerPort = infection.port
+	if name := strings.ToLower(strings.TrimSpace(infection.family)); malwareName.MatchString(name) {
 		m.Malware = name
 	}
 	return m

@@ -19,6 +19,8 @@ type Event struct {
 	Host netip.Prefix // an IPv4 address as a /32, or the prefix that is one IPv6 host
 	// Public has the addresses that a NAT gave the findings' flows, by pseudonym.
 	Public map[string]netip.Addr
+	// Servers has the findings' C2 servers, by pseudonym, in the form of Host.
+	Servers map[string]netip.Prefix
 }
 
 // public returns the address that a NAT gave the evidence flow, the zero Addr if none did.

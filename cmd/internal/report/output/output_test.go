@@ -32,7 +32,7 @@ func samples() (events []Event) {
 		events = append(events, Event{notice.Event{
 			ID: id, Incident: id, Type: t, Created: sent.Add(3 * time.Minute), Pseudonym: "p1.1.host", Score: 85,
 			Findings: []score.Part{{Kind: kind, Text: text, Weight: 85, Time: sent, Case: 3, Family: family, Flow: &evidence}},
-		}, netip.MustParsePrefix(host), map[string]netip.Addr{"p1.1.nat": netip.MustParseAddr("203.0.113.9")}})
+		}, netip.MustParsePrefix(host), map[string]netip.Addr{"p1.1.nat": netip.MustParseAddr("203.0.113.9")}, nil})
 	}
 	const scan = "tried 8,048 addresses on TCP 23 that did not answer"
 	telnet := flow.Evidence{Proto: 6, SrcPort: 51234, DstPort: 23}
@@ -43,6 +43,28 @@ func samples() (events []Event) {
 	f(notice.Infected, "2001:db8:10::/64", "flood", "flooded one address", "", flow.Evidence{Proto: 58})
 	f(notice.Infected, "198.51.100.8/32", "brute-force", "guessed passwords", "", flow.Evidence{Proto: 6, SrcPort: 40002, DstPort: 22})
 	f(notice.Retracted, "198.51.100.7/32", "scan", scan, "", telnet)
+
+	// The C2 server of the evidence flow, over IPv4 and IPv6.
+	callsC2 := func(host, server string) {
+		f(notice.Infected, host, "c2", "connected to a C2 server on TCP 443, listed by feodo for qakbot (3 flows)", "qakbot", flow.Evidence{Proto: 6, SrcPort: 40003, DstPort: 443})
+		e := &events[len(events)-1]
+		e.Findings[0].Server = "p1.1.server"
+		e.Findings[0].Feeds = []string{"feodo"}
+		e.Servers = map[string]netip.Prefix{"p1.1.server": netip.MustParsePrefix(server)}
+	}
+	callsC2("2001:db8:10::/64", "2001:db8:c2::/64")
+	callsC2("198.51.100.9/32", "192.0.2.40/32")
+	// A scanner that called its server shortly before, and one whose address did so an hour ago.
+	caller := events[len(events)-1]
+	for _, before := range []time.Duration{time.Minute, time.Hour} {
+		f(notice.Infected, "198.51.100.10/32", "scan", scan, "", telnet)
+		call := caller.Findings[0]
+		call.Time = sent.Add(-before)
+		call.Flow = &flow.Evidence{Time: call.Time, Proto: 6, SrcPort: 40003, DstPort: 443}
+		e := &events[len(events)-1]
+		e.Findings = append(e.Findings, call)
+		e.Servers = caller.Servers
+	}
 	return events
 }
 

@@ -1,0 +1,184 @@
+package feed
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/federation/wire"
+)
+
+// The fields in which feeds qualify an entry, as [keyOf] spells them.
+var (
+	confidenceNames = strings.Fields(`confidence confidencelevel confidencescore abuseconfidencescore
+		feedaccuracy extraconfidence extraconfidencelevel metaconfidence`)
+	statusNames      = strings.Fields(`c2status urlstatus status state`)
+	onlineNames      = strings.Fields(`online isonline active isactive alive`)
+	compromisedNames = strings.Fields(`iscompromised compromised extraiscompromised`)
+	firstSeenNames   = strings.Fields(`firstseen firstseenutc firstseenat extrafirstseen dateadded added listingdate
+		validfrom timesource created createdat date timestamp`)
+	lastSeenNames = strings.Fields(`lastseen lastseenutc lastseenat extralastseen lastonline lastactive lastreportedat`)
+	expiryNames   = strings.Fields(`validuntil until expires expiresat expiry expirydate expiration expirationdate`)
+
+	offlineWords = strings.Fields(`offline inactive down dead expired removed takendown`)
+	lowWords     = strings.Fields(`none low verylow`)
+)
+
+const (
+	// leastConfidence is the lowest one that convicts, of 100.
+	leastConfidence = 50
+	// sightingLasts is how long an entry convicts after the feed last saw it. Rented servers change
+	// hands. An entry that the feed calls online lasts twice as long, which is the six months after
+	// which ThreatFox drops its entries.
+	sightingLasts = 90 * 24 * time.Hour
+)
+
+// doubtingTag matches the tags by which MISP users doubt an attribute.
+var doubtingTag = regexp.MustCompile(`confidence-level="(rarely-confident|unconfident)"|false-positive:(risk="high"|confirmed="true")|` +
+	`confidence-in-analytic-judgment="low"`)
+
+// qualify gives entries the dates and the doubt that their record states.
+func (p *parser) qualify(entries []Entry, r record) {
+	if len(entries) == 0 {
+		return
+	}
+	firstSeen := dateOf(r.get(firstSeenNames...))
+	lastSeen := dateOf(r.get(lastSeenNames...))
+	expiry := dateOf(r.get(expiryNames...))
+	p.noteDate(firstSeen)
+	p.noteDate(lastSeen)
+
+	why := r.doubt()
+	if why == "" && !expiry.IsZero() && !expiry.After(p.now) {
+		why = wire.Outdated
+	}
+	doubt(entries, why)
+
+	until := expiry
+	if faded := r.fades(lastSeen); !lastSeen.IsZero() && (until.IsZero() || faded.Before(until)) {
+		until = faded
+	}
+	for i := range entries {
+		entries[i].Since = seconds(firstSeen)
+		entries[i].Until = seconds(until)
+	}
+}
+
+// fades returns when a sighting of the record's server is too old to convict.
+func (r record) fades(lastSeen time.Time) time.Time {
+	if keyOf(r.get(statusNames...)) == "online" {
+		return lastSeen.Add(2 * sightingLasts)
+	}
+	return lastSeen.Add(sightingLasts)
+}
+
+// noteDate keeps the newest date of the feed. A date in the future is a mistake, and would keep a
+// dead feed alive; a day allows for time zones.
+func (p *parser) noteDate(t time.Time) {
+	if t.After(p.newest) && t.Sub(p.now) < 24*time.Hour {
+		p.newest = t
+	}
+}
+
+// doubt returns the doubt that a record states, apart from its dates.
+func (r record) doubt() wire.Doubt {
+	hasOfflineStatus := slices.Contains(offlineWords, keyOf(r.get(statusNames...)))
+	isNotOnline := slices.Contains([]string{"0", "false", "f", "no", "n"}, strings.ToLower(r.get(onlineNames...)))
+	tags := r.all("tagname", "attributetag", "eventtag", "labels")
+	switch {
+	case hasOfflineStatus || isNotOnline:
+		return wire.Offline
+	case slices.ContainsFunc(compromisedNames, r.is):
+		return wire.Compromised
+	case isLow(r.get(confidenceNames...)) || tags != "" && doubtingTag.MatchString(tags):
+		return wire.LowConfidence
+	case r.is("decayed") || r.is("expired"):
+		return wire.Outdated
+	}
+	return ""
+}
+
+// isLow reports whether a confidence is too low to convict. It is a word, a number of 100, or a
+// fraction with a decimal point.
+func isLow(confidence string) bool {
+	if confidence == "" {
+		return false
+	}
+	number, isPercent := strings.CutSuffix(strings.Replace(confidence, ",", ".", 1), "%")
+	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	if err != nil {
+		return slices.Contains(lowWords, keyOf(confidence))
+	}
+	if isFraction := !isPercent && n <= 1 && strings.Contains(number, "."); isFraction {
+		n *= 100
+	}
+	return n < leastConfidence
+}
+
+// doubt gives a doubt to the entries that have none.
+func doubt(entries []Entry, why wire.Doubt) {
+	for i := range entries {
+		if entries[i].Doubt == "" {
+			entries[i].Doubt = why
+		}
+	}
+}
+
+// spreadsheetDate matches 31.12.2026, 12/31/2026 and 31-12-26, with or without a time.
+var spreadsheetDate = regexp.MustCompile(`^(\d{1,2})([./-])(\d{1,2})[./-](\d{4}|\d{2})\b`)
+
+// dateOf reads a date in the ways that feeds write one. It returns the zero time for any other text.
+func dateOf(text string) time.Time {
+	if text == "" {
+		return time.Time{}
+	}
+	if n, err := strconv.ParseFloat(text, 64); err == nil && !strings.Contains(text, "_") { // Go allows 2026_12_31 as a number
+		return numericDate(n, text)
+	}
+	if m := spreadsheetDate.FindStringSubmatch(text); m != nil {
+		return dayAndMonth(m[1], m[2], m[3], m[4])
+	}
+	if t, ok := timeOf(strings.TrimSuffix(text, " UTC")); ok {
+		return t
+	}
+	day := strings.NewReplacer("/", "-", "_", "-", ".", "-").Replace(text[:min(len(text), len(time.DateOnly))])
+	t, _ := time.Parse(time.DateOnly, day)
+	return t
+}
+
+// numericDate reads 20261231, or a Unix time in seconds, milliseconds or microseconds.
+func numericDate(n float64, text string) time.Time {
+	for _, perSecond := range []float64{1, 1e3, 1e6} {
+		if s := n / perSecond; s >= 1e9 && s < math.MaxUint32 {
+			return time.Unix(int64(s), 0).UTC()
+		}
+	}
+	t, _ := time.Parse("20060102", text)
+	return t
+}
+
+// dayAndMonth reads a date whose year comes last. With dots the day is first. Otherwise either may
+// be, and the earlier reading counts, because an older entry convicts for a shorter time.
+func dayAndMonth(first, separator, second, year string) time.Time {
+	if len(year) == 2 {
+		year = "20" + year
+	}
+	text := first + " " + second + " " + year
+	dayFirst, _ := time.Parse("2 1 2006", text)
+	monthFirst, err := time.Parse("1 2 2006", text)
+	if err == nil && separator != "." && (dayFirst.IsZero() || monthFirst.Before(dayFirst)) {
+		return monthFirst
+	}
+	return dayFirst
+}
+
+// seconds returns a time as Unix seconds, 0 for the zero time and one that does not fit.
+func seconds(t time.Time) uint32 {
+	if s := t.Unix(); s > 0 && s <= math.MaxUint32 {
+		return uint32(s)
+	}
+	return 0
+}

@@ -1,0 +1,69 @@
+package feed
+
+import (
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/federation/wire"
+)
+
+func TestDoubts(t *testing.T) {
+	f := func(column, value string, doubt wire.Doubt) {
+		t.Run(column+"="+value, func(t *testing.T) {
+			for _, text := range []string{
+				"ip;" + column + "\n192.0.2.10;" + value + "\n",
+				`{"ioc": "192.0.2.10:443", "ioc_type": "ip:port", "` + column + `": "` + value + `"}`,
+			} {
+				if got, err := parse(text); err != nil || len(got.Entries) != 1 || got.Entries[0].Doubt != doubt {
+					t.Errorf("%q: got %s, %v, want the doubt %q", text, show(got.Entries), err, doubt)
+				}
+			}
+		})
+	}
+	for _, low := range []string{"0", "25", "49", "25%", "0.3", "0,3", "Low"} {
+		f("confidence_level", low, wire.LowConfidence)
+	}
+	for _, enough := range []string{"", "50", "100", "0.9", "1.0", "high"} {
+		f("Confidence", enough, "")
+	}
+	f("c2_status", "offline", wire.Offline)
+	f("Status", "Inactive", wire.Offline)
+	f("status", "online", "")
+	f("online", "false", wire.Offline)
+	f("is_compromised", "True", wire.Compromised)
+	f("is_compromised", "False", "")
+	f("expires", "2026-09-30", wire.Outdated)
+	f("expires", "2026-10-02", "")
+	want(t, `{"source.ip": "192.0.2.10", "feed.name": "x", "feed.accuracy": 20}`, "192.0.2.10?low-confidence")
+	want(t, `{"type": "indicator", "confidence": 15, "pattern": "[ipv4-addr:value = '192.0.2.10']"}`, "192.0.2.10?low-confidence")
+	want(t, `{"type": "ip-dst", "value": "192.0.2.10", "Tag": [{"name": "false-positive:risk=\"high\""}]}`, "192.0.2.10?low-confidence")
+	want(t, `alert tcp any any -> 192.0.2.10 443 (msg:"x (confidence level: 25%)"; sid:1;)`, "192.0.2.10:443?low-confidence")
+	// One report that is sure is enough.
+	want(t, "ip,confidence\n192.0.2.10,25\n192.0.2.10,100\n", "192.0.2.10?low-confidence 192.0.2.10")
+}
+
+func TestDates(t *testing.T) {
+	day := time.Date(2026, 3, 14, 0, 0, 0, 0, time.UTC)
+	for _, text := range []string{
+		"2026-03-14", "2026-03-14 00:00:00", "2026-03-14 00:00:00 UTC", "2026-03-14T00:00:00.000Z", "2026/03/14", "2026_03_14", "20260314",
+		"14.03.2026", "14/03/2026 00:00", "3/14/26", "1773446400", "1773446400000",
+	} {
+		if got := dateOf(text); !got.Equal(day) {
+			t.Errorf("%q: got %v, want %v", text, got, day)
+		}
+	}
+	const rows = "ip,first_seen,last_seen,status\n" +
+		"192.0.2.1,2026-01-01,2026-03-14,\n" +
+		"192.0.2.2,2026-01-01,2026-03-14,online\n" +
+		"192.0.2.3,2099-01-01,,\n" + // no sign of life
+		"192.0.2.4,2020-01-01,2020-01-02,\n192.0.2.4,2026-01-01,2026-03-14,\n"
+	f, err := parse(rows)
+	if err != nil || len(f.Entries) != 4 || !f.Newest.Equal(day) {
+		t.Fatalf("got %s, the newest date %v, %v, want 4 entries and %v", show(f.Entries), f.Newest, err, day)
+	}
+	for i, until := range []time.Time{day.AddDate(0, 0, 90), day.AddDate(0, 0, 180), {}, day.AddDate(0, 0, 90)} {
+		if got := f.Entries[i].Until; got != seconds(until) {
+			t.Errorf("entry %d: outdated at %v, want %v", i+1, time.Unix(int64(got), 0), until)
+		}
+	}
+}

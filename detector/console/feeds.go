@@ -1,0 +1,44 @@
+package console
+
+import (
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/federation/wire"
+)
+
+// feeds is what the page of the threat feeds says.
+type feeds struct {
+	api.Feeds
+	Problem string // why there is nothing to show, "" if there is
+}
+
+func newFeeds(s source) any {
+	f := new(feeds)
+	if err := s.get("/api/v1/feeds", &f.Feeds); err != nil {
+		f.Problem = err.Error()
+	}
+	return f
+}
+
+// Rows returns a row for each feed.
+func (f *feeds) Rows() (rows []feedRow) {
+	for _, x := range f.Feeds.Feeds {
+		rows = append(rows, feedRow{x})
+	}
+	return rows
+}
+
+type feedRow struct{ api.Feed }
+
+// Fine reports whether the feed needs no attention.
+func (r feedRow) Fine() bool { return r.State == wire.FeedOK }
+
+// InUse counts the entries by role.
+func (r feedRow) InUse() string { return api.InUse(r.Feed.Feed) }
+
+// Aside counts the other entries by reason.
+func (r feedRow) Aside() string { return api.SetAside(r.Feed.Feed) }
+
+// Age returns that of the newest entry.
+func (r feedRow) Age() string { return api.Age(r.Feed.Feed, time.Now()) }

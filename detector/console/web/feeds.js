@@ -1,0 +1,4 @@
+// The lists of customers.
+import { live } from "./live.js";
+
+live();

@@ -1,0 +1,198 @@
+package c2
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/parallel"
+)
+
+// socket is a service of a listed server.
+type socket struct {
+	Host flow.Host
+	Port uint16
+}
+
+func (c connection) socket(w *finding.Window) socket { return socket{w.View.Host(c.Peer), c.Port} }
+
+// usage counts the customers that a listed socket would convict. The nodes of a ring exchange it.
+type usage struct {
+	Socket  socket
+	Clients int
+	// Of the clients:
+	Beacons  int
+	Visitors int // use it as a web site
+	Unclear  int // use it on a web port, too briefly or too sparsely sampled to tell how
+	Earlier  int // used it before it was listed, and do not beacon
+	// Reviewed says that the server has a case of [Popular] already.
+	Reviewed bool
+}
+
+func (u *usage) add(o usage) {
+	u.Socket = o.Socket
+	u.Clients += o.Clients
+	u.Beacons += o.Beacons
+	u.Visitors += o.Visitors
+	u.Unclear += o.Unclear
+	u.Earlier += o.Earlier
+	u.Reviewed = u.Reviewed || o.Reviewed
+}
+
+const (
+	// several customers are more than a botnet's new or resting bots usually are.
+	several = 20
+	// manyVisitors make a web site in a network of any size, if most other clients beacon or visit too.
+	manyVisitors = 50
+	// visitorShare is the share of the customers that makes one in a small network: one in so many.
+	visitorShare = 20
+	// A server that crowd customers use, and one in crowdShare, is legitimate whatever they do.
+	// Update and telemetry services beacon too.
+	crowd, crowdShare = 1000, 10
+)
+
+// popularServer is a listed socket that customers use like a legitimate server.
+type popularServer struct {
+	usage
+	// legitimate says that the clients that beacon are no bots either.
+	legitimate bool
+}
+
+// judge reports whether a socket is popular among so many customers.
+func (u usage) judge(customers int) (s popularServer, popular bool) {
+	isGoodShare := func(n int) bool { return n >= several && visitorShare*n >= customers }
+	isCrowded := u.Clients >= crowd && crowdShare*u.Clients >= customers
+	// Under sampling some bots look like visitors: their only packet was a certificate.
+	hasManyVisitors := u.Visitors >= manyVisitors && 2*u.Visitors >= u.Clients-u.Beacons
+	isWebSite := hasManyVisitors || isGoodShare(u.Visitors+u.Unclear)
+	wasInUse := u.Earlier >= several
+	mostBeacon := 2*u.Beacons > u.Clients
+	// Earlier use leaves the window within a day, and visitors come and go. That is no reason to
+	// convict those who come next.
+	staysInReview := u.Reviewed && !mostBeacon
+	return popularServer{u, isCrowded || !mostBeacon}, isCrowded || isWebSite || wasInUse || staysInReview
+}
+
+// popularServers are the same on all nodes.
+type popularServers map[socket]popularServer
+
+// legitimate returns the hosts that have a legitimate service.
+func (p popularServers) legitimate() map[flow.Host]bool {
+	hosts := map[flow.Host]bool{}
+	for _, s := range p {
+		if s.legitimate {
+			hosts[s.Socket.Host] = true
+		}
+	}
+	return hosts
+}
+
+// surveyServers counts the clients of the listed servers on all nodes, in one round.
+func surveyServers(w *finding.Window) (popularServers, error) {
+	all, err := round.Gather(w.Ring, ownUsage(w))
+	if err != nil {
+		return nil, err
+	}
+	sums := usages{}
+	for node, told := range all {
+		for _, u := range told {
+			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Earlier) < 0 {
+				return nil, fmt.Errorf("member %d: a negative number of clients", node)
+			}
+			sums.add(u)
+		}
+	}
+	popular := popularServers{}
+	for _, u := range sums {
+		if s, ok := u.judge(w.Customers()); ok {
+			popular[u.Socket] = s
+		}
+	}
+	return popular, nil
+}
+
+// usages are sums by socket.
+type usages map[socket]usage
+
+func (all usages) add(u usage) {
+	sum := all[u.Socket]
+	sum.add(u)
+	all[u.Socket] = sum
+}
+
+// ownUsage counts this node's customers.
+func ownUsage(w *finding.Window) []usage {
+	var shards [flow.Shards]usages
+	parallel.For(flow.Shards, runtime.GOMAXPROCS(0), func(_, s int) {
+		if w.View.Owned(flow.Shard(s)) {
+			shards[s] = shardUsage(w, flow.Shard(s))
+		}
+	})
+	sums := usages{}
+	for _, shard := range shards {
+		for _, u := range shard {
+			sums.add(u)
+		}
+	}
+	own := make([]usage, 0, len(sums))
+	for _, u := range sums {
+		u.Reviewed = slices.Contains(w.Verdicts.Targets[popularName], u.Socket.Host.Pseudonym)
+		own = append(own, u)
+	}
+	return own
+}
+
+func shardUsage(w *finding.Window, s flow.Shard) usages {
+	sums := usages{}
+	for x, end := w.View.Shard(s); x < end; x++ {
+		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
+			continue
+		}
+		for c := range connections(w, x) {
+			if c.convicts {
+				sums.add(c.usage(w))
+			}
+		}
+	}
+	return sums
+}
+
+// usage returns what one connection adds to the usage of its socket.
+func (c connection) usage(w *finding.Window) usage {
+	u := usage{Socket: c.socket(w), Clients: 1}
+	isWeb := graph.LayerOf(c.Proto, c.Port) == graph.Web || c.Port == 8443
+	p := c.pattern(w)
+	mayBeAnswered := c.Rate != 0 && (c.Answered || !c.Syn)
+	switch {
+	case p == beacons:
+		u.Beacons = 1
+	case isWeb && p == visits:
+		u.Visitors = 1
+	case isWeb && (p == brief || mayBeAnswered):
+		u.Unclear = 1
+	}
+	if (p == visits || p == brief) && c.precedesListing(w) {
+		u.Earlier = 1
+	}
+	return u
+}
+
+// precedesListing reports whether the client used the server before any feed listed it.
+func (c connection) precedesListing(w *finding.Window) bool {
+	// The graph keeps the flow of a web visit only if the collector had the server listed at the time.
+	if graph.LayerOf(c.Proto, c.Port) == graph.Web && !w.Flow(c.client, c.Outbound).Known() {
+		return true
+	}
+	if w.End == nil {
+		return false
+	}
+	used := w.End(c.Last)
+	listedThen := func(e wire.Seed) bool { return !used.Before(time.Unix(int64(e.Since), 0)) }
+	return !slices.ContainsFunc(c.entries, listedThen)
+}
