@@ -42,3 +42,18 @@ func TestFamilies(t *testing.T) {
 	c.Step(1+day, nil, nil)
 	f("")
 }
+
+// The rules learn which servers have a case, until a person confirms it.
+func TestTargets(t *testing.T) {
+	c, g := New(day), around("abc")
+	c.Step(1, []Group{g, keyed("TCP 22", "de")}, nil)
+	if got := c.Verdicts().Targets; len(got) != 1 || len(got[g.Kind]) != 1 || got[g.Kind][0] != g.Centre {
+		t.Errorf("got %v, want the server %v", got, g.Centre)
+	}
+	if err := c.Judge(1, wire.Verdict{Case: 1, Is: Botnet}); err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Verdicts().Targets; len(got) > 0 {
+		t.Errorf("confirmed: got %v, want none", got)
+	}
+}

@@ -32,6 +32,10 @@ func TestSeveralAddresses(t *testing.T) {
 	f("no names", "ssh,192.0.2.10,203.0.113.1\n", hint, "1 several addresses")
 	f("pairs", "192.0.2.10 203.0.113.1\n192.0.2.10 203.0.113.1\n", hint+" 203.0.113.1?uncertain-column", "1 several addresses")
 	f("syslog", `Oct 1 pot: {"src":"192.0.2.10","dst":"203.0.113.1"}`, hint, "1 JSON or a rule after other text")
+	want(t, "id,text\n1,bot at 192.0.2.10 today\n", hint, "2 no IP address", "2 no column of addresses")
+	want(t, "alert tcp 192.0.2.10 any -> 203.0.113.1 any (sid:1;)\n", hint, "1 no column of addresses")
+	want(t, "ip,note\n192.0.2.10,\"stray\n198.51.100.7,x\n", two)
+	want(t, "/login,192.0.2.10\n/admin,198.51.100.7\n", two)
 	want(t, "url,ip\nhttp://192.0.2.10/a,192.0.2.10\nhttp://a.example/,198.51.100.7\n", "192.0.2.10:80 198.51.100.7")
 }
 
@@ -99,7 +103,7 @@ func TestErrorPages(t *testing.T) {
 	}
 	for _, list := range []string{
 		"# Report errors to us\n192.0.2.10\n", "192.0.2.10 too many logins\n", "invalid user,192.0.2.10\n", "ip,errors\n192.0.2.10,x\n",
-		`{"error":null,"errors":[],"data":["192.0.2.10"]}`, `[{"ip":"192.0.2.10","message":"invalid user"}]`,
+		"sshd: Invalid user a from 192.0.2.10\n", `{"error":null,"errors":[],"data":["192.0.2.10"]}`, `[{"ip":"192.0.2.10","message":"invalid user"}]`,
 	} {
 		if f, err := parse(list); err != nil || !strings.HasPrefix(show(f.Entries), "192.0.2.10") {
 			t.Errorf("%q: got %s, %v, want its entry", list, show(f.Entries), err)

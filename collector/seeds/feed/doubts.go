@@ -46,8 +46,8 @@ func (p *parser) qualify(entries []Entry, r record) {
 		return
 	}
 	firstSeen := dateOf(r.get(firstSeenNames...))
-	lastSeen := dateOf(r.get(lastSeenNames...))
-	expiry := dateOf(r.get(expiryNames...))
+	lastSeen := p.limitingDate(r.get(lastSeenNames...))
+	expiry := p.limitingDate(r.get(expiryNames...))
 	p.noteDate(firstSeen)
 	p.noteDate(lastSeen)
 
@@ -65,6 +65,17 @@ func (p *parser) qualify(entries []Entry, r record) {
 		entries[i].Since = seconds(firstSeen)
 		entries[i].Until = seconds(until)
 	}
+}
+
+// limitingDate reads a date that can make an entry outdated, and notes the line if it cannot.
+func (p *parser) limitingDate(text string) time.Time {
+	t := dateOf(text)
+	if looksLikeDate := len(text) >= len("1/1/26") && strings.ContainsAny(text, "123456789"); t.IsZero() && looksLikeDate {
+		if _, err := time.ParseDuration(text); err != nil { // CrowdSec states the time that is left
+			p.unreadableDates.add(p.line)
+		}
+	}
+	return t
 }
 
 // fades returns when a sighting of the record's server is too old to convict.
@@ -112,7 +123,7 @@ func isLow(confidence string) bool {
 	if err != nil {
 		return slices.Contains(lowWords, keyOf(confidence))
 	}
-	if isFraction := !isPercent && n <= 1 && strings.Contains(number, "."); isFraction {
+	if isFraction := !isPercent && n <= 1 && strings.ContainsAny(number, ".eE"); isFraction {
 		n *= 100
 	}
 	return n < leastConfidence
@@ -130,6 +141,14 @@ func doubt(entries []Entry, why wire.Doubt) {
 // spreadsheetDate matches 31.12.2026, 12/31/2026 and 31-12-26, with or without a time.
 var spreadsheetDate = regexp.MustCompile(`^(\d{1,2})([./-])(\d{1,2})[./-](\d{4}|\d{2})\b`)
 
+// Dates with the name of the month: "31 Dec 2026" and "December 31, 2026".
+var (
+	dayMonthYear = regexp.MustCompile(`\b(\d{1,2})[ -]([A-Za-z]{3})[a-z]*[ -](\d{4})\b`)
+	monthDayYear = regexp.MustCompile(`\b([A-Za-z]{3})[a-z]* (\d{1,2}),? (\d{4})\b`)
+)
+
+var dashes = strings.NewReplacer("/", "-", "_", "-", ".", "-")
+
 // dateOf reads a date in the ways that feeds write one. It returns the zero time for any other text.
 func dateOf(text string) time.Time {
 	if text == "" {
@@ -144,13 +163,28 @@ func dateOf(text string) time.Time {
 	if t, ok := timeOf(strings.TrimSuffix(text, " UTC")); ok {
 		return t
 	}
-	day := strings.NewReplacer("/", "-", "_", "-", ".", "-").Replace(text[:min(len(text), len(time.DateOnly))])
-	t, _ := time.Parse(time.DateOnly, day)
+	if m := dayMonthYear.FindStringSubmatch(text); m != nil {
+		return namedMonth(m[1], m[2], m[3])
+	}
+	if m := monthDayYear.FindStringSubmatch(text); m != nil {
+		return namedMonth(m[2], m[1], m[3])
+	}
+	t, _ := time.Parse(time.DateOnly, dashes.Replace(text[:min(len(text), len(time.DateOnly))]))
 	return t
 }
 
-// numericDate reads 20261231, or a Unix time in seconds, milliseconds or microseconds.
+func namedMonth(day, month, year string) time.Time {
+	t, _ := time.Parse("2 Jan 2006", day+" "+month+" "+year)
+	return t
+}
+
+// numericDate reads 20261231, a Unix time in seconds, milliseconds or microseconds, or the days since
+// 1899-12-30 that a spreadsheet counts.
 func numericDate(n float64, text string) time.Time {
+	const year2000, year2100 = 36526, 73051
+	if n >= year2000 && n < year2100 {
+		return time.Date(1899, time.December, 30+int(n), 0, 0, 0, 0, time.UTC)
+	}
 	for _, perSecond := range []float64{1, 1e3, 1e6} {
 		if s := n / perSecond; s >= 1e9 && s < math.MaxUint32 {
 			return time.Unix(int64(s), 0).UTC()

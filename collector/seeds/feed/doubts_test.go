@@ -20,10 +20,10 @@ func TestDoubts(t *testing.T) {
 			}
 		})
 	}
-	for _, low := range []string{"0", "25", "49", "25%", "0.3", "0,3", "Low"} {
+	for _, low := range []string{"0", "25", "49", "25%", "0.3", "0,3", "3E-01", "Low"} {
 		f("confidence_level", low, wire.LowConfidence)
 	}
-	for _, enough := range []string{"", "50", "100", "0.9", "1.0", "high"} {
+	for _, enough := range []string{"", "50", "100", "0.9", "9E-01", "1.0", "high"} {
 		f("Confidence", enough, "")
 	}
 	f("c2_status", "offline", wire.Offline)
@@ -38,6 +38,8 @@ func TestDoubts(t *testing.T) {
 	want(t, `{"type": "indicator", "confidence": 15, "pattern": "[ipv4-addr:value = '192.0.2.10']"}`, "192.0.2.10?low-confidence")
 	want(t, `{"type": "ip-dst", "value": "192.0.2.10", "Tag": [{"name": "false-positive:risk=\"high\""}]}`, "192.0.2.10?low-confidence")
 	want(t, `alert tcp any any -> 192.0.2.10 443 (msg:"x (confidence level: 25%)"; sid:1;)`, "192.0.2.10:443?low-confidence")
+	want(t, `ioc_value,ioc_type,confidence_level`+"\n"+`" ""192.0.2.10""",ip," ""25"""`, "192.0.2.10?low-confidence")
+	want(t, "ip,last_seen\n192.0.2.10,week 12 of 2021\n", "192.0.2.10", "2 a date that cannot be read")
 	// One report that is sure is enough.
 	want(t, "ip,confidence\n192.0.2.10,25\n192.0.2.10,100\n", "192.0.2.10?low-confidence 192.0.2.10")
 }
@@ -46,7 +48,7 @@ func TestDates(t *testing.T) {
 	day := time.Date(2026, 3, 14, 0, 0, 0, 0, time.UTC)
 	for _, text := range []string{
 		"2026-03-14", "2026-03-14 00:00:00", "2026-03-14 00:00:00 UTC", "2026-03-14T00:00:00.000Z", "2026/03/14", "2026_03_14", "20260314",
-		"14.03.2026", "14/03/2026 00:00", "3/14/26", "1773446400", "1773446400000",
+		"14.03.2026", "14/03/2026 00:00", "3/14/26", "1773446400", "1773446400000", "46095", "14 Mar 2026", "Sat, 14 Mar 2026 00:00:00 GMT", "March 14, 2026",
 	} {
 		if got := dateOf(text); !got.Equal(day) {
 			t.Errorf("%q: got %v, want %v", text, got, day)

@@ -10,13 +10,13 @@ import (
 // address would become the only entry.
 var errErrorPage = errors.New("an error page, not a feed")
 
-// errorPageEntries is the largest number of addresses on an error page: the client's, a proxy's
-// and the server's.
+// errorPageEntries is the largest number of addresses on an error page in HTML: the client's, a
+// proxy's and the server's. A message in text or JSON names only the client.
 const errorPageEntries = 3
 
 var (
-	errorWords = regexp.MustCompile(`(?i)\b(errors?|denied|forbidden|unauthori[sz]ed|rate.?limit\w*|too many|exceeded|quota|throttled|` +
-		`not (found|allowed|authori[sz]ed)|unavailable|maintenance|invalid|try again|slow down|your (ip|address)|has been (blocked|banned))\b`)
+	errorWords = regexp.MustCompile(`(?i)\b(error|denied|forbidden|unauthori[sz]ed|rate.?limit\w*|too many|exceeded|quota|throttled|` +
+		`not (found|allowed|authori[sz]ed)|unavailable|maintenance|invalid (api.?|auth.?)?(key|token)|try again|slow down|your (ip|address)|has been (blocked|banned))\b`)
 	errorMember = regexp.MustCompile(`(?i)"(errors?|error_\w+)"\s*:\s*("[^"]|\{\s*"|\[\s*["{]|true|[1-9])|"(success|ok)"\s*:\s*false|"status"\s*:\s*("(error|fail)|"?[45]\d\d)`)
 	errorText   = regexp.MustCompile(`(?i)"(message|msg|detail|title)"\s*:\s*"([^"]*)"`)
 	markup      = regexp.MustCompile(`(?i)^\s*<(!doctype|html|head|body|\?xml|title|h1|p|div|center|error)\b`)
@@ -30,6 +30,8 @@ func isErrorPage(begin string, entries int) bool {
 		return false
 	case markup.MatchString(begin):
 		return true
+	case entries > 1:
+		return false
 	case isJSON([]byte(begin)):
 		text := errorText.FindStringSubmatch(begin)
 		return errorMember.MatchString(begin) || begin[0] == '{' && text != nil && errorWords.MatchString(text[2])

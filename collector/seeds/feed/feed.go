@@ -152,7 +152,7 @@ func (p *parser) read(in io.Reader, name string) (Feed, error) {
 
 var errUnusedPort = errors.New("a possible port is not used, so all ports match: write ADDRESS:PORT, or name the column port")
 
-// uncertainties returns the warnings about entries whose column is a choice.
+// uncertainties returns the warnings about entries that may be misread.
 func (p *parser) uncertainties(name string) (all []error) {
 	const remedy = "keep only the column with the listed hosts, for example with cut or jq"
 	if p.allFields {
@@ -168,6 +168,8 @@ func (p *parser) uncertainties(name string) (all []error) {
 	all = append(all,
 		p.severalAddresses.warning(name, errors.New("several addresses in a line: uncertain entries give only hints; "+remedy)),
 		p.afterText.warning(name, errors.New("JSON or a rule after other text: its first address gives only hints; remove the text")),
+		p.inText.warning(name, errors.New("no column of addresses: the first address of each line gives only hints; "+remedy)),
+		p.unreadableDates.warning(name, errors.New("a date that cannot be read, so the entry never becomes outdated: want YYYY-MM-DD")),
 		p.severalLists.warning(name, errors.New("several address lists, so all entries give only hints: export only one list")))
 	return slices.DeleteFunc(all, func(err error) bool { return err == nil })
 }
@@ -194,14 +196,15 @@ type parser struct {
 	ending    Ending
 
 	// Lines that give entries and deserve a warning.
-	severalAddresses, severalLists, afterText, unusedPorts lineSet
+	severalAddresses, severalLists, afterText, inText, unusedPorts, unreadableDates lineSet
 
-	sure     list // from lines, and from records of a known structure
-	guessed  list // from other records; they count in a feed without known ones
-	known    int  // records of a known structure
-	comments int  // lines
-	fields   addressFields
-	stix     indicators
+	sure       list // from lines, and from records of a known structure
+	guessed    list // from other records; they count in a feed without known ones
+	lastResort list // the first address of each line, for a text file that gives no other entry
+	known      int  // records of a known structure
+	comments   int  // lines
+	fields     addressFields
+	stix       indicators
 }
 
 // full returns an error once the feed has too many entries.
@@ -223,6 +226,12 @@ func (p *parser) finish() error {
 	}
 	if p.severalLists.count > 0 && !p.allFields {
 		doubt(p.sure.entries, wire.UncertainColumn)
+	}
+	if p.sure.taken.count+p.known+p.sure.withdrawn() == 0 && p.lastResort.taken.count > 0 {
+		p.inText = p.lastResort.taken
+		p.sure.merge(&p.lastResort)
+		p.sure.skips[several] = lineSet{}
+		p.sure.skips[badMask] = lineSet{}
 	}
 	good := p.sure.taken.count
 	bad, line, why := p.sure.faults()

@@ -150,7 +150,7 @@ func TestNoLists(t *testing.T) {
 	refused(t, "fe80::1%eth0\n", "1: ")
 	refused(t, "10.0.0.0/8\n0.0.0.0/0\n", "2: ")
 	refused(t, "1.1.1.1\n"+strings.Repeat("x", 1<<17), "2: a line longer")
-	refused(t, "ip,note\n192.0.2.1,\"cut\n192.0.2.2,x\n", "2: a quote")
+	refused(t, "ip,note\n192.0.2.1,\"cut", "2: a quote")
 	refused(t, "[\"192.0.2.10\",\n\"198.51.", "2: unexpected EOF")
 	refused(t, "[\"192.0.2.10\"\n\"198.51.100.7\"]", "2: not valid JSON")
 	refused(t, strings.Repeat("[", 200), "1: JSON with too many")

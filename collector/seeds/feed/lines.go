@@ -38,6 +38,7 @@ func (p *parser) lines(r io.Reader) error {
 		if err := cmp.Or(t.take(t.in.Text()), p.full()); err != nil {
 			return err
 		}
+		t.noteAnyAddress(t.in.Text())
 		t.heading = t.heading && p.sure.taken.count+p.guessed.taken.count+p.known == 0
 	}
 	if err := t.in.Err(); err != nil {
@@ -49,6 +50,19 @@ func (p *parser) lines(r io.Reader) error {
 		doubt(p.sure.entries, wire.UncertainColumn)
 	}
 	return nil
+}
+
+// noteAnyAddress keeps the first address of a line as a hint, for as long as no line has given an entry.
+func (t *text) noteAnyAddress(raw string) {
+	line := strings.TrimSpace(raw)
+	if !t.heading || line == "" || t.isComment(line) || len(t.lastResort.entries) > MaxEntries {
+		return
+	}
+	found, wrong, _ := scan(splitWords(line))
+	if isMalformed := wrong != fine && wrong < noAddress; len(found) > 0 && !isMalformed {
+		doubt(found[0], wire.UncertainColumn)
+		t.lastResort.put(t.line, found[0], fine)
+	}
 }
 
 // splitLines is [bufio.ScanLines], and notes how the last line that has text ends.
@@ -124,7 +138,7 @@ func (t *text) row(line string) error {
 		cells, open := splitCells(line, t.table.separator)
 		for open {
 			if !t.join(&line, len(line), "\n") {
-				return errQuote
+				return t.strayQuote(line)
 			}
 			if strings.Contains(t.in.Text(), `"`) {
 				cells, open = splitCells(line, t.table.separator)
@@ -138,6 +152,22 @@ func (t *text) row(line string) error {
 		}
 	}
 	t.free(strings.TrimSpace(line))
+	return nil
+}
+
+// strayQuote reads the lines from a quote on that nothing closes, each by itself. In the last line of a
+// file such a quote shows that the file was cut.
+func (t *text) strayQuote(lines string) error {
+	if !strings.Contains(lines, "\n") {
+		return errQuote
+	}
+	for line := range strings.Lines(lines) {
+		cells, _ := splitCells(strings.TrimSpace(line), t.table.separator)
+		if r, ok := t.table.record(cells); !ok || !t.knownRecord(r) && !t.unknownRecord(r) {
+			t.guessed.skip(t.line, noAddress)
+		}
+		t.line++
+	}
 	return nil
 }
 

@@ -22,7 +22,7 @@ var trailRow = regexp.MustCompile(`^(.+),([^,]+?)(?: \((malware|malicious|suspic
 func (t *text) trail(line string) bool {
 	switch {
 	case t.trailRow(line):
-	case line[0] == '/': // a URL path, also in a file that has lost its comments
+	case line[0] == '/' && !strings.ContainsAny(line, " \t,;|"): // a URL path, also in a file that has lost its comments
 		t.sure.skip(t.line, noAddress)
 	case t.trails:
 		entries, why := trailAddress(cutComment(line))

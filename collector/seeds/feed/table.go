@@ -96,6 +96,10 @@ func (t *table) record(cells []cell) (record, bool) {
 			t.row = append(t.row, field{name: columnName(i), key: columnName(i)})
 		}
 		t.row[i].value = c.text
+		// A spreadsheet takes the quotes after ThreatFox's blanks for text, and saves them so.
+		if n := len(c.text); n >= 2 && c.text[0] == '"' && c.text[n-1] == '"' {
+			t.row[i].value = c.text[1 : n-1]
+		}
 	}
 	return t.row, true
 }
