@@ -1046,12 +1046,15 @@ components:
           description: True if the case has the verdict `botnet`.
           type: boolean
         family:
-          description: The malware family, from the verdict or else from a threat feed.
+          description: The malware family that the verdict names.
           type: string
         feeds:
           description: The threat feeds that the finding rests on.
           type: array
           items: {type: string}
+        feed_family:
+          description: The malware family that a threat feed names.
+          type: string
         server:
           description: The pseudonym of the listed server that the host connected to.
           type: string

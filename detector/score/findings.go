@@ -1,8 +1,6 @@
 package score
 
 import (
-	"cmp"
-
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -36,7 +34,7 @@ func (p *Part) setListing(l *finding.Listing) {
 		return
 	}
 	p.Feeds = l.Feeds
-	p.Family = l.Family
+	p.FeedFamily = l.Family
 	if l.Server.Pseudonym != (flow.Pseudonym{}) {
 		p.Server = l.Server.Pseudonym.Text(l.Server.Generation)
 	}
@@ -56,6 +54,6 @@ func (p *Part) setCase(x *cases.Case) {
 	}
 	p.Case = x.Number
 	if x.Verdict.Is == cases.Botnet {
-		p.Confirmed, p.Family, p.Weight = true, cmp.Or(x.Verdict.Family, p.Family), max(confirmedWeight, (100+p.Weight)/2)
+		p.Confirmed, p.Family, p.Weight = true, x.Verdict.Family, max(confirmedWeight, (100+p.Weight)/2)
 	}
 }

@@ -33,18 +33,21 @@ type Part struct {
 	Time   time.Time `json:"time,omitzero"`
 	Count  uint64    `json:"count,omitempty"` // the number that Text is about
 	Case   uint32    `json:"case,omitempty"`
-	// Confirmed says that a person judged the case a botnet.
-	Confirmed bool `json:"confirmed,omitempty"`
-	// Family is the malware that this person named, or else a feed.
-	Family string `json:"family,omitempty"`
-	// Feeds are the threat feeds that it rests on, and Server is the pseudonym of the listed server
-	// that the host connected to.
-	Feeds  []string `json:"feeds,omitempty"`
-	Server string   `json:"server,omitempty"`
+	// Confirmed says that a person judged the case a botnet, of Family if they named one.
+	Confirmed bool   `json:"confirmed,omitempty"`
+	Family    string `json:"family,omitempty"`
+	// Feeds are the threat feeds that it rests on, and FeedFamily is the malware that they name. Server
+	// is the pseudonym of the listed server that the host connected to.
+	Feeds      []string `json:"feeds,omitempty"`
+	FeedFamily string   `json:"feed_family,omitempty"`
+	Server     string   `json:"server,omitempty"`
 	// Flow is the newest known flow that the host sent as a part of this, nil if there is none. Time
 	// is its time then.
 	Flow *flow.Evidence `json:"flow,omitempty"`
 }
+
+// Malware returns the family that a person named, or else a feed.
+func (p Part) Malware() string { return cmp.Or(p.Family, p.FeedFamily) }
 
 // Convicts reports whether the part alone justifies a notice.
 func (p Part) Convicts() bool { return p.Weight >= finding.Convicts }

@@ -161,7 +161,7 @@ func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
 			if !p.Convicts() {
 				continue
 			}
-			f := xarf.Finding{Kind: p.Kind, Text: words.Finding(p), Family: p.Family}
+			f := xarf.Finding{Kind: p.Kind, Text: words.Finding(p), Family: p.Malware()}
 			if p.Flow != nil { // the first such finding has the host's flow, and the report uses no other
 				f.Flow, f.Public = h.Flow, h.Public
 			}

@@ -16,7 +16,7 @@ import (
 func Finding(p score.Part) string {
 	text := p.Kind + ": " + p.Text
 	switch {
-	case p.Family != "" && (p.Confirmed || p.Feeds == nil): // the text has the family that a feed names
+	case p.Family != "":
 		text += " (confirmed: " + p.Family + ")"
 	case p.Confirmed:
 		text += " (confirmed)"

@@ -40,6 +40,7 @@ func native(e *Event, _ xarf.Contact) any {
 	n.Server = nameOf(m.server)
 	n.ServerPort = m.port
 	for _, p := range e.Findings {
+		p.Family = p.Malware()
 		p.Server = nameOf(e.Servers[p.Server])
 		revealed := *p.Flow
 		if revealed.Public != "" {
