@@ -1928,6 +1928,9 @@ components:
         finding:
           description: What the host did, in a case with a `key`. The text completes the sentence "This host ...".
           type: string
+        feed_family:
+          description: The malware family that a threat feed names for that finding.
+          type: string
         first_contact:
           description: The end of the slice with the earliest known contact in this case. Earlier contacts are possible.
           type: string

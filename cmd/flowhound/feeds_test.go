@@ -93,10 +93,12 @@ func TestFeedFromDownloadToNotice(t *testing.T) {
 	if got, want := textOf(tickets), `"family":"qakbot","server":"203.0.113.40","server_port":443`; !strings.Contains(got, want) {
 		t.Errorf("got the notice %s, want one with %s", got, want)
 	}
-	_, said := invoke(t, "reveal", "--infected", "--output", "xarf", "--reason", "test", "--reporter", "ISP <abuse@isp.example>",
-		"--server", a.http, "--key", filepath.Join(dir, "keys"))
-	if want := `"malware_family":"qakbot","c2_server":"203.0.113.40","c2_port":443`; !strings.Contains(said, want) {
-		t.Errorf("got the report %s, want one with %s", said, want)
+	for _, hosts := range []string{"--infected", "--case=1"} {
+		_, said := invoke(t, "reveal", hosts, "--output", "xarf", "--reason", "test", "--reporter", "ISP <abuse@isp.example>",
+			"--server", a.http, "--key", filepath.Join(dir, "keys"))
+		if want := `"malware_family":"qakbot","c2_server":"203.0.113.40","c2_port":443`; !strings.Contains(said, want) {
+			t.Errorf("reveal %s: got the report %s, want one with %s", hosts, said, want)
+		}
 	}
 
 	update(feed+row(cdn), 0, "set aside: 1 shared-server")

@@ -150,6 +150,8 @@ type CaseMember struct {
 	// Finding says what a bot of a case with a key did, to be read after "This host". It is "" once
 	// the case is harmless, or the traffic has left the window.
 	Finding string `json:"finding,omitempty"`
+	// FeedFamily is the malware that a feed names for that finding.
+	FeedFamily string `json:"feed_family,omitempty"`
 	Contact
 }
 

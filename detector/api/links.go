@@ -66,6 +66,7 @@ func newCaseMember(e *epoch.Epoch, lists *score.Lists, x *cases.Case, m cases.Me
 	if i := slices.IndexFunc(entry.Parts, func(p score.Part) bool { return p.Case == x.Number }); i >= 0 && x.Key != "" {
 		p := &entry.Parts[i]
 		c.Finding, c.LastContact, c.Flow = p.Text, cmp.Or(p.Time, c.LastContact), cmp.Or(p.Flow, c.Flow)
+		c.FeedFamily = p.FeedFamily
 	}
 	c.dateByFlow()
 	return c

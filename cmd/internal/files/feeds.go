@@ -41,7 +41,7 @@ func (f *graphFlags) readFeed(cmd *cobra.Command, lists seeds.Lists, feed seeds.
 	if aside := api.SetAside(loaded.States[0]); aside != "" {
 		fmt.Fprintf(cmd.ErrOrStderr(), "%s: set aside: %s\n", feed.Path, aside)
 	}
-	lists[name] = append(lists[name], loaded.Lists[name]...)
+	lists[name] = append(loaded.Lists[name], lists[name]...) // in this order a large feed is not copied
 	return len(loaded.Lists[name]), loaded.Err
 }
 

@@ -17,14 +17,15 @@ import (
 
 // revealedHost is a host with its address.
 type revealedHost struct {
-	Address   netip.Addr `json:"address"`
-	Pseudonym string     `json:"pseudonym"`
-	Since     time.Time  `json:"since,omitzero"`     // when it joined the case
-	Until     time.Time  `json:"until,omitzero"`     // when it was a member last, if it left
-	Network   string     `json:"network,omitempty"`  // whose address it is, if a database was named
-	Role      string     `json:"role,omitempty"`     // see [roleOf]
-	Finding   string     `json:"finding,omitempty"`  // see [api.CaseMember]
-	Customer  bool       `json:"customer,omitempty"` // see [api.CaseMember]
+	Address    netip.Addr `json:"address"`
+	Pseudonym  string     `json:"pseudonym"`
+	Since      time.Time  `json:"since,omitzero"`        // when it joined the case
+	Until      time.Time  `json:"until,omitzero"`        // when it was a member last, if it left
+	Network    string     `json:"network,omitempty"`     // whose address it is, if a database was named
+	Role       string     `json:"role,omitempty"`        // see [roleOf]
+	Finding    string     `json:"finding,omitempty"`     // see [api.CaseMember]
+	Customer   bool       `json:"customer,omitempty"`    // see [api.CaseMember]
+	FeedFamily string     `json:"feed_family,omitempty"` // see [api.CaseMember]
 	api.Contact
 	identity
 }
@@ -57,7 +58,7 @@ func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.
 			refused = a.Err
 			continue
 		}
-		h := revealedHost{Address: a.Address, Pseudonym: m.Pseudonym, Since: m.Since, Until: m.Until, Role: roleOf(m), Finding: m.Finding, Customer: m.Customer, Contact: m.Contact}
+		h := revealedHost{Address: a.Address, Pseudonym: m.Pseudonym, Since: m.Since, Until: m.Until, Role: roleOf(m), Finding: m.Finding, FeedFamily: m.FeedFamily, Customer: m.Customer, Contact: m.Contact}
 		if h.host = hostOf(keys.Keys, a.Address); a.Address.Is6() {
 			h.Prefix = h.host
 		}

@@ -1,6 +1,7 @@
 package keyholder
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -34,7 +35,7 @@ func (r *revealCall) printReports(w io.Writer, hosts []revealedHost) error {
 		if i == server {
 			continue
 		}
-		f := xarf.Finding{Kind: c.Kind, Text: evidenceOf(c, &h), Family: c.Family, Flow: h.Flow, Public: h.Public}
+		f := xarf.Finding{Kind: c.Kind, Text: evidenceOf(c, &h), Family: cmp.Or(c.Family, h.FeedFamily), Flow: h.Flow, Public: h.Public}
 		if old {
 			f.Flow, f.Text = approximateFlow(c, &h), f.Text+"; "+approximate
 		}
