@@ -137,8 +137,11 @@ line and column. Without FILE, it prints the defaults, which you can use as a te
 		for _, w := range cfg.Warnings {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
 		}
-		if *reload {
+		switch hasFeeds := len(cfg.Collector.Feeds)+len(cfg.Collector.Seeds) > 0; {
+		case *reload && hasFeeds:
 			return errors.Join(cfg.CheckFiles(), admin.CheckFeeds(cmd, cfg.Collector, *output))
+		case *reload:
+			return cfg.CheckFiles()
 		}
 		return printConfig(cmd.OutOrStdout(), cfg, *output)
 	}
