@@ -21,9 +21,22 @@ func (s *scorer) addFindings() {
 				continue
 			}
 			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: f.Flow.Evidence()}
+			p.setListing(f.Listing)
 			p.setCase(x)
 			ev.add(sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym})
 		}
+	}
+}
+
+// setListing notes what feeds say of a part. l may be nil.
+func (p *Part) setListing(l *finding.Listing) {
+	if l == nil {
+		return
+	}
+	p.Feeds = l.Feeds
+	p.FeedFamily = l.Family
+	if l.Server.Pseudonym != (flow.Pseudonym{}) {
+		p.Server = l.Server.Pseudonym.Text(l.Server.Generation)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/testbench/degrade"
 	"github.com/flowhound/flowhound/testbench/report"
@@ -72,7 +73,7 @@ func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
 
 // judge returns the listed customers under an export, and the kinds of its weaknesses.
 func (n *Perfect) judge(e degrade.Export, seed uint64) (listed map[netip.Addr]Host, weaknesses []string, err error) {
-	cfg := replay.Config{Customers: n.customers, Feeds: c2Lists(n.c2), Late: degrade.Late}
+	cfg := replay.Config{Customers: n.customers, Feeds: seeds.Lists{"feed": n.c2}, Late: degrade.Late}
 	r, err := replay.RunExports(cfg, e.Of(n.records, n.isCustomer, seed))
 	if err != nil {
 		return nil, nil, err

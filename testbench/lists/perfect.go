@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/degrade"
@@ -18,7 +19,7 @@ import (
 type Perfect struct {
 	name      string
 	customers []netip.Prefix
-	c2        []netip.AddrPort
+	c2        []seeds.Entry
 	records   []flow.Record
 
 	bots, benign map[netip.Addr]string // their labels
@@ -51,7 +52,7 @@ const p2pBots, households = 60, 300
 // Generate returns a network with every kind of [subscriber.Benign] and [subscriber.Bots], and a P2P botnet.
 func Generate(p Population) (*Perfect, error) {
 	n := newPerfect("generated", subscriber.Network)
-	n.c2 = c2Feed()
+	n.c2 = feedOf(c2Feed())
 	router := subscriber.NewRouter(subscriber.View{Sampling: 1, Roles: true}, p.Seed, func(r *flow.Record) { n.records = append(n.records, *r) })
 	rng := rand.New(rand.NewPCG(p.Seed, 3))
 	play := func(k subscriber.Kind, count int, duration time.Duration, labels map[netip.Addr]string, label string) {

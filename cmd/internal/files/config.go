@@ -3,10 +3,8 @@ package files
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -85,16 +83,16 @@ func (f *graphFlags) collector() collector.Config {
 // be read; the others are added nevertheless.
 func (f *graphFlags) readConfiguredFeeds(cmd *cobra.Command, lists seeds.Lists) (missing error) {
 	cfg := f.collector()
-	feeds := cfg.Seeds.With(cfg.Feeds)
-	warn := func(skipped error) { fmt.Fprintln(cmd.ErrOrStderr(), skipped) }
-	for _, name := range slices.Sorted(maps.Keys(feeds)) {
-		entries, err := feeds[name].Read(time.Now(), warn)
-		if err != nil {
-			missing = errors.Join(missing, fmt.Errorf("feed %s is not applied: %w", name, err))
-		}
-		lists[name] = append(lists[name], entries...)
+	loader := seeds.Loader{Now: time.Now(), Customers: f.customers, Warn: func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), warning) }}
+	loaded := loader.Load(cfg.Seeds.With(cfg.Feeds))
+	loaded.DoubtShared(lists) // those of the flags
+	for name, entries := range loaded.Lists {
+		lists[name] = append(entries, lists[name]...)
 	}
-	return missing
+	if loaded.Err != nil {
+		return fmt.Errorf("not applied: %w", loaded.Err)
+	}
+	return nil
 }
 
 // replayConfig returns the settings of the replay.

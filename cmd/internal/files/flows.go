@@ -111,7 +111,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	if err != nil {
 		return nil, nil, err
 	}
-	known, unread := readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
+	known, unread := f.readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
 	missingFeeds := f.readConfiguredFeeds(cmd, feeds)
 	cfg, chains := f.replayConfig(feeds), family.NewChains()
 	if members != nil {

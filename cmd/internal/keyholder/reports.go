@@ -1,9 +1,9 @@
 package keyholder
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -35,14 +35,15 @@ func (r *revealCall) printReports(w io.Writer, hosts []revealedHost) error {
 		if i == server {
 			continue
 		}
-		f := xarf.Finding{Kind: c.Kind, Text: evidenceOf(c, &h), Family: c.Family, Flow: h.Flow, Public: h.Public}
+		f := xarf.Finding{Kind: c.Kind, Text: evidenceOf(c, &h), Family: cmp.Or(c.Family, h.FeedFamily), Flow: h.Flow, Public: h.Public}
 		if old {
 			f.Flow, f.Text = approximateFlow(c, &h), f.Text+"; "+approximate
 		}
 		in := xarf.Incident{Host: h.host, Findings: []xarf.Finding{f}}
 		// Who left before the server joined called another one.
 		if server >= 0 && (h.Until.IsZero() || !h.Until.Before(hosts[server].Since)) {
-			in.Server = netip.AddrPortFrom(hosts[server].Address, h.Port)
+			in.Server = hosts[server].host
+			in.ServerPort = h.Port
 		}
 		incidents = append(incidents, in)
 	}
