@@ -2,6 +2,7 @@ package contact
 
 import (
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -109,6 +110,11 @@ func (t *Tables) Spent() bool {
 
 // add adds records to the table and returns how many it took.
 func (t *Tables) add(records []flow.Record, slices []flow.Slice) int {
+	if !t.anyLate(slices) { // as nearly always
+		n := t.table.Add(records, slices)
+		t.counts.Records += uint64(n)
+		return n
+	}
 	t.slices = t.slices[:0]
 	for _, s := range slices {
 		t.slices = append(t.slices, max(s, t.ended+1))
@@ -117,6 +123,9 @@ func (t *Tables) add(records []flow.Record, slices []flow.Slice) int {
 	t.count(slices[:n])
 	return n
 }
+
+// anyLate reports whether one of some slices is over.
+func (t *Tables) anyLate(of []flow.Slice) bool { return len(of) > 0 && slices.Min(of) <= t.ended }
 
 // count counts records that entered the table.
 func (t *Tables) count(slices []flow.Slice) {

@@ -10,18 +10,19 @@ import (
 
 var routerA, routerB = netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
 
-// settled returns a Dedup that has seen no duplicate since its start, and looks up few flows.
+// settled returns a Dedup that has seen two routers but no duplicate since its start, and looks up few flows.
 func settled() *Dedup {
 	d := NewDedup(NewFirstCome(1<<16, time.Minute, 0x243f6a8885a308d3, 0x13198a2e03707344))
 	d.records = startRecords
+	d.Mark(nil, []flow.Span{{Exporter: routerA}, {Exporter: routerB}}, false, 0)
 	return d
 }
 
 // counted returns the packets that count of the same records from two routers, which take turns.
 func counted(d *Dedup, first, second []flow.Record) (packets uint64) {
 	for i := range first {
-		d.Mark(first[i:i+1], routerA, 1_700_000_000_000)
-		d.Mark(second[i:i+1], routerB, 1_700_000_000_000)
+		d.Mark(first[i:i+1], []flow.Span{{Exporter: routerA, End: 1}}, false, 1_700_000_000_000)
+		d.Mark(second[i:i+1], []flow.Span{{Exporter: routerB, End: 1}}, false, 1_700_000_000_000)
 		for _, r := range []flow.Record{first[i], second[i]} {
 			if !r.Duplicate {
 				packets += r.Packets
@@ -71,5 +72,19 @@ func TestDedupOfSessionLog(t *testing.T) {
 	d.records = 0
 	if got := counted(d, sessions, sockets(10, 40_000, 7, 1)); got != 70 {
 		t.Errorf("%d packets of 70 count", got)
+	}
+}
+
+// One router's flows are looked up once it meters on egress too.
+func TestDedupOfOneRouter(t *testing.T) {
+	for _, egress := range []bool{false, true} {
+		d := NewDedup(NewFirstCome(1<<10, time.Minute, 0x243f6a8885a308d3, 0x13198a2e03707344))
+		d.records = startRecords
+		records := append(sockets(1, 40_000, 1e6, 1), sockets(1, 40_000, 1e6, 1)...)
+		records[1].Direction = flow.Egress
+		d.Mark(records, []flow.Span{{Exporter: routerA, End: 2}}, egress, 1_700_000_000_000)
+		if records[0].Duplicate || records[1].Duplicate != egress {
+			t.Errorf("egress seen %t: got the duplicates %t and %t", egress, records[0].Duplicate, records[1].Duplicate)
+		}
 	}
 }

@@ -52,6 +52,7 @@ type Filter struct {
 	cfg     Config
 	sliceMS int64
 	counts  Counts
+	egress  bool // see [Filter.SawEgress]
 
 	// The slice that was found last, from its first to before its last
 	// millisecond.
@@ -64,6 +65,9 @@ func New(cfg Config) *Filter { return &Filter{cfg: cfg, sliceMS: cfg.Slice.Milli
 
 // Counts returns what was dropped and corrected until now.
 func (f *Filter) Counts() Counts { return f.counts }
+
+// SawEgress reports whether any record until now was metered on egress.
+func (f *Filter) SawEgress() bool { return f.egress }
 
 // Apply moves the records that are kept to the front of records and returns
 // them. It appends the slice in which each ended to slices, and moves the ends
@@ -90,8 +94,9 @@ func (f *Filter) span(records []flow.Record, kept, at, end int, slices []flow.Sl
 		if r.Proto == 0 && r.TCPFlags != 0 { // the exporter tells no protocol, and flags count only for TCP
 			r.Proto = tcp
 		}
-		if !f.cfg.CountEgress && r.Leaves() {
-			r.Duplicate = true
+		if r.Leaves() {
+			f.egress = true
+			r.Duplicate = r.Duplicate || !f.cfg.CountEgress
 		}
 		slices = append(slices, f.sliceOf(r.EndMS))
 		if kept != i {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/huge"
 	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
@@ -26,6 +27,8 @@ type FirstCome struct {
 	evictions atomic.Uint64
 	// duplicateMS is about when the newest duplicate was found.
 	duplicateMS atomic.Int64
+	first       atomic.Pointer[netip.Addr] // the exporter that came first
+	several     atomic.Bool                // see hasSeveral
 }
 
 // firstSlot is one flow, or free while key is 0.
@@ -39,7 +42,7 @@ type firstSlot struct {
 func NewFirstCome(flows int, timeout time.Duration, seed0, seed1 uint64) *FirstCome {
 	log := bits.Len(uint(flows - 1))
 	return &FirstCome{
-		slots: make([]firstSlot, 1<<log), shift: uint(64 - log),
+		slots: huge.Make[firstSlot](1 << log), shift: uint(64 - log),
 		timeoutS: uint32(timeout / time.Second), seed: [2]uint64{seed0, seed1 | 1},
 	}
 }
@@ -51,27 +54,61 @@ func (f *FirstCome) Mark(records []flow.Record, from netip.Addr, nowMS int64) {
 	if f == nil {
 		return
 	}
-	a := from.As16()
-	exporter := uint32(f.mix(binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])))
+	exporter := f.exporter(from)
 	var keys [64]uint64
-	found := false
 	for len(records) > 0 {
 		n := min(len(keys), len(records))
 		for i := range records[:n] {
-			keys[i] = f.fingerprint(&records[i])
-			prefetch.Value(&f.slots[keys[i]>>f.shift])
+			keys[i] = f.fetch(&records[i])
 		}
 		for i := range records[:n] {
-			if r := &records[i]; f.isDuplicate(r, keys[i], exporter, uint32(nowMS/1000)) {
-				r.Duplicate = true
-				found = true
-			}
+			f.mark(&records[i], keys[i], exporter, nowMS)
 		}
 		records = records[n:]
 	}
-	if found && f.duplicateMS.Load()/1000 != nowMS/1000 { // a store in each call would slow all workers
+}
+
+// exporter returns the fingerprint of an exporter.
+func (f *FirstCome) exporter(from netip.Addr) uint32 {
+	a := from.As16()
+	return uint32(f.mix(binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])))
+}
+
+// fetch returns the key of a record's flow, and asks the memory for its slot.
+func (f *FirstCome) fetch(r *flow.Record) uint64 {
+	key := f.fingerprint(r)
+	prefetch.Value(&f.slots[key>>f.shift])
+	return key
+}
+
+// mark is Mark for one record.
+func (f *FirstCome) mark(r *flow.Record, key uint64, exporter uint32, nowMS int64) {
+	if !f.isDuplicate(r, key, exporter, uint32(nowMS/1000)) {
+		return
+	}
+	r.Duplicate = true
+	if f.duplicateMS.Load()/1000 != nowMS/1000 { // a store for each record would slow all workers
 		f.duplicateMS.Store(nowMS)
 	}
+}
+
+// hasSeveral notes the exporters of some spans, and whether any meters on egress. It reports whether a
+// packet can be metered twice.
+func (f *FirstCome) hasSeveral(spans []flow.Span, egress bool) bool {
+	if f.several.Load() {
+		return true
+	}
+	for _, span := range spans {
+		if f.first.Load() == nil {
+			from := span.Exporter
+			f.first.CompareAndSwap(nil, &from)
+		}
+		if egress || *f.first.Load() != span.Exporter {
+			f.several.Store(true)
+			return true
+		}
+	}
+	return false
 }
 
 // isDuplicate reports whether another exporter's record counts the packets of a flow.

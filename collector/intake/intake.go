@@ -75,11 +75,7 @@ func (s *Steps) Apply(customers *probe.Customers, records []flow.Record, spans [
 	}
 	records = s.probes.Apply(customers, records, spans, nowMS)
 	records, s.slices = s.filter.Apply(records, spans, s.slices[:0], nowMS)
-	begin := 0
-	for _, span := range spans {
-		s.dedup.Mark(records[begin:span.End], span.Exporter, nowMS)
-		begin = span.End
-	}
+	s.dedup.Mark(records, spans, s.filter.SawEgress(), nowMS)
 	s.open.Mark(records)
 	return records, s.slices
 }
