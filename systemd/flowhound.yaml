@@ -14,7 +14,7 @@ http:
 collector:
   # List your routers. While the list is empty, flows from any source are accepted.
   exporters: []
-  #  - {name: edge-ams1, from: [192.0.2.1]}
+  #  - {name: edge-ams1, from: [192.0.2.1], uplinks: [512, 513]}
   #  - {name: edge-fra1, from: [192.0.2.2, 2001:db8::2], sampling: {default: 100}}
 
   # Your subscribers' prefixes. Without them, inbound scans fill the graph and the
