@@ -66,7 +66,7 @@ func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
 	c.feeds.Store(&loaded)
 	ctx, cancel := context.WithTimeout(ctx, seedsTime)
 	defer cancel()
-	return c.known.Use(ctx, loaded, c.permuter.Clone(), c.formerPermuters()...)
+	return c.known.UseFeeds(ctx, loaded, c.permuter.Clone(), c.formerPermuters()...)
 }
 
 // previousFeeds returns the feeds in force, or at the start those in the log.
@@ -105,4 +105,15 @@ func (c *Collector) formerPermuters() []*pseudonym.Permuter {
 		return nil
 	}
 	return []*pseudonym.Permuter{c.former.Clone()}
+}
+
+// CheckFiles reads the feeds and the certificates of sessions, and returns what is wrong with them. It
+// tells warn of skipped lines.
+//
+// Deprecated: use [Config.LoadFeeds], which also returns the state of each feed.
+func (c Config) CheckFiles(warn func(error)) error {
+	if err := c.LoadFeeds(time.Now(), seeds.Loaded{}, warn).Err; err != nil {
+		return err
+	}
+	return c.Sessions.TLS.Check()
 }

@@ -33,8 +33,8 @@ func CheckKind(kind string) error {
 	return nil
 }
 
-// Validate reports an unknown kind.
-func (e Exempt) Validate() error {
+// Validate reports an unknown kind. Prefixes of any size are valid, whatever the length of an IPv6 host.
+func (e Exempt) Validate(_ int) error {
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
 		if err := CheckKind(kind); err != nil {
 			return err

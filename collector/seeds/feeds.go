@@ -94,8 +94,8 @@ func (p Paths) With(others Feeds) Feeds {
 	return all
 }
 
-// Read returns what the file states now.
-func (f Feed) Read(now time.Time) (feed.Feed, error) {
+// Content returns what the file states now.
+func (f Feed) Content(now time.Time) (feed.Feed, error) {
 	if f.Role == wire.Shared {
 		return feed.ReadNetworks(f.Path, now)
 	}

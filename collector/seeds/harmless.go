@@ -42,7 +42,7 @@ func (h Harmless) Validate(ipv6Prefix int) error {
 	if len(h.Ports) > wire.MaxPorts {
 		return fmt.Errorf("ports: %d, want at most %d", len(h.Ports), wire.MaxPorts)
 	}
-	if err := h.Exempt.Validate(); err != nil {
+	if err := h.Exempt.Validate(ipv6Prefix); err != nil {
 		return fmt.Errorf("exempt: %w", err)
 	}
 	return nil

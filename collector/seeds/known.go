@@ -52,9 +52,9 @@ func NewKnown(log publish.Log, collector string) *Known {
 	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(bart.Lite), watched: new(Index), seen: map[flow.Host]sighting{}}
 }
 
-// Use makes what the feeds have the seeds of the collector, named by p. Hosts that were seen
+// UseFeeds makes what the feeds have the seeds of the collector, named by p. Hosts that were seen
 // before a restart stay seeds if p or one of the former permuters named them.
-func (k *Known) Use(ctx context.Context, feeds Loaded, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
+func (k *Known) UseFeeds(ctx context.Context, feeds Loaded, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
 	told, err := k.lastTold(ctx)
 	if err != nil {
 		return err

@@ -69,7 +69,7 @@ func TestNetworks(t *testing.T) {
 	}
 	use := func(lists Lists) {
 		t.Helper()
-		if err := k.Use(t.Context(), Loaded{Lists: lists}, p); err != nil {
+		if err := k.Use(t.Context(), lists, p); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -176,7 +176,7 @@ func BenchmarkName(b *testing.B) {
 	for name, lists := range map[string]Lists{"none": nil, "drop": {"drop": drop}} {
 		b.Run(name, func(b *testing.B) {
 			k := NewKnown(memlog.New(), "pop-1")
-			if err := k.Use(b.Context(), Loaded{Lists: lists}, p); err != nil {
+			if err := k.UseFeeds(b.Context(), Loaded{Lists: lists}, p); err != nil {
 				b.Fatal(err)
 			}
 			w, done := k.Watch(p)

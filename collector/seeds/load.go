@@ -88,7 +88,7 @@ func (l Loaded) DoubtShared(others Lists) {
 
 // read returns the entries of a feed, and a state that counts only what was skipped.
 func (l Loader) read(f Feed, room int) ([]Entry, wire.Feed, error) {
-	content, err := f.Read(l.Now)
+	content, err := f.Content(l.Now)
 	if err != nil {
 		return nil, wire.Feed{}, err
 	}

@@ -92,7 +92,7 @@ func TestUnreadableFeed(t *testing.T) {
 	d.write("b", wire.C2, "192.0.2.2\n203.0.113.1\n")
 	d.write("cdn", wire.Shared, "203.0.113.0/24\n")
 	running := d.load(Loaded{})
-	if err := NewKnown(log, "pop-1").Use(t.Context(), running, p); err != nil {
+	if err := NewKnown(log, "pop-1").UseFeeds(t.Context(), running, p); err != nil {
 		t.Fatal(err)
 	}
 	restarted, err := NewKnown(log, "pop-1").Recall(t.Context(), p)

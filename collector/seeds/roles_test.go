@@ -120,13 +120,13 @@ func TestC2ServersComeFirst(t *testing.T) {
 		}
 	}
 	k := NewKnown(log, "pop-1")
-	if err := k.Use(t.Context(), Loaded{Lists: lists}, old); err != nil {
+	if err := k.Use(t.Context(), lists, old); err != nil {
 		t.Fatal(err)
 	}
 	f(old, flush(t, k, old, append(slices.Clip(drones), servers[7])...))
 	f(old, flush(t, k, old, drones[wire.MaxSeeds:]...))
 	k = NewKnown(log, "pop-1")
-	if err := k.Use(t.Context(), Loaded{Lists: lists}, rotated, old); err != nil {
+	if err := k.Use(t.Context(), lists, rotated, old); err != nil {
 		t.Fatal(err)
 	}
 	f(rotated, flush(t, k, rotated))

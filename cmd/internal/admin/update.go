@@ -38,10 +38,10 @@ func (u updater) update(ctx context.Context, f seeds.Feed) error {
 		return err
 	}
 	now := time.Now()
-	if next.Feed, err = temp.Read(now); err != nil {
+	if next.Feed, err = temp.Content(now); err != nil {
 		return errors.New("the download, line " + strings.TrimPrefix(err.Error(), temp.Path+":"))
 	}
-	old, _ := f.Read(now) // an old file that cannot be read is worth no more than none
+	old, _ := f.Content(now) // an old file that cannot be read is worth no more than none
 	if err := next.checkAgainst(old); err != nil && !u.force {
 		return fmt.Errorf("%w; if it is right, run the command once with --force", err)
 	}
