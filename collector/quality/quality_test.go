@@ -210,7 +210,7 @@ func TestUplinks(t *testing.T) {
 		return records
 	}
 	const whole = syn | ack | psh
-	spoofed := times(5000, func(i int) flow.Record { return sent(1, syn, 1, 40) })
+	spoofed := times(5000, func(int) flow.Record { return sent(1, syn, 1, 40) })
 	p := learnt(on(1, true, connections(200, whole)), on(2, true, connections(200, whole)), on(2, false, connections(50, whole)),
 		on(10, false, connections(200, whole)), on(0, true, connections(200, whole)), on(1, false, spoofed))
 	if uplinks, n := p.Uplinks(); !slices.Equal(uplinks, []uint32{1}) || n != len(spoofed) {

@@ -97,7 +97,9 @@ func (t tally) plus(o tally) tally {
 const leastForSampling = 24
 
 // lacksRates reports whether enough votes state no sampling rate to tell whether they are sampled.
-func (t tally) lacksRates() bool { return len(t.unrated) >= leastForSampling && 2*len(t.unrated) >= t.all }
+func (t tally) lacksRates() bool {
+	return len(t.unrated) >= leastForSampling && 2*len(t.unrated) >= t.all
+}
 
 // multiplied returns the rate by which the counters are multiplied, 0 if they are not. Counters that differ
 // from flow to flow have no other reason for a common factor.
@@ -116,26 +118,26 @@ func (t tally) multiplied() uint32 {
 	return uint32(factor)
 }
 
-// looksSampled reports whether the records look like samples. An unsampled connection has a SYN and several
-// packets. Most sampled ones have neither.
+// looksSampled reports whether the records look like samples. An unsampled connection with data has a SYN and
+// at least three packets in each direction. Most sampled ones have neither.
 func (t tally) looksSampled() bool {
 	const largestPacket = 1600 // with link headers
-	var begun, single, oversize int
+	var begun, short, oversize int
 	for _, v := range t.unrated {
 		if v.begins {
 			begun++
 		}
-		if v.packets == 1 {
-			single++
+		if v.packets < 3 {
+			short++
 		}
 		if v.bytes/v.packets > largestPacket {
 			oversize++
 		}
 	}
 	fewBegin := 4*begun < len(t.unrated)
-	manySingle := 3*single > len(t.unrated)
+	manyShort := 3*short > len(t.unrated)
 	countsPackets := 10*oversize < len(t.unrated)
-	return fewBegin && manySingle && countsPackets
+	return fewBegin && manyShort && countsPackets
 }
 
 func gcd(a, b uint64) uint64 {
