@@ -14,7 +14,7 @@ import (
 // Prefix begins every metric of ours.
 const Prefix = "flowhound_"
 
-// version is the release that this source is, and the first section of CHANGELOG.md.
+// version is the release that this source is, and the first numbered section of CHANGELOG.md.
 // The Makefile reads it here, and adds the commit through the linker's -X.
 var version = "0.4.0"
 

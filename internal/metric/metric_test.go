@@ -52,7 +52,8 @@ func TestVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, sections, _ := strings.Cut(string(changelog), "\n## ")
+	released := strings.Replace(string(changelog), "\n## Unreleased", "", 1)
+	_, sections, _ := strings.Cut(released, "\n## ")
 	if got, want := BuildInfo().Version, strings.Fields(sections)[0]; got != want {
 		t.Errorf("got version %q, want %q", got, want)
 	}
