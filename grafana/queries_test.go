@@ -66,7 +66,9 @@ func TestQueriesReturnData(t *testing.T) {
 		wanted["rule "+name] = expr
 	}
 	for name, metric := range alertMetrics(t, prom) {
-		if !strings.HasPrefix(metric, "flowhound_report_") { // of another service: see TestReportAlerts
+		ofReports := strings.HasPrefix(metric, "flowhound_report_")      // see TestReportAlerts
+		ofFeeds := strings.HasPrefix(metric, "flowhound_detector_feed_") // see TestFeedStale
+		if !ofReports && !ofFeeds {
 			wanted[name] = metric
 		}
 	}
