@@ -56,6 +56,34 @@ func TestRecordsWithoutCustomer(t *testing.T) {
 	s.check()
 }
 
+// A router that exports no TCP flags raises an alert, and one that exports them does not.
+func TestPoorExport(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs two appliances, about 10 s")
+	}
+	peer.Need(t, "promtool")
+	const config = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, customers: [10.0.0.0/16]}\n"
+	good := startAppliance(t, "run", config)
+	poor := startAppliance(t, "run", config)
+	s := newScrapes(t, map[string]*appliance{"good": good, "poor": poor})
+	newRouter(t, "127.0.0.1", good).export(clients(200))
+	good.await(t, "flowhound_detector_hosts", 0)
+
+	withoutFlags := clients(200)
+	for i := range withoutFlags {
+		withoutFlags[i].TCPFlags = 0
+	}
+	r := newRouter(t, "127.0.0.1", poor)
+	poor.wait(t, "a weakness", func(sum func(string) float64) bool {
+		r.export(withoutFlags)
+		return sum("flowhound_collector_exporter_weakness") > 0
+	})
+	s.take(1)
+	s.goOn(20)
+	s.want(`group by (instance, kind) (ALERTS{alertname="FlowHoundPoorExport", alertstate="firing"})`, 1, `instance="poor", kind="no_tcp_flags"`)
+	s.check()
+}
+
 // A router clock that is two days ahead raises an alert. One that is an hour ahead is corrected.
 func TestNoticesHeld(t *testing.T) {
 	if testing.Short() {
