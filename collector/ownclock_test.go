@@ -14,8 +14,11 @@ func TestEvidenceTimes(t *testing.T) {
 	f := func(name string, s situation, fault string) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := startRig(t, setup{})
+				r := newRig(t, setup{})
 				r.flusher.clock.stepped = func(time.Time) time.Duration { return time.Duration(r.clock.Load()) }
+				if err := r.Start(t.Context()); err != nil {
+					t.Fatal(err)
+				}
 				sent := time.Now()
 				p := r.v5("127.0.0.1", record{src: "10.0.0.1", dst: "10.0.0.2", sport: 40000, dport: 23, flags: 2})
 				binary.BigEndian.PutUint32(p.Data[8:], uint32(sent.Add(s.routerAhead).Unix()))
