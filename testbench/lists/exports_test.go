@@ -60,6 +60,9 @@ func wantFound(t *testing.T, e degrade.Export, cell ExportCell) {
 			t.Errorf("%d of %d %s are on the infected list, want all", c.Infected, c.Hosts, label)
 		}
 	}
+	if testing.Short() {
+		return // two minutes of traffic show no P2P botnet, even with a perfect export
+	}
 	if c := cell.Bots[p2pLabel]; e.Sampling == 0 && e.Paths != degrade.Inbound && 10*(c.Infected+c.Watch) < 9*c.Hosts {
 		t.Errorf("%d of %d P2P bots are on a list, want 90 %%", c.Infected+c.Watch, c.Hosts)
 	}
