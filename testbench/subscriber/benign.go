@@ -2,30 +2,8 @@ package subscriber
 
 import "github.com/flowhound/flowhound/internal/flow"
 
-// Benign are the kinds of subscribers who are not infected, and look like a bot in some way.
-var Benign = []Kind{
-	{"household", "", household},
-	{"mail-relay", "", mailRelay},
-	{"resolver", "", resolver},
-	{"bittorrent", "", bitTorrent},
-	{"vpn-upload", "", vpnUpload},
-	{"video-upload", "", videoUpload},
-	{"download", "", download},
-	{"crawler", "", crawler},
-	{"cgnat", "", cgnat},
-	{"backscatter", "", backscatter},
-	{"scanned-by-c2", "", scannedByC2},
-	{"monitoring", "", monitoring},
-	{"admin-ssh", "", adminSSH},
-	{"game-browser", "", gameBrowser},
-	{"upload", "", upload},
-	{"scanned", "", scanned},
-	{"latency-test", "", latencyTest},
-	{"ssh-script", "", sshScript},
-}
-
-// Idle is a subscriber who does nothing but the light browsing of [Kind.Play].
-var Idle = Kind{"idle", "", func(*day) {}}
+// Idle is a subscriber who does nothing but browse, with 100 connections a day.
+var Idle = Kind{Name: "idle", play: func(d *day) { d.browse(100 * daily) }}
 
 // browse opens web connections, from small requests to video, of which 2 % fail. A public resolver
 // gets one query for five of them; the operator's own is not behind the router.

@@ -1,23 +1,5 @@
 package subscriber
 
-// Bots are the kinds of infected subscribers.
-var Bots = []Kind{
-	{"scanner", "scan", scanner},
-	{"mirai", "scan", mirai},
-	{"ping-sweep", "scan", pingSweep},
-	{"spammer", "spam", spammer},
-	{"guess-many", "brute-force", guessMany},
-	{"guess-one", "brute-force", guessOne},
-	{"syn-flood", "flood", synFlood},
-	{"ack-flood", "flood", ackFlood},
-	{"udp-flood", "flood", udpFlood},
-	{"udp-flood-ports", "flood", udpFloodPorts},
-	{"icmp-flood", "flood", icmpFlood},
-	{"c2-beacon", "c2", c2Beacon},
-	{"c2-held", "c2", c2Held},
-	{"c2-dead", "c2", c2Dead},
-}
-
 // scan probes random addresses: 1 % have the port open, and 5 % refuse.
 func (d *day) scan(perSecond float64, port uint16, syns int64, open shape) {
 	target := func() socket { return d.to(d.anybody(), port) }
@@ -187,9 +169,6 @@ func keepAlive(d *day, seconds float64) shape {
 		in:    half{open: packets{1, synBytes, syn | ack}, data: echo},
 	}
 }
-
-// P2PBot is a kind of bot that only a group of its kind gives away.
-var P2PBot = Kind{"p2p", "overlay", p2pBot}
 
 // p2pBot exchanges a few small datagrams with 60 of 600 outside bots, 5 times with each. Every bot has a
 // port of its own, and the outside bot begins 40 % of the exchanges.

@@ -14,21 +14,49 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Kind is one behaviour.
+// Kind is one behaviour, a row of [Situations].
 type Kind struct {
-	Name string
-	// Finding is the kind of finding that a bot deserves, and "" for a benign subscriber.
+	Name  string
+	Right Outcome
+	// Finding is the kind of finding that a bot or a reflector deserves, and "" for all others.
 	Finding string
-	play    func(*day)
+	// Together is the number of subscribers who act together; 0 means one alone.
+	Together int
+	// Daily says that it draws its rates for each subscriber, and can act for any time. The other kinds
+	// tell a fixed story, and need the time of [Span].
+	Daily bool
+	// Lasts, if set, is how long a daily kind acts in a network with all others. It is for those that
+	// make thousands of records a second, or only a few in an hour.
+	Lasts time.Duration
+	play  func(*day)
 }
 
-// Named returns the kind of [Bots] or [Benign] that has a name.
+// Span is the time in which every situation has room.
+const Span = 6 * time.Hour
+
+// Outcome is what is right for the subscribers of a [Kind]. Only bots may be in a case that alerts.
+type Outcome int
+
+// The values of Outcome.
+const (
+	Unaccused Outcome = iota // benign; the watch list is acceptable
+	Unlisted                 // benign, and on no list
+	Watched                  // benign, and on the watch list with its finding
+	Infected                 // a bot, on the infected list for its finding
+	Suspected                // a bot, on either list with its finding, as flows cannot prove more
+)
+
+// IsBot reports whether the subscribers are infected.
+func (k Kind) IsBot() bool { return k.Right == Infected || k.Right == Suspected }
+
+// Subscribers returns how many act together, at least 1.
+func (k Kind) Subscribers() int { return max(1, k.Together) }
+
+// Named returns the kind of [Situations] that has a name.
 func Named(name string) (Kind, bool) {
-	for _, kinds := range [][]Kind{Bots, Benign} {
-		for _, k := range kinds {
-			if k.Name == name {
-				return k, true
-			}
+	for _, k := range Situations {
+		if k.Name == name {
+			return k, true
 		}
 	}
 	return Kind{}, false
@@ -37,7 +65,17 @@ func Named(name string) (Kind, bool) {
 // Act lets a subscriber behave in this way from one time to another. The seed chooses its rates, sizes
 // and peers.
 func (k Kind) Act(r *Router, subscriber netip.Addr, from, to time.Time, seed uint64) {
-	k.play(&day{r, flow.AddrFrom(subscriber), rand.New(rand.NewPCG(seed, 1)), from.UnixMilli(), to.UnixMilli()})
+	k.ActTogether(r, []netip.Addr{subscriber}, from, to, seed)
+}
+
+// ActTogether is [Kind.Act] for a group of subscribers, who may connect to each other.
+func (k Kind) ActTogether(r *Router, group []netip.Addr, from, to time.Time, seed uint64) {
+	for i, member := range group {
+		k.play(&day{
+			router: r, self: flow.AddrFrom(member), group: group, place: i,
+			rng: rand.New(rand.NewPCG(seed+uint64(i), 1)), fromMS: from.UnixMilli(), toMS: to.UnixMilli(),
+		})
+	}
 }
 
 // Play is [Kind.Act] beside light browsing of 100 to 3,000 connections a day.
@@ -60,6 +98,9 @@ func Address(n int) netip.Addr {
 	return netip.AddrFrom4([4]byte{198, 18 + byte(n>>16), byte(n >> 8), byte(n)})
 }
 
+// minute and hour are in seconds.
+const minute, hour = 60, 3600
+
 // daily turns a number per day into one per second.
 const daily = 1.0 / 86400
 
@@ -67,6 +108,8 @@ const daily = 1.0 / 86400
 type day struct {
 	router       *Router
 	self         flow.Addr
+	group        []netip.Addr // all who act together
+	place        int          // of self in group
 	rng          *rand.Rand
 	fromMS, toMS int64
 }
@@ -81,6 +124,14 @@ func (d *day) during(seconds float64) *day {
 	return &part
 }
 
+// part returns the seconds that begin so many seconds into the day. It is the same for all of a group.
+func (d *day) part(after, seconds float64) *day {
+	part := *d
+	part.fromMS += int64(after * 1000)
+	part.toMS = part.fromMS + int64(seconds*1000)
+	return &part
+}
+
 func (d *day) seconds() float64 { return float64(d.toMS-d.fromMS) / 1000 }
 
 // repeat makes connections of one shape at random times, at a mean rate. ends is asked only for
@@ -90,6 +141,24 @@ func (d *day) repeat(perSecond float64, s shape, ends func() socket) {
 	d.router.connections(n, &s, func(int64) (socket, int64) {
 		return ends(), d.fromMS + d.rng.Int64N(max(1, d.toMS-d.fromMS-s.tookMS))
 	})
+}
+
+// times makes n connections of one shape at random times.
+func (d *day) times(n int, s shape, ends func() socket) {
+	d.repeat(float64(n)/d.seconds(), s, ends)
+}
+
+// series makes n connections of one shape, evenly spread over the time. ends gets their numbers.
+func (d *day) series(n int, s shape, ends func(i int) socket) {
+	roomMS := max(0, d.toMS-d.fromMS-s.tookMS)
+	d.router.connections(int64(n), &s, func(i int64) (socket, int64) {
+		return ends(int(i)), d.fromMS + i*roomMS/int64(n)
+	})
+}
+
+// once makes one connection at the start of the time.
+func (d *day) once(s shape, ends socket) {
+	d.series(1, s, func(int) socket { return ends })
 }
 
 // every makes a connection at a fixed interval, with up to 2 % of jitter.
@@ -147,6 +216,11 @@ const (
 	gameServers
 	scanners
 	botPeers
+	relays
+	sweepers
+	cloudServers
+	brokers
+	portals
 )
 
 // host returns the nth host of a pool, a public IPv4 address outside [Network].
@@ -173,6 +247,16 @@ func (d *day) own() pool { return pool(d.rng.Uint64()) }
 
 // anybody returns a random host of the Internet.
 func (d *day) anybody() flow.Addr { return d.own().host(0) }
+
+// nthAfter returns the IPv4 address that comes n after another.
+func nthAfter(first string, n int) flow.Addr {
+	a := netip.MustParseAddr(first).As4()
+	binary.BigEndian.PutUint32(a[:], binary.BigEndian.Uint32(a[:])+uint32(n))
+	return flow.AddrFrom(netip.AddrFrom4(a))
+}
+
+// chance returns true with a probability from 0 to 1.
+func (d *day) chance(p float64) bool { return d.rng.Float64() < p }
 
 // among returns one of the first n hosts of a pool.
 func (d *day) among(p pool, n int) flow.Addr { return p.host(d.rng.IntN(n)) }

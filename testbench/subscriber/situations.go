@@ -1,0 +1,125 @@
+package subscriber
+
+import "time"
+
+// Situations has all bots and benign programs, and what is right for each. docs/design.md says how
+// to add one.
+var Situations = []Kind{
+	// Bots with drawn rates.
+	{Name: "scanner", Right: Infected, Finding: "scan", Daily: true, play: scanner},
+	{Name: "mirai", Right: Infected, Finding: "scan", Daily: true, Lasts: time.Minute, play: mirai},
+	{Name: "ping-sweep", Right: Infected, Finding: "scan", Daily: true, play: pingSweep},
+	{Name: "spammer", Right: Infected, Finding: "spam", Daily: true, play: spammer},
+	{Name: "guess-many", Right: Infected, Finding: "brute-force", Daily: true, play: guessMany},
+	{Name: "guess-one", Right: Infected, Finding: "brute-force", Daily: true, play: guessOne},
+	{Name: "syn-flood", Right: Infected, Finding: "flood", Daily: true, Lasts: 10 * time.Second, play: synFlood},
+	{Name: "ack-flood", Right: Infected, Finding: "flood", Daily: true, Lasts: time.Minute, play: ackFlood},
+	{Name: "udp-flood", Right: Infected, Finding: "flood", Daily: true, play: udpFlood},
+	{Name: "udp-flood-ports", Right: Infected, Finding: "flood", Daily: true, Lasts: time.Minute, play: udpFloodPorts},
+	{Name: "icmp-flood", Right: Infected, Finding: "flood", Daily: true, play: icmpFlood},
+	{Name: "c2-beacon", Right: Infected, Finding: "c2", Daily: true, play: c2Beacon},
+	{Name: "c2-held", Right: Infected, Finding: "c2", Daily: true, Lasts: Span, play: c2Held},
+	{Name: "c2-dead", Right: Infected, Finding: "c2", Daily: true, play: c2Dead},
+	{Name: "p2p", Right: Infected, Finding: "overlay", Together: 60, Daily: true, play: p2pBot},
+
+	// Benign subscribers with drawn rates.
+	{Name: "household", Daily: true, play: household},
+	{Name: "mail-relay", Daily: true, play: mailRelay},
+	{Name: "resolver", Daily: true, play: resolver},
+	{Name: "bittorrent", Daily: true, play: bitTorrent},
+	{Name: "vpn-upload", Daily: true, play: vpnUpload},
+	{Name: "video-upload", Daily: true, play: videoUpload},
+	{Name: "download", Daily: true, play: download},
+	{Name: "crawler", Daily: true, play: crawler},
+	{Name: "cgnat", Daily: true, play: cgnat},
+	{Name: "backscatter", Daily: true, play: backscatter},
+	{Name: "scanned-by-c2", Daily: true, play: scannedByC2},
+	{Name: "monitoring", Daily: true, play: monitoring},
+	{Name: "admin-ssh", Daily: true, play: adminSSH},
+	{Name: "game-browser", Daily: true, play: gameBrowser},
+	{Name: "upload", Daily: true, play: upload},
+	{Name: "scanned", Daily: true, play: scanned},
+	{Name: "latency-test", Daily: true, play: latencyTest},
+	{Name: "ssh-script", Daily: true, play: sshScript},
+
+	// Programs with many peers, and scans.
+	{Name: "stale-peers", play: stalePeers},
+	{Name: "dead-federation", play: deadFederation},
+	{Name: "tor-relay", play: torRelay},
+	{Name: "relay-pool", Together: 20, play: relayPool},
+	{Name: "vpn-pings", play: vpnPings},
+	{Name: "delivery-optimization", play: swarm(7680, 150, .75)},
+	{Name: "matrix", play: swarm(8448, 2500, .2)},
+	{Name: "mastodon", play: swarm(443, 5000, .12)},
+	{Name: "ethereum", play: swarm(30303, 1500, .5)},
+	{Name: "ipfs", play: swarm(4001, 1500, .5)},
+	{Name: "monero", play: swarm(18080, 800, .7)},
+	{Name: "soulseek", play: swarm(2234, 900, .5)},
+	{Name: "chia", play: swarm(8444, 1000, .8)},
+	{Name: "emule", play: swarm(4662, 900, .4)},
+	{Name: "scan-23", Right: Infected, Finding: "scan", play: fastScan(23, 2000, 50)},
+	{Name: "scan-443", Right: Infected, Finding: "scan", play: fastScan(443, 2000, 20)},
+	{Name: "scan-8444", Right: Infected, Finding: "scan", play: fastScan(8444, 5000, 50)},
+	{Name: "scan-9001", Right: Infected, Finding: "scan", play: fastScan(9001, 20_000, 200)},
+	{Name: "slow-worm", Right: Infected, Finding: "scan", play: slowWorm},
+
+	// Local networks.
+	{Name: "printer-search", play: printerSearch},
+	{Name: "upnp", Right: Unlisted, Together: 18, play: upnp},
+	{Name: "netbios", Right: Unlisted, Together: 60, play: netBIOS},
+	{Name: "swept", Right: Unlisted, Together: 20, play: swept},
+	{Name: "private-worm", Right: Infected, Finding: "scan", play: privateWorm},
+
+	// Mail.
+	{Name: "office-mail", play: officeMail},
+	{Name: "mail-behind-filter", play: mailBehindFilter(300, 70, 600)},
+	{Name: "busy-mail-behind-filter", play: mailBehindFilter(1500, 300, 2500)},
+	{Name: "mail-retries", play: mailRetries},
+	{Name: "slow-spam", Right: Infected, Finding: "spam", play: slowSpam},
+	{Name: "spam-with-inbox", Right: Infected, Finding: "spam", play: spamWithInbox},
+	{Name: "spam-behind-cgnat", Right: Suspected, Finding: "spam", play: spamBehindCGNAT},
+
+	// Logins.
+	{Name: "ansible", play: ansible},
+	{Name: "guess-ssh", Right: Infected, Finding: "brute-force", play: guessSSH},
+
+	// Streams and floods.
+	{Name: "call-centre", play: callCentre},
+	{Name: "camera", play: camera},
+	{Name: "iperf-udp", play: iperfUDP},
+	{Name: "game-stream", play: gameStream},
+	{Name: "udp-flood-27015", Right: Infected, Finding: "flood", play: gameServerFlood},
+	{Name: "syn-flood-80", Right: Infected, Finding: "flood", play: webServerFlood},
+
+	// Clients of one service.
+	{Name: "random-visits", Right: Unlisted, Together: 20, play: randomVisits},
+	{Name: "retry-loop", play: retryLoop},
+	{Name: "cloud-outage", Together: 30, play: cloudOutage},
+	{Name: "broker-outage", Together: 30, play: brokerOutage},
+
+	// Open services that others abuse.
+	{Name: "dns-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 53, replies: 1, size: 1500, fragments: 2}.play},
+	{Name: "ntp-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 123, replies: 100, size: 468}.play},
+	{Name: "ssdp-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 1900, replies: 10, size: 330}.play},
+	{Name: "ssdp-reflector-other-port", Right: Watched, Finding: "reflector", play: reflector{port: 1900, replies: 10, size: 330, otherPort: true}.play},
+	{Name: "cldap-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 389, replies: 1, size: 1500, fragments: 1}.play},
+	{Name: "memcached-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 11211, replies: 500, size: 1428}.play},
+}
+
+// Bots are the daily kinds of single infected subscribers.
+var Bots = dailySingles(true)
+
+// Benign are the daily kinds of single subscribers who are not infected, and look like a bot in some way.
+var Benign = dailySingles(false)
+
+// P2PBot is a kind of bot that only a group of its kind gives away.
+var P2PBot, _ = Named("p2p")
+
+func dailySingles(bots bool) (kinds []Kind) {
+	for _, k := range Situations {
+		if k.Daily && k.Subscribers() == 1 && k.IsBot() == bots {
+			kinds = append(kinds, k)
+		}
+	}
+	return kinds
+}
