@@ -55,7 +55,11 @@ list, the hosts on the watch list and the false alerts, at each sampling rate of
 
 --exports judges the same traffic as many routers export it: without TCP flags, in one direction,
 twice, sampled and more. It counts the benign customers that join the infected list, which must be
-none, and the bots that stay on it. The traffic is generated, and also that of --real and --flows.`,
+none, and the bots that stay on it. The traffic is generated, and also that of --real and --flows.
+
+--situations puts bots and benign programs that resemble them into one small network, and judges it
+under each of those exports. It prints the situations that do not get what is right. Under a poor
+export only a benign subscriber on the infected list is wrong.`,
 		Example: `  testbench accuracy --results accuracy.jsonl --plot accuracy.svg
   testbench accuracy --background isp --overlay chord,none --pops 1
   testbench accuracy --edges links.txt --overlay kademlia --bots 100
@@ -64,7 +68,9 @@ none, and the bots that stay on it. The traffic is generated, and also that of -
   testbench accuracy --chains --plot chains.svg
   testbench accuracy --real captures/ --overlay none
   testbench accuracy --real hosts/ --view 1000-outbound --list
-  testbench accuracy --exports --real hosts/ --flows day.csv=192.0.2.0/24`,
+  testbench accuracy --exports --real hosts/ --flows day.csv=192.0.2.0/24
+  testbench accuracy --situations all
+  testbench accuracy --situations chia,scan-8444 --under perfect --under "no flags"`,
 	}
 	var all accuracy.Row
 	overlays := cmd.Flags().StringSlice("overlay", append(overlayNames(), cleanNetwork), "`list` of the botnets' overlays")
@@ -91,14 +97,19 @@ none, and the bots that stay on it. The traffic is generated, and also that of -
 	var hosts lists.RealConfig
 	cmd.Flags().StringVar(&hosts.C2, "c2", "", "with real hosts: load this `file` as a C2 feed")
 	views := cmd.Flags().StringSlice("view", lists.RealViews, "with truth.tsv: "+viewUsage)
-	cmd.Flags().Uint64Var(&hosts.Seed, "sampling-seed", 1, "with truth.tsv or --exports: random seed `number` for packet sampling")
+	cmd.Flags().Uint64Var(&hosts.Seed, "sampling-seed", 1, "with truth.tsv, --exports or --situations: random seed `number` for packet sampling")
 	cmd.Flags().BoolVar(&hosts.Hosts, "list", false, "with truth.tsv: list the infected hosts and the benign ones on either list, with their findings")
 	var poor exportsConfig
 	exports := cmd.Flags().Bool("exports", false, "measure what degraded exports do to the infected list")
 	cmd.Flags().StringArrayVar(&poor.flows, "flows", nil, "with --exports: `file=prefixes` of a network's flows and its customers; may be repeated")
 	cmd.Flags().IntVar(&poor.random, "combinations", 0, "with --exports: `number` of random combinations of faults to add")
+	situations := cmd.Flags().StringSlice("situations", nil, "judge a `list` of situations, or all")
+	under := cmd.Flags().StringArray("under", nil, "with --situations: only the export of this `name`, such as perfect; may be repeated")
 	for _, other := range []string{"overlay", "background", "edges", "together", "chains", "results", "plot", "view"} {
-		cmd.MarkFlagsMutuallyExclusive("exports", other)
+		cmd.MarkFlagsMutuallyExclusive("exports", "situations", other)
+	}
+	for _, other := range []string{"real", "flows", "combinations", "list"} {
+		cmd.MarkFlagsMutuallyExclusive("situations", other)
 	}
 	for _, cell := range []string{"background", "edges", "hosts", "bots", "swarm", "calls", "victims", "random", "quiet", "pops", "sampling", "seeds", "together", "results"} {
 		cmd.MarkFlagsMutuallyExclusive("chains", "real", cell)
@@ -112,6 +123,12 @@ none, and the bots that stay on it. The traffic is generated, and also that of -
 	cmd.MarkFlagsMutuallyExclusive("real", "plot")
 	cmd.MarkFlagsMutuallyExclusive("together", "plot")
 	return measures(cmd, func(ctx context.Context) (figures, error) {
+		if cmd.Flags().Changed("situations") {
+			return measureSituations(ctx, *situations, *under, hosts.Seed, cmd.ErrOrStderr())
+		}
+		if len(*under) > 0 {
+			return nil, errors.New("--under needs --situations")
+		}
 		if *exports {
 			poor.hosts = captures.Captures
 			poor.seed = hosts.Seed

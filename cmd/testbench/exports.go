@@ -13,6 +13,7 @@ import (
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/degrade"
 	"github.com/flowhound/flowhound/testbench/lists"
+	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
 // exportsConfig says what accuracy --exports measures.
@@ -29,7 +30,7 @@ func measureExports(ctx context.Context, c exportsConfig, progress io.Writer) (f
 	if err != nil {
 		return nil, err
 	}
-	generated, err := lists.Generate(lists.Population{Each: 10, EachBot: 3, Duration: time.Hour, Seed: c.seed})
+	generated, err := lists.Generate(lists.Population{Kinds: subscriber.Situations, Each: 10, EachBot: 3, Duration: time.Hour, Seed: c.seed})
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ flow records, so a cell with busy, unsampled subscribers covers few days. The ta
 	return measures(cmd, func(ctx context.Context) (f figures, err error) {
 		for _, name := range *kinds {
 			k, known := subscriber.Named(name)
-			if !known {
+			if !known || !slices.Contains(names, name) {
 				return nil, fmt.Errorf("kind %q: want one of %s", name, strings.Join(names, ", "))
 			}
 			c.Kinds = append(c.Kinds, k)

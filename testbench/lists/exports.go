@@ -26,6 +26,8 @@ type ExportCell struct {
 	// Bots counts the infected customers by label.
 	Bots       map[string]Count `json:"bots"`
 	Weaknesses []string         `json:"weaknesses"` // the kinds that the collector reports
+	// Wrong are the situations of a generated network that do not get what is right.
+	Wrong []Mistake `json:"wrong,omitempty"`
 }
 
 // ExportTable has a row of cells for each export, with a cell for each network.
@@ -50,11 +52,13 @@ func MeasureExports(ctx context.Context, networks []*Perfect, exports []degrade.
 // Measure judges the network under an export. The seed chooses the sampled packets.
 func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
 	cell := ExportCell{Network: n.name, Export: e.String(), Accused: []Host{}, Bots: map[string]Count{}}
-	listed, weaknesses, err := n.judge(e, seed)
+	j, err := n.judgeOnce(e, seed)
 	if err != nil {
 		return cell, err
 	}
-	cell.Weaknesses = weaknesses
+	listed := j.listed
+	cell.Weaknesses = j.weaknesses
+	cell.Wrong = n.mistakes(e, j)
 	for address, label := range n.bots {
 		count := cell.Bots[label]
 		count.add(listed[address].List)
@@ -71,21 +75,37 @@ func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
 	return cell, nil
 }
 
-// judge returns the listed customers under an export, and the kinds of its weaknesses.
-func (n *Perfect) judge(e degrade.Export, seed uint64) (listed map[netip.Addr]Host, weaknesses []string, err error) {
+// judgement is what FlowHound says of a network under one export.
+type judgement struct {
+	listed     map[netip.Addr]Host
+	alerts     []alert
+	weaknesses []string // their kinds
+}
+
+// judgeOnce is judge, but does not judge the perfect export again.
+func (n *Perfect) judgeOnce(e degrade.Export, seed uint64) (judgement, error) {
+	if e == (degrade.Export{}) {
+		return n.perfect, nil
+	}
+	return n.judge(e, seed)
+}
+
+// judge runs an export of the network through collector and detector.
+func (n *Perfect) judge(e degrade.Export, seed uint64) (j judgement, err error) {
 	cfg := replay.Config{Customers: n.customers, Feeds: seeds.Lists{"feed": n.c2}, Late: degrade.Late}
 	r, err := replay.RunExports(cfg, e.Of(n.records, n.isCustomer, seed))
 	if err != nil {
-		return nil, nil, err
+		return j, err
 	}
 	for _, all := range r.Weaknesses {
 		for _, w := range all {
-			weaknesses = append(weaknesses, w.Kind)
+			j.weaknesses = append(j.weaknesses, w.Kind)
 		}
 	}
-	slices.Sort(weaknesses)
-	listed, _, err = judgeWindow(r)
-	return listed, slices.Compact(weaknesses), err
+	slices.Sort(j.weaknesses)
+	j.weaknesses = slices.Compact(j.weaknesses)
+	j.listed, j.alerts, err = judgeWindow(r)
+	return j, err
 }
 
 // WriteTable writes the accused customers, if there are any, and a row for each export.

@@ -1,16 +1,15 @@
 package lists
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/collector/quality"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
 // wantNobodyAccused measures a network under an export, and fails if a benign customer joins the infected list.
@@ -26,27 +25,30 @@ func wantNobodyAccused(t *testing.T, n *Perfect, e degrade.Export, seed uint64) 
 	return cell
 }
 
-// A poorer export never accuses more customers. Every rule runs through this test.
-func TestPoorerExportAccusesNobody(t *testing.T) {
-	for seed := range uint64(peer.Size(2, 1)) {
-		n, err := Generate(Population{Each: peer.Size(4, 1), EachBot: 1, Duration: peer.Size(20*time.Minute, 2*time.Minute), Seed: seed})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(n.listedAnyway) > 0 {
-			t.Errorf("seed %d: a perfect export accuses %v", seed, n.listedAnyway)
-		}
-		var exports []degrade.Export
-		if seed == 0 {
-			exports = slices.Clone(degrade.Table[:peer.Size(len(degrade.Table), 3)])
-		}
-		rng := rand.New(rand.NewPCG(seed, 0))
-		for range peer.Size(10, 2) {
-			exports = append(exports, degrade.Random(rng))
-		}
-		for _, e := range exports {
-			t.Run(fmt.Sprint("seed ", seed, ", ", e), func(t *testing.T) { wantFound(t, e, wantNobodyAccused(t, n, e, seed)) })
-		}
+// Every situation gets what is right under a perfect export, and no poorer export puts a benign subscriber on
+// the infected list. Every rule runs through this test.
+func TestSituations(t *testing.T) {
+	const seed = 1
+	n, err := Generate(Small(subscriber.Situations, seed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	exports := slices.Clone(degrade.Table[:peer.Size(len(degrade.Table), 2)])
+	rng := rand.New(rand.NewPCG(seed, 0))
+	for range peer.Size(4, 0) {
+		exports = append(exports, degrade.Random(rng))
+	}
+	for _, e := range exports {
+		t.Run(e.String(), func(t *testing.T) {
+			cell, err := n.Measure(e, seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range cell.Wrong {
+				t.Errorf("seed %d, %s", seed, m)
+			}
+			wantFound(t, e, cell)
+		})
 	}
 }
 
@@ -59,9 +61,6 @@ func wantFound(t *testing.T, e degrade.Export, cell ExportCell) {
 		if c := cell.Bots[label]; provable && c.Infected < c.Hosts {
 			t.Errorf("%d of %d %s are on the infected list, want all", c.Infected, c.Hosts, label)
 		}
-	}
-	if testing.Short() {
-		return // two minutes of traffic show no P2P botnet, even with a perfect export
 	}
 	if c := cell.Bots[p2pLabel]; e.Sampling == 0 && e.Paths != degrade.Inbound && 10*(c.Infected+c.Watch) < 9*c.Hosts {
 		t.Errorf("%d of %d P2P bots are on a list, want 90 %%", c.Infected+c.Watch, c.Hosts)

@@ -85,7 +85,7 @@ func c2Feed() []netip.AddrPort {
 }
 
 func (c GeneratedConfig) measure(k subscriber.Kind, v subscriber.View) (Cell, error) {
-	cell, days, most := Cell{Kind: k.Name, Bot: k.Finding != "", View: v}, 0, mostDays
+	cell, days, most := Cell{Kind: k.Name, Bot: k.IsBot(), View: v}, 0, mostDays
 	if cell.Bot {
 		most = c.BotDays
 	}

@@ -33,6 +33,8 @@ type Host struct {
 	Label    string   `json:"label"`
 	List     string   `json:"list"`     // [score.Infected], [score.Watch] or ""
 	Findings []string `json:"findings"` // "kind: text"
+
+	parts []score.Part // what Findings describes
 }
 
 // Count counts hosts by list.
@@ -105,7 +107,7 @@ func judgeWindow(r replay.Result) (map[netip.Addr]Host, []alert, error) {
 	}
 	listed, scores := map[netip.Addr]Host{}, score.Compute(e, nil)
 	for _, entry := range slices.Concat(scores.Infected, scores.Watch) {
-		h := Host{List: entry.List()}
+		h := Host{List: entry.List(), parts: entry.Parts}
 		for _, p := range entry.Parts {
 			h.Findings = append(h.Findings, p.Kind+": "+p.Text)
 		}

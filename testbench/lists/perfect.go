@@ -1,12 +1,10 @@
 package lists
 
 import (
-	"math/rand/v2"
 	"net/netip"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/score"
@@ -26,6 +24,8 @@ type Perfect struct {
 	// listedAnyway are the other customers that a perfect export puts on the infected list. No degraded
 	// export is to blame for them.
 	listedAnyway map[netip.Addr]bool
+	perfect      judgement // of a perfect export
+	casts        []cast    // of a generated network
 }
 
 // The labels of bots.
@@ -36,56 +36,6 @@ const (
 	otherLabel = "other bots"
 	realLabel  = "bots"
 )
-
-// Population says how large a generated network is.
-type Population struct {
-	Each     int           // subscribers of each benign kind
-	EachBot  int           // subscribers of each kind of single bot
-	Duration time.Duration // for which they act
-	Seed     uint64
-}
-
-// p2pBots is the size of the botnet in a generated network, and households the number of its subscribers who
-// only browse a little.
-const p2pBots, households = 60, 300
-
-// Generate returns a network with every kind of [subscriber.Benign] and [subscriber.Bots], and a P2P botnet.
-func Generate(p Population) (*Perfect, error) {
-	n := newPerfect("generated", subscriber.Network)
-	n.c2 = feedOf(c2Feed())
-	router := subscriber.NewRouter(subscriber.View{Sampling: 1, Roles: true}, p.Seed, func(r *flow.Record) { n.records = append(n.records, *r) })
-	rng := rand.New(rand.NewPCG(p.Seed, 3))
-	play := func(k subscriber.Kind, count int, duration time.Duration, labels map[netip.Addr]string, label string) {
-		for range count {
-			address := subscriber.Address(len(n.bots) + len(n.benign))
-			labels[address] = label
-			k.Play(router, address, begin, begin.Add(duration), rng.Uint64())
-		}
-	}
-	for _, k := range subscriber.Benign {
-		play(k, p.Each, p.Duration, n.benign, k.Name)
-	}
-	for _, k := range subscriber.Bots {
-		duration := p.Duration
-		if k.Finding == "flood" { // a flood has a record for each of its sockets
-			duration = 10 * time.Second
-		}
-		play(k, p.EachBot, duration, n.bots, labelOf(k))
-	}
-	play(subscriber.P2PBot, p2pBots, p.Duration, n.bots, p2pLabel)
-	play(subscriber.Idle, households, p.Duration, n.benign, subscriber.Idle.Name)
-	return n, n.judgePerfect()
-}
-
-func labelOf(k subscriber.Kind) string {
-	switch k.Name {
-	case "scanner", "mirai":
-		return scanLabel
-	case "syn-flood":
-		return floodLabel
-	}
-	return otherLabel
-}
 
 // ReadHosts returns the first day of all captures of a directory with a [TruthFile], as one network.
 func ReadHosts(dir string) (*Perfect, error) {
@@ -146,10 +96,11 @@ func (n *Perfect) isCustomer(a netip.Addr) bool {
 	return slices.ContainsFunc(n.customers, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// judgePerfect sets listedAnyway.
+// judgePerfect sets perfect and listedAnyway.
 func (n *Perfect) judgePerfect() error {
-	listed, _, err := n.judge(degrade.Export{}, 0)
-	for address, h := range listed {
+	j, err := n.judge(degrade.Export{}, 0)
+	n.perfect = j
+	for address, h := range j.listed {
 		if _, isBot := n.bots[address]; !isBot && h.List == score.Infected {
 			n.listedAnyway[address] = true
 		}
