@@ -18,7 +18,8 @@ var Situations = []Kind{
 	{Name: "udp-flood-ports", Right: Infected, Finding: "flood", Daily: true, Lasts: time.Minute, play: udpFloodPorts},
 	{Name: "icmp-flood", Right: Infected, Finding: "flood", Daily: true, play: icmpFlood},
 	{Name: "c2-beacon", Right: Infected, Finding: "c2", Daily: true, play: c2Beacon},
-	{Name: "c2-held", Right: Infected, Finding: "c2", Daily: true, Lasts: Span, play: c2Held},
+	// A connection that began before the window may not show which end is the client.
+	{Name: "c2-held", Right: Suspected, Finding: "c2", Daily: true, play: c2Held},
 	{Name: "c2-dead", Right: Infected, Finding: "c2", Daily: true, play: c2Dead},
 	{Name: "p2p", Right: Infected, Finding: "overlay", Together: 60, Daily: true, play: p2pBot},
 
@@ -104,6 +105,23 @@ var Situations = []Kind{
 	{Name: "ssdp-reflector-other-port", Right: Watched, Finding: "reflector", play: reflector{port: 1900, replies: 10, size: 330, otherPort: true}.play},
 	{Name: "cldap-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 389, replies: 1, size: 1500, fragments: 1}.play},
 	{Name: "memcached-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 11211, replies: 500, size: 1428}.play},
+
+	// Programs from public reports of false accusations.
+	{Name: "tailscale", play: tailscale},
+	{Name: "zerotier", play: zeroTier},
+	{Name: "overlay-polling", play: overlayPolling},
+	{Name: "dht-crawler", play: dhtCrawler},
+	{Name: "turn-server", play: turnServer},
+	{Name: "vpn-server", play: vpnServer},
+	{Name: "ntp-pool-server", play: ntpPoolServer},
+	{Name: "ntp-behind-nat", play: ntpBehindNAT},
+	{Name: "site-mirror", play: siteMirror},
+	{Name: "address-verifier", play: addressVerifier},
+	{Name: "dmarc-reports", play: dmarcReports},
+	{Name: "mail-forwarder", play: mailForwarder},
+	{Name: "sftp-client", play: sftpClient},
+	{Name: "key-scan", play: keyScan},
+	{Name: "mail-checks", play: mailChecks},
 }
 
 // Bots are the daily kinds of single infected subscribers.

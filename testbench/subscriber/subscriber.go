@@ -26,7 +26,7 @@ type Kind struct {
 	// tell a fixed story, and need the time of [Span].
 	Daily bool
 	// Lasts, if set, is how long a daily kind acts in a network with all others. It is for those that
-	// make thousands of records a second, or only a few in an hour.
+	// make thousands of records a second.
 	Lasts time.Duration
 	play  func(*day)
 }
