@@ -39,7 +39,8 @@ type twinContact struct {
 	told         bool // a record told who called
 	proto, flags uint8
 	begins       bool
-	server       int // whose port it is: 0 the lower address, 1 the higher
+	session      bool // a TCP connection lasts and has data
+	server       int  // whose port it is: 0 the lower address, 1 the higher
 	sampling     uint32
 	syns         uint32
 	sockets      map[uint16]bool  // both ports, XORed
@@ -79,6 +80,9 @@ func (w twin) add(r flow.Record, s flow.Slice) {
 	c.uncounted = c.uncounted || r.Uncounted
 	c.begins = c.begins || !r.Continues
 	c.flags |= r.TCPFlags
+	if r.Proto == 6 && r.TCPFlags&0x08 != 0 {
+		c.session = c.session || r.Continues || r.EndMS-r.StartMS >= 30_000 && r.Bytes > 8000
+	}
 }
 
 // newest returns the newest flow that a side sent, and its public address.
@@ -201,6 +205,7 @@ func (c *twinContact) contact(k pairSlice) flow.Contact {
 	}
 	f.Opened = c.opened(&f)
 	f.Burst = c.burst(&f)
+	f.Traits.LoggedIn = c.session && flow.RemoteLogin(c.port)
 	c.setFlows(&f)
 	return f
 }

@@ -10,11 +10,12 @@ import (
 // IANA's protocol numbers.
 const protoTCP, protoUDP = 6, 17
 
-// The upper bits of a slot's flows are marks; the lower 27 count.
+// The upper bits of a slot's flows are marks; the lower 26 count.
 const (
 	sent   = 1 << 31 // in both: this side sent
 	took   = 1 << 30 // in both: this side took part, beyond refusing a connection
 	begins = 1 << 29 // in both: not all goes on with what an earlier record told of
+	lasts  = 1 << 26 // in both: this side sent data in a TCP connection that lasts
 
 	known     = 1 << 28 // in flows[0]: see flow.Roles
 	uncounted = 1 << 27 // in flows[0]: a record had no counters, see flow.Marks
@@ -22,7 +23,7 @@ const (
 	stranger = 1 << 28 // in flows[1]: all records came from strangers
 	serves   = 1 << 27 // in flows[1]: the port is that of the lower address
 
-	counted = 1<<27 - 1
+	counted = 1<<26 - 1
 )
 
 // slot is one contact, or free while it has no flow. With an 8-byte key it
@@ -70,7 +71,7 @@ func (s *slot[K]) add(r *flow.Record, from uint8, baseMS int64, familiar uint32)
 	}
 	s.first, s.last = min(s.first, first), max(s.last, last)
 	flags, marks := r.TCPFlags, uint32(sent|took|begins)
-	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues || isICMP(r.Proto) || r.TCPFlags|(r.Proto^protoTCP) == 0 {
+	if r.Refuses() || r.Packets|r.Bytes == 0 || r.Continues || last-first >= flow.PartMS || isICMP(r.Proto) || r.TCPFlags|(r.Proto^protoTCP) == 0 {
 		flags, marks = special(r)
 		if r.Uncounted {
 			s.flows[0] |= uncounted
@@ -136,6 +137,7 @@ func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
 		c.Bits |= flow.BitContinues
 	}
 	c.Rate, c.Opened, c.Burst, c.Skipped = s.rate, s.opened(called^1), flow.Burst{}, flow.Skipped{}
+	c.Traits = flow.Traits{LoggedIn: (s.flows[0]|s.flows[1])&lasts != 0 && flow.RemoteLogin(s.port)}
 	if s.mayBurst() {
 		s.burst(c)
 	}
@@ -187,5 +189,16 @@ func special(r *flow.Record) (flags uint8, marks uint32) {
 	if r.Continues {
 		marks &^= begins
 	}
+	if isSession(r) {
+		marks |= lasts
+	}
 	return flags, marks
+}
+
+// isSession reports whether a record is a part of a TCP connection that does more than try a password: the
+// connection goes on with data, or begins with more data than a failed login has.
+func isSession(r *flow.Record) bool {
+	hasData := r.Proto == protoTCP && r.TCPFlags&flow.TCPPsh != 0
+	beginsLarge := r.EndMS-r.StartMS >= flow.PartMS && r.Bytes > flow.BriefBytes
+	return hasData && (r.Continues || beginsLarge)
 }

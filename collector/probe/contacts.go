@@ -53,7 +53,11 @@ func (f *Contacts) Counts() Counts { return f.counts }
 func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) contact.Keep {
 	f.customers, f.listed = customers, listed
 	if !customers.Known() {
-		return func(local, remote *flow.Addr, c *flow.Contact) bool { f.markListed(local, remote, c); return true }
+		return func(local, remote *flow.Addr, c *flow.Contact) bool {
+			f.markTraits(local, remote, c)
+			f.markListed(local, remote, c)
+			return true
+		}
 	}
 	if !customers.Listed() {
 		return func(local, remote *flow.Addr, c *flow.Contact) bool { f.mark(local, remote, c); return true }
@@ -96,6 +100,7 @@ func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay 
 
 // mark sets the bits of a contact's customers, and reports which ends they are.
 func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isRemote bool) {
+	f.markTraits(local, remote, c)
 	if isLocal = f.customers.Has(local); isLocal {
 		c.Bits |= flow.BitCustomer
 	}

@@ -18,7 +18,7 @@ func withHost(contacts []flow.Contact, host flow.Addr) (flow.Contact, bool) {
 
 // A packet from outside that was dropped in one flush still counts for the customer's packet in a later one.
 func TestDirectionsArriveApart(t *testing.T) {
-	const both, udp = flow.BitOut | flow.BitIn, 17
+	const both = flow.BitOut | flow.BitIn
 	in, out := customer(1), outside(1)
 	there, back := browsing()
 	f := func(name string, flushesApart int, wantBits uint8, inbound, outbound flow.Record) {

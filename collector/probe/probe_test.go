@@ -10,7 +10,6 @@ import (
 )
 
 const (
-	udp                 = 17
 	syn, ack, rst       = flow.TCPSyn, flow.TCPAck, flow.TCPRst
 	whole               = syn | ack | flow.TCPPsh | flow.TCPFin
 	midnight      int64 = 20_000 * 24 * hourMS

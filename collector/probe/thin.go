@@ -18,7 +18,7 @@ const (
 // How many targets of one customer and class of ports are kept. The counts halve each hour.
 const (
 	freeTargets = 256  // all of the first so many; graph.Scans asks for 100
-	freeUnknown = 4096 // the same where answers are not seen: a bot's list of peers fits
+	freeUnknown = 4096 // the same where answers are not seen, and for private targets: a list of peers or a LAN fits
 	// Beyond them target number n stays with probability sampleTargets/n, so that a scan costs
 	// the logarithm of its size.
 	sampleTargets = 16
@@ -77,11 +77,11 @@ func (t *thinner) prepare() {
 
 // keeps reports whether a contact from a customer to another host stays. One to a listed host does.
 func (t *thinner) keeps(from, to *flow.Addr, c *flow.Contact, a attempt, listed func(*flow.Addr) bool) bool {
-	if a == ordinary || c.Burst != (flow.Burst{}) {
+	if a == ordinary || c.Burst != (flow.Burst{}) || c.Traits.Amplifier != 0 {
 		return true
 	}
 	free := uint32(freeTargets)
-	if a == unknown {
+	if a == unknown || c.Traits.Private {
 		free = freeUnknown
 	}
 	b := t.budget(from, c, a != brief)

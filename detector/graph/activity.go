@@ -59,7 +59,14 @@ type Outbound struct {
 	Syn bool
 	// Heard says that the peer sent anything, be it a refusal.
 	Heard bool
+	// Private says that the peer's address is not routed on the Internet. Only a link that went unanswered tells.
+	Private bool
+	// Span is the number of slices from [Outbound.First] to Last.
+	Span uint16
 }
+
+// First returns the slice in which the link began, or the window's oldest one if it began earlier.
+func (l *Outbound) First() flow.Slice { return l.Last - flow.Slice(l.Span) }
 
 // Bulk reports whether it is a link as the habit [Bulk] asks for.
 func (l *Outbound) Bulk() bool { return isBulk(l.Flows, uint64(l.Bytes), l.Port, l.Rate) }
@@ -87,6 +94,10 @@ type Counts struct {
 	// whether the replies were seen. With asymmetric routing many are one-way.
 	TwoWay, OneWay uint32
 	MailClients    uint32 // peers that it took SMTP connections from
+	// MailFlows are the flows of these connections, in both directions.
+	MailFlows uint32
+	// FirstMail is the slice in which the first of them began, 0 if there is none.
+	FirstMail flow.Slice
 }
 
 // Has reports whether it is the activity of a host, too.
@@ -211,7 +222,7 @@ func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	return Outbound{
 		Peer: peer, Last: wide(oldest, p.seen[dir]), Flows: flows, Bytes: uint32(min(bytes, math.MaxUint32)), Port: p.port, Proto: p.proto,
 		Rate: p.sampling(), Opened: p.ends>>openedShift>>dir&1 != 0, Answered: p.answered() && !refuses || replied, Syn: p.rate&synBit != 0,
-		Heard: p.live(1 - dir),
+		Heard: p.live(1 - dir), Private: p.evidence[0]&privateBit != 0, Span: p.seen[dir] - uint16(p.first(oldest)),
 	}
 }
 

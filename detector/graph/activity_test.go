@@ -130,6 +130,17 @@ func watching(h flow.Host) func(*View) []Vertex {
 	}
 }
 
+// forgetSurroundings clears what bursts say of the contacts around them, which TestBurstSurroundings checks.
+func forgetSurroundings(sent []Sent) {
+	for i := range sent {
+		sent[i].Bursts = slices.Clone(sent[i].Bursts)
+		for j := range sent[i].Bursts {
+			b := &sent[i].Bursts[j]
+			b.Replies, b.PairFlags, b.InSession = 0, 0, false
+		}
+	}
+}
+
 // checkActivity compares a node's activity with the history, and counts what it has compared.
 func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[4]int) {
 	t.Helper()
@@ -145,6 +156,7 @@ func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[4]
 		if y, _ := whole.Find(v.Host(x)); v.Owned(v.ShardOf(x)) && whole.Has(y, Customer) {
 			want = h.doings(whole, y, watched, g.oldest)
 		}
+		forgetSurroundings(got.Sent)
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("oldest slice %d, host %v:\ngot  %+v\nwant %+v", g.oldest, v.Host(x), got, want)
 		}

@@ -120,11 +120,14 @@ func (g *Graph) note(r ref, l *lookup) {
 	if c.Bits&flow.BitAnswered != 0 {
 		p.bits |= answeredBit
 	}
+	if c.Traits.Private {
+		p.evidence[0] |= privateBit
+	}
 	g.pairs[r.shard()].noteFlows(r.local(), l)
 	if l.count {
 		p.add(uint64(c.Out.Flows)+uint64(c.In.Flows), satAdd(c.Out.Bytes, c.In.Bytes))
 		g.pairs[r.shard()].chains.note(p, r.local(), c)
-		if p.ends&detailBit != 0 || c.HasCounts() {
+		if p.ends&detailBit != 0 || c.HasCounts() || c.Traits.Amplifier != 0 {
 			g.pairs[r.shard()].noteDetail(r.local(), l)
 		}
 	}
@@ -140,6 +143,9 @@ func (g *Graph) notePort(p *pair, l *lookup) {
 		if p.live(dir) {
 			newest = max(newest, wide(g.oldest, p.seen[dir]))
 		}
+	}
+	if hasBurst(c) {
+		l.before = p.preludeOf(c, newest)
 	}
 	p.noteEnds(l, newest)
 	known := p.port|uint16(p.proto) != 0

@@ -32,29 +32,11 @@ type Scan struct {
 	Flow     flow.OwnFlow // the newest one to these targets
 }
 
-// Burst is a run of contacts with a [flow.Burst], in one direction and one protocol.
-type Burst struct {
-	FirstMS, LastMS int64  // Unix milliseconds
-	Packets, Bytes  uint64 // that were sent; 0 packets means no burst
-	Syns, Sockets   uint32 // see [flow.Burst]
-	Slice           flow.Slice
-	Port            uint16 // of the target; 0 if there are several, or if it is not known
-	Proto           uint8
-	Rate            flow.Rate
-	Backward        bool         // the greater host sends
-	Opened          bool         // see [flow.Contact]
-	Flow            flow.OwnFlow // the newest one of the sender
-}
-
 const (
-	// burstPauseMS ends a burst. Routers export a long flow each minute.
-	burstPauseMS = 120_000
 	// detailBytes is the memory of a detail with its place in a map.
 	detailBytes = uint64(unsafe.Sizeof(Detail{})) + 32
 	// maxDetails bounds those of a shard: 300 MB in all. A slice begins with keptDetails at most.
 	maxDetails, keptDetails = 1 << 12, 1 << 11
-	// lastMS bounds the times of a burst, so that its length fits a time.Duration: the year 2248.
-	lastMS = 1 << 43
 	// leastPacket is the size of a bare TCP ACK.
 	leastPacket = 40
 )
@@ -105,8 +87,10 @@ func (ps *pairs) noteDetail(local uint32, l *lookup) {
 		d.Scan.add(&c, l.gen)
 		d.Slice = max(d.Slice, c.Slice)
 	}
-	if b := burstOf(&c, l.gen); c.Burst != (flow.Burst{}) && b.Packets > 0 {
-		d.add(b)
+	d.Largest.accompany(&c)
+	d.Newest.accompany(&c)
+	if b := burstOf(&c, l.gen); hasBurst(&c) && b.Packets > 0 {
+		d.add(b, l.before)
 		d.Slice = max(d.Slice, c.Slice)
 	}
 }
@@ -121,9 +105,9 @@ func (s *Scan) add(c *flow.Contact, gen flow.Generation) {
 	if s.Backward {
 		sent = c.InFlow
 	}
-	// The collector goes on skipping when the address has another holder, whose browser finds dead servers too.
+	// The collector goes on skipping when the address has another holder, who finds a dead server now and then.
 	const least, slowestMS = 8, 10_000 // targets in a contact; from one to the next
-	if n := int64(c.Skipped.Silent); !LayerOf(c.Proto, c.Port).Everyday() || n >= least && n*slowestMS > c.LastMS-c.FirstMS {
+	if n := int64(c.Skipped.Silent); n >= least && n*slowestMS > c.LastMS-c.FirstMS {
 		s.Flow = s.Flow.Newer(c.Own(sent, gen))
 	}
 	s.Skipped = s.Skipped.Add(c.Skipped)
@@ -154,44 +138,6 @@ func newDetail(p *pair, c *flow.Contact) (d Detail) {
 		d.Packets[back] = (bytes - min(bytes, satAdd(c.Out.Bytes, c.In.Bytes))) / size
 	}
 	return d
-}
-
-// burstOf returns the burst of a contact of the lesser host.
-func burstOf(c *flow.Contact, gen flow.Generation) Burst {
-	last := min(max(c.LastMS, 0), lastMS)
-	b := Burst{
-		FirstMS: min(max(c.FirstMS, 0), last), LastMS: last, Packets: c.Out.Packets, Bytes: c.Out.Bytes, Syns: c.Burst.Syns, Sockets: c.Burst.Sockets,
-		Slice: c.Slice, Proto: c.Proto, Rate: min(c.Rate, flow.UnknownRate), Backward: c.Sender() == flow.BitIn,
-	}
-	sent := c.OutFlow
-	if b.Backward {
-		b.Packets, b.Bytes, sent = c.In.Packets, c.In.Bytes, c.InFlow
-	}
-	if sent.Proto == c.Proto {
-		b.Flow = c.Own(sent, gen)
-	}
-	if calls := b.Backward == (c.Bits&flow.BitServes != 0); calls {
-		b.Port, b.Opened = c.Port, c.Opened
-	}
-	return b
-}
-
-// add adds the burst of a contact to the newest one, or begins another.
-func (d *Detail) add(b Burst) {
-	n := &d.Newest
-	if n.Packets == 0 || b.Backward != n.Backward || b.Proto != n.Proto || b.FirstMS-n.LastMS > burstPauseMS || n.FirstMS-b.LastMS > burstPauseMS {
-		if n.Packets >= d.Largest.Packets {
-			d.Largest = *n
-		}
-		*n = b
-		return
-	}
-	n.FirstMS, n.LastMS, n.Slice = min(n.FirstMS, b.FirstMS), max(n.LastMS, b.LastMS), max(n.Slice, b.Slice)
-	n.Packets, n.Bytes, n.Syns = satAdd(n.Packets, b.Packets), satAdd(n.Bytes, b.Bytes), satAdd32(n.Syns, b.Syns)
-	n.Sockets, n.Rate, n.Opened = n.Sockets|b.Sockets, max(n.Rate, b.Rate), n.Opened || b.Opened
-	if n.Flow = n.Flow.Newer(b.Flow); n.Port != b.Port {
-		n.Port = 0
-	}
 }
 
 // expireDetails forgets the details and bursts that ended before a slice.

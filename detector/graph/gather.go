@@ -69,7 +69,7 @@ func (in *gatherer) choose(s int, ps *pairs) {
 		caller, server := p.ordered(dir)
 		x, peer := uint32(in.numbers.of(caller)), in.numbers.of(server)
 		if IsSMTP(p.port) && p.proto == tcp && p.answered() && in.hosts.has(uint32(peer)) {
-			atomic.AddUint32(&in.counts[in.hosts.of(uint32(peer))].MailClients, 1)
+			in.counts[in.hosts.of(uint32(peer))].addMail(p, in.oldest)
 		}
 		if !in.hosts.has(x) {
 			continue
@@ -141,5 +141,19 @@ func (c *Counts) addWays(p *pair) {
 		atomic.AddUint32(&c.TwoWay, 1)
 	case p.live(p.calling()):
 		atomic.AddUint32(&c.OneWay, 1)
+	}
+}
+
+// addMail counts a pair in which the host receives mail. Many may add at the same time.
+func (c *Counts) addMail(p *pair, oldest flow.Slice) {
+	flows, _ := p.unpack()
+	atomic.AddUint32(&c.MailClients, 1)
+	atomic.AddUint32(&c.MailFlows, flows)
+	first, earliest := uint32(max(1, p.first(oldest))), (*uint32)(&c.FirstMail)
+	for {
+		known := atomic.LoadUint32(earliest)
+		if known != 0 && known <= first || atomic.CompareAndSwapUint32(earliest, known, first) {
+			return
+		}
 	}
 }

@@ -17,6 +17,7 @@ type pairHistory struct {
 	detailed []flow.Contact // since its first burst or skipped target
 	guessed  [2]uint64      // packets before these
 	runs     [][]flow.Contact
+	oldest   flow.Slice // of the window
 }
 
 func (h history) add(c flow.Contact, before func(from, to flow.Host) (Link, bool)) {
@@ -62,6 +63,7 @@ func sum(run []flow.Contact) Burst {
 			c.Port, c.Opened = 0, false
 		}
 		b.Port, b.Opened, ports[c.Port] = c.Port, b.Opened || c.Opened, true
+		b.Flags |= c.Flags
 	}
 	if len(ports) > 1 {
 		b.Port = 0
@@ -84,6 +86,7 @@ func (h history) expire(oldest flow.Slice) {
 	recent := func(c flow.Contact) bool { return c.Slice >= oldest }
 	maps.DeleteFunc(h, func(_ [2]flow.Host, p *pairHistory) bool { return !slices.ContainsFunc(p.all, recent) })
 	for _, p := range h {
+		p.oldest = oldest
 		if !slices.ContainsFunc(p.detailed, func(c flow.Contact) bool { return recent(c) && c.HasCounts() }) {
 			p.detailed, p.runs = nil, nil
 		} else if largest, _ := p.bursts(); len(p.runs) > 1 && largest.Slice < oldest {
@@ -111,6 +114,7 @@ func (p *pairHistory) outbound(x flow.Host, peer Vertex, l Link) (o Outbound, ac
 		o.Syn, ack = o.Syn || c.Proto == tcp && c.Flags&flow.TCPSyn != 0, ack || c.Proto == tcp && c.Flags&flow.TCPAck != 0
 	}
 	o.Heard = l.Mutual
+	o.Span = uint16(o.Last - max(p.all[0].Slice, p.oldest))
 	o.Answered = l.Answered || ack || l.Mutual && l.Proto != tcp
 	return o, ack
 }
@@ -171,6 +175,10 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 		switch tells := established && p.detailed == nil && l.Bytes > 0 && (o.Rate == 0 || l.Flows >= sampledBoth); {
 		case !l.Called && l.Proto == tcp && l.Port == 25 && (l.Answered || ack):
 			d.Counts.MailClients++
+			d.Counts.MailFlows += l.Flows
+			if first := max(p.all[0].Slice, oldest); d.Counts.FirstMail == 0 || first < d.Counts.FirstMail {
+				d.Counts.FirstMail = first
+			}
 		case l.Called && tells && l.Mutual:
 			d.Counts.TwoWay++
 		case l.Called && tells && sends:

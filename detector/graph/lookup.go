@@ -15,8 +15,9 @@ type lookup struct {
 	bits           uint8
 	loServes       uint8 // loServesBit if the port is that of lo
 	gen            flow.Generation
-	count          bool // this half carries the counters
-	known          bool // both hosts are in the store
+	count          bool    // this half carries the counters
+	known          bool    // both hosts are in the store
+	before         prelude // set only for a contact with a burst
 	hashLo, hashHi uint32
 	hash           uint32 // of the pair
 	refLo, refHi   ref

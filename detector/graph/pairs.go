@@ -46,13 +46,22 @@ const (
 const maxSpan = 1 << 14
 
 const (
-	maxFlows = 1<<24 - 1
+	maxFlows = 1<<22 - 1
 	maxBytes = 1<<40 - 1
+	// maxSavedFlows is what snapshots until version 6 hold at most.
+	maxSavedFlows = 1<<24 - 1
 )
 
-// unpack returns the 24-bit flow and the 40-bit byte count.
+// Bits of pair.evidence[0], above the flows.
+const (
+	privateBit = 1 << 30 // see flow.Traits.Private
+	// renewedBit says that the pair is older than the window. Without it, due is the pair's first slice.
+	renewedBit = 1 << 31
+)
+
+// unpack returns the 22-bit flow and the 40-bit byte count.
 func (p *pair) unpack() (flows uint32, bytes uint64) {
-	return p.evidence[0] >> 8, uint64(p.evidence[0]&0xff)<<32 | uint64(p.evidence[1])
+	return p.evidence[0] >> 8 & maxFlows, uint64(p.evidence[0]&0xff)<<32 | uint64(p.evidence[1])
 }
 
 // add adds to the evidence, saturating.
@@ -62,7 +71,15 @@ func (p *pair) add(flows, bytes uint64) {
 }
 
 func (p *pair) pack(flows, bytes uint64) {
-	p.evidence = [2]uint32{uint32(flows)<<8 | uint32(bytes>>32), uint32(bytes)}
+	p.evidence = [2]uint32{p.evidence[0]&(privateBit|renewedBit) | uint32(flows)<<8 | uint32(bytes>>32), uint32(bytes)}
+}
+
+// first returns the slice in which the pair began, or oldest if that was before the window.
+func (p *pair) first(oldest flow.Slice) flow.Slice {
+	if p.evidence[0]&renewedBit != 0 {
+		return oldest
+	}
+	return wide(oldest, p.due)
 }
 
 // Bounds of a bulk link.

@@ -174,11 +174,17 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 	if err != nil {
 		return err
 	}
-	if saved.Live == 0 || saved.Live&^liveBits != 0 || saved.Flows > maxFlows || saved.Bytes > maxBytes {
+	if saved.Live == 0 || saved.Live&^liveBits != 0 || saved.Flows > maxSavedFlows || saved.Bytes > maxBytes {
 		return fmt.Errorf("direction bits %#x, %d flows, %d bytes: out of range", saved.Live, saved.Flows, saved.Bytes)
 	}
 	p.lo, p.hi, p.bits, p.due, p.port, p.proto = lo, hi, saved.Live, uint16(saved.Due), saved.Port, saved.Proto
-	p.pack(uint64(saved.Flows), saved.Bytes)
+	p.pack(min(uint64(saved.Flows), maxFlows), saved.Bytes)
+	if saved.Private {
+		p.evidence[0] |= privateBit
+	}
+	if saved.Renewed {
+		p.evidence[0] |= renewedBit
+	}
 	if saved.Customers&^customerBits != 0 || saved.Refused&^saved.Live != 0 {
 		return fmt.Errorf("customer bits %#x, refusal bits %#x: out of range", saved.Customers, saved.Refused)
 	}

@@ -68,7 +68,7 @@ func TestRestorerRefuses(t *testing.T) {
 	f("no such host", func(s *state) { s.pairs[1].HiShard = 6 })
 	f("not in canonical order", func(s *state) { s.pairs[0].Lo, s.pairs[0].Hi = 1, 0 })
 	f("out of range", func(s *state) { s.pairs[0].Live = 0 })
-	f("out of range", func(s *state) { s.pairs[0].Flows = maxFlows + 1 })
+	f("out of range", func(s *state) { s.pairs[0].Flows = maxSavedFlows + 1 })
 	f("out of range", func(s *state) { s.pairs[0].Bytes = maxBytes + 1 })
 	f("out of range", func(s *state) { s.pairs[0].Opened = 4 })
 	f("out of range", func(s *state) { s.pairs[0].Rate = flow.UnknownRate + 1 })

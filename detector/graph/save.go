@@ -42,6 +42,8 @@ type SavedPair struct {
 	Chain     chain.State // zero if it has none
 	Opened    uint8       // bit 0: Lo was the client beyond doubt, bit 1: Hi was
 	Syn, Ack  bool        // these TCP flags were seen
+	Private   bool        // see [flow.Traits]
+	Renewed   bool        // the pair is older than the window; else Due is its first slice
 	Rate      flow.Rate
 	Detail    *Detail         // nil if it has none; a Saver's belongs to the graph
 	Last      [2]flow.OwnFlow // the newest flow by direction; zero if it is not live, or if none is known
@@ -151,6 +153,8 @@ func (s *Saver) pair(saved *SavedPair, shard flow.Shard, p *pair) {
 	saved.Customers, saved.Refused = p.ends&customerBits, p.refused()
 	saved.Opened, saved.Syn, saved.Ack, saved.Rate = p.ends&openedBits>>openedShift, p.rate&synBit != 0, p.ends&ackBit != 0, p.sampling()
 	saved.Flows, saved.Bytes = p.unpack()
+	saved.Private = p.evidence[0]&privateBit != 0
+	saved.Renewed = p.evidence[0]&renewedBit != 0
 	saved.Due, saved.Port, saved.Proto = wide(s.g.oldest, p.due), p.port, p.proto
 	for dir := forward; dir <= backward; dir++ {
 		if p.live(dir) {

@@ -20,6 +20,7 @@ func addOpening(c *flow.Contact) {
 	if c.Port&4 != 0 { // with a SYN: that a service is a guess is not saved, and these slices go on
 		c.Proto, c.Flags = 6, uint8(c.Port>>8)|flow.TCPSyn
 	}
+	c.Traits.Private = c.Port>>6&7 == 0
 	switch c.Port >> 3 & 7 {
 	case 0:
 		c.Burst = flow.Burst{Syns: uint32(c.Port), Sockets: 1 << (c.Port % 32)}
@@ -75,9 +76,9 @@ func readActivity(t *testing.T, b []byte) *graph.Activity {
 func TestVersion4(t *testing.T) {
 	a := readActivity(t, golden(t, 4))
 	want := []graph.Outbound{
-		{Peer: 2, Last: 1001, Port: 23, Proto: 6},
-		{Peer: 3, Last: 1001, Flows: 1, Bytes: 1200, Port: 22, Proto: 6},
-		{Peer: 1, Last: 1002, Flows: 1800, Bytes: 72_000_000, Port: 80, Proto: 6},
+		{Peer: 2, Last: 1001, Span: 1, Port: 23, Proto: 6},
+		{Peer: 3, Last: 1001, Span: 1, Flows: 1, Bytes: 1200, Port: 22, Proto: 6},
+		{Peer: 1, Last: 1002, Span: 2, Flows: 1800, Bytes: 72_000_000, Port: 80, Proto: 6},
 	}
 	if got := a.Links(0); !reflect.DeepEqual(got, want) || len(a.Sent(0)) > 0 {
 		t.Errorf("got %+v and %+v, want %+v and nothing sent", got, a.Sent(0), want)
@@ -85,7 +86,7 @@ func TestVersion4(t *testing.T) {
 }
 
 // A detail is stored field by field: whoever changes one needs a new version, and a reader of this one.
-func TestVersions5And6(t *testing.T) {
+func TestVersions5To7(t *testing.T) {
 	g := graph.New(graph.DefaultConfig())
 	g.Expire(1000)
 	g.Apply(1, abuse())
@@ -102,15 +103,15 @@ func TestVersions5And6(t *testing.T) {
 	rate, a := flow.RateOf(1000), readActivity(t, golden(t, 5))
 	first := graph.Burst{
 		FirstMS: 300_000_000, LastMS: 300_060_000, Packets: 900_000, Bytes: 36_000_000, Syns: 900, Sockets: 0xfffffff7,
-		Slice: 1000, Port: 80, Proto: 6, Rate: rate, Opened: true,
+		Slice: 1000, Port: 80, Proto: 6, Rate: rate, Opened: true, Flags: flow.TCPSyn, PairFlags: flow.TCPSyn,
 	}
 	second := first
 	second.FirstMS, second.LastMS, second.Packets, second.Slice = 300_600_000, 300_610_000, 50_000, 1002
 	want := []graph.Sent{{
-		Outbound: graph.Outbound{Peer: 1, Last: 1002, Flows: 1800, Bytes: 72_000_000, Port: 80, Proto: 6, Rate: rate, Opened: true, Syn: true},
+		Outbound: graph.Outbound{Peer: 1, Last: 1002, Span: 2, Flows: 1800, Bytes: 72_000_000, Port: 80, Proto: 6, Rate: rate, Opened: true, Syn: true},
 		Bursts:   []graph.Burst{first, second}, Packets: 950_000, Flags: flow.TCPSyn,
 	}, {
-		Outbound: graph.Outbound{Peer: 2, Last: 1001, Port: 23, Proto: 6}, Skipped: flow.Skipped{Silent: 8048, Answered: 3},
+		Outbound: graph.Outbound{Peer: 2, Last: 1001, Span: 1, Port: 23, Proto: 6}, Skipped: flow.Skipped{Silent: 8048, Answered: 3},
 	}}
 	if got := a.Sent(0); fmt.Sprint(got) != fmt.Sprint(want) || !a.Links(0)[1].Answered {
 		t.Errorf("got %+v and links %+v, want %+v and an answered login", got, a.Links(0), want)
@@ -120,6 +121,10 @@ func TestVersions5And6(t *testing.T) {
 	a = readActivity(t, golden(t, 6))
 	if got, login := a.Sent(0), a.Flows().Between(host(1), host(4)); fmt.Sprint(got) != fmt.Sprint(want) || login.LastFlow != cs[2].OutFlow {
 		t.Errorf("version 6: got %+v and %+v, want %+v and the login's flow", got, login, want)
+	}
+	want[1].Span = 0 // version 7 knows when a pair began
+	if got := readActivity(t, golden(t, 7)).Sent(0); fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("version 7: got %+v, want %+v", got, want)
 	}
 }
 

@@ -181,6 +181,9 @@ func parsePairs(to []graph.SavedPair, b []byte, oldest flow.Slice, version uint1
 		if err != nil {
 			return to, err
 		}
+		if version < 7 { // nobody knows when the pair began
+			to[i].Renewed = true
+		}
 	}
 	if !bytes.Equal(b, padding[:]) {
 		return to, fmt.Errorf("%d bytes follow the pairs, want %d zeros", len(b), pairsPadding)

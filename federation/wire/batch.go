@@ -102,6 +102,7 @@ type Encoder struct {
 	marked byte            // all marks, ORed
 	counts []byte          // the payload of their section
 	flows  []byte          // likewise
+	traits []byte          // likewise
 }
 
 // Begin begins a batch of n contacts of shard s behind b. It panics when n is
@@ -116,7 +117,7 @@ func (e *Encoder) Begin(b []byte, s flow.Shard, n int, o Origin) {
 	b = binary.LittleEndian.AppendUint64(b, uint64(o.lastMS))
 	b = binary.LittleEndian.AppendUint32(b, uint32(o.slice))
 	end := len(b) + n*rowBytes
-	*e = Encoder{b: b[:end+n*markBytes], shard: s, origin: o, row: len(b), mark: end, end: end, counts: e.counts[:0], flows: e.flows[:0]}
+	*e = Encoder{b: b[:end+n*markBytes], shard: s, origin: o, row: len(b), mark: end, end: end, counts: e.counts[:0], flows: e.flows[:0], traits: e.traits[:0]}
 }
 
 // Add adds a contact as it is (end 0) or as its other end sees it (end 1). The
@@ -156,6 +157,9 @@ func (e *Encoder) Add(c *flow.Contact, end int) {
 	if c.HasCounts() {
 		e.counts = appendCounts(e.counts, e.mark-e.end, c)
 	}
+	if c.Traits != (flow.Traits{}) {
+		e.traits = appendTraits(e.traits, e.mark-e.end, c.Traits)
+	}
 	if len(e.flows) > 0 {
 		e.flows = appendFlows(e.flows, c, end)
 	} else if c.OutFlow.Known() || c.InFlow.Known() || c.Listed { // the first one: those before have empty heads
@@ -180,6 +184,9 @@ func (e *Encoder) End() []byte {
 	}
 	if len(e.flows) > 0 {
 		b = appendSection(b, flowsSection, e.flows)
+	}
+	if len(e.traits) > 0 {
+		b = appendSection(b, traitsSection, e.traits)
 	}
 	return b
 }

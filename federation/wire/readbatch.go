@@ -89,6 +89,7 @@ func (r *rows) read(out []flow.Contact, shard flow.Shard) error {
 		o.In = flow.Counters{Flows: uint32(w1 >> inFlowShift), Packets: w2 >> inPacketShift, Bytes: low(w2>>inByteShift, byteBits)}
 		o.Rate, o.Opened, o.Burst, o.Skipped = 0, false, flow.Burst{}, flow.Skipped{}
 		o.Listed, o.OutFlow, o.InFlow, o.Public = false, flow.LastFlow{}, flow.LastFlow{}, flow.Pseudonym{}
+		o.Traits = flow.Traits{}
 		if w1&wide == 0 {
 			continue
 		}

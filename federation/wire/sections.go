@@ -21,11 +21,17 @@ const (
 	countsSection = 2
 	// flowsSection has the newest flows of each contact, see flows.go.
 	flowsSection = 3
+	// traitsSection has, for each contact with traits, its place as u16, the amplifier's port as u16, and
+	// a byte with privateTrait and loggedInTrait.
+	traitsSection = 4
 
 	sectionHead = 1 + 4
 	markBytes   = 1
 	openedMark  = 1 << 7
 	countsBytes = 2 + 5*4
+	traitsBytes = 2 + 2 + 1
+
+	privateTrait, loggedInTrait = 1, 2
 )
 
 var errSection = errors.New("a section does not fit the contacts")
@@ -48,13 +54,30 @@ func appendCounts(b []byte, place int, c *flow.Contact) []byte {
 	return b
 }
 
+// appendTraits appends the traits of the contact at a place of its batch.
+func appendTraits(b []byte, place int, t flow.Traits) []byte {
+	var bits byte
+	if t.Private {
+		bits |= privateTrait
+	}
+	if t.LoggedIn {
+		bits |= loggedInTrait
+	}
+	b = binary.LittleEndian.AppendUint16(b, uint16(place))
+	b = binary.LittleEndian.AppendUint16(b, t.Amplifier)
+	return append(b, bits)
+}
+
 func appendSection(b []byte, kind byte, payload []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(append(b, kind), uint32(len(payload))), payload...)
 }
 
 // readSections fills in what the sections say of a batch's contacts.
 func readSections(out []flow.Contact, b []byte) error {
-	for i, read := range [...]func([]flow.Contact, []byte) error{marksSection - 1: readMarks, countsSection - 1: readCounts, flowsSection - 1: readFlows} {
+	readers := [...]func([]flow.Contact, []byte) error{
+		marksSection - 1: readMarks, countsSection - 1: readCounts, flowsSection - 1: readFlows, traitsSection - 1: readTraits,
+	}
+	for i, read := range readers {
 		if len(b) == 0 || int(b[0]) != i+1 {
 			continue
 		}
@@ -88,6 +111,20 @@ func readCounts(out []flow.Contact, b []byte) error {
 		number := func(i int) uint32 { return binary.LittleEndian.Uint32(b[2+4*i:]) }
 		c := &out[binary.LittleEndian.Uint16(b)]
 		c.Burst, c.Skipped = flow.Burst{Syns: number(0), Sockets: number(1)}, flow.Skipped{Silent: number(2), Answered: number(3), Retried: number(4)}
+	}
+	return nil
+}
+
+func readTraits(out []flow.Contact, b []byte) error {
+	for ; len(b) > 0; b = b[traitsBytes:] {
+		if len(b) < traitsBytes || int(binary.LittleEndian.Uint16(b)) >= len(out) {
+			return errSection
+		}
+		out[binary.LittleEndian.Uint16(b)].Traits = flow.Traits{
+			Amplifier: binary.LittleEndian.Uint16(b[2:]),
+			Private:   b[4]&privateTrait != 0,
+			LoggedIn:  b[4]&loggedInTrait != 0,
+		}
 	}
 	return nil
 }

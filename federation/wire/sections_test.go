@@ -104,10 +104,12 @@ func TestOtherSections(t *testing.T) {
 		}
 	}
 	section := func(kind byte, payload ...byte) []byte { return appendSection(nil, kind, payload) }
-	later := section(4, 1, 2, 3)
+	later := section(traitsSection+1, 1, 2, 3)
 	f("a later section", cs, marks, counts, later)
 	f("in place of the counts", stripped(cs, 1), marks, later)
 	f("alone", stripped(cs, 0), later)
+	f("traits that are cut", nil, marks, counts, section(traitsSection, 0, 0, 53, 0))
+	f("traits of no contact", nil, marks, counts, section(traitsSection, 4, 0, 53, 0, 0))
 	unknown := stripped(cs, 1)
 	unknown[len(unknown)-1].Rate = flow.UnknownRate
 	f("an unknown rate", unknown, marks[:len(marks)-1], []byte{127})
@@ -116,4 +118,23 @@ func TestOtherSections(t *testing.T) {
 	f("a length of 4 GB", nil, []byte{marksSection, 255, 255, 255, 255, 1, 1, 1, 1})
 	f("counts that are cut", nil, marks, section(countsSection, counts[sectionHead:len(counts)-1]...))
 	f("counts of no contact", nil, marks, section(countsSection, appendCounts(nil, len(cs), &cs[1])...))
+}
+
+// Traits come last, so that a reader without them gets all the rest.
+func TestTraits(t *testing.T) {
+	without, cs := withFlows(), withFlows()
+	cs[0].Traits = flow.Traits{Private: true}
+	cs[1].Traits = flow.Traits{LoggedIn: true}
+	cs[2].Traits = flow.Traits{Amplifier: 11211}
+	b, former := AppendBatch(nil, 7, cs), AppendBatch(nil, 7, without)
+	if !bytes.HasPrefix(b, former) {
+		t.Errorf("got %x, want it to begin with %x", b, former)
+	}
+	got, err := ReadBatch(b, 7, nil)
+	if err != nil || !slices.Equal(got, cs) {
+		t.Errorf("got %+v, %v; want %+v", got, err, cs)
+	}
+	if got, err = ReadBatch(former, 7, got[:0]); err != nil || !slices.Equal(got, without) {
+		t.Errorf("in used memory: got %+v, %v; want %+v", got, err, without)
+	}
 }

@@ -103,6 +103,21 @@ type Contact struct {
 	// host has none. With Skipped targets it is the newest flow to one of these.
 	OutFlow, InFlow LastFlow
 	Public          Pseudonym // of the flow that is translated
+
+	// Traits are zero in contacts of releases until 30b91a3.
+	Traits Traits
+}
+
+// Traits are facts that only a collector can see, because they take addresses or single records. Most
+// contacts have none.
+type Traits struct {
+	// Amplifier is the port of the UDP service whose replies [Contact.Sender] sent, if these are many
+	// and far larger than the requests. It is 0 otherwise.
+	Amplifier uint16
+	// Private says that the called host did not answer, and that its address is not routed on the Internet.
+	Private bool
+	// LoggedIn says that a connection to a remote login service lasts and carries data.
+	LoggedIn bool
 }
 
 // Own returns one of the contact's flows with its public address, which is of a generation.
@@ -147,11 +162,14 @@ func (c *Contact) HasCounts() bool {
 }
 
 // Sender returns the direction in which a burst goes, as BitOut or BitIn: from the client of a
-// TCP connection, else that with more packets.
+// TCP connection, from an amplifier, else that with more packets.
 func (c *Contact) Sender() uint8 {
 	inward := c.In.Packets > c.Out.Packets
 	if c.Opened && c.Proto == protoTCP {
 		inward = c.Bits&BitServes != 0
+	}
+	if c.Traits.Amplifier != 0 {
+		inward = c.In.Bytes > c.Out.Bytes
 	}
 	if inward {
 		return BitIn

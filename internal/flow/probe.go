@@ -5,6 +5,10 @@ const protoICMP, protoICMP6 = 1, 58
 // ProbePackets is how many packets a flow of a probe has at most: one, and two retries.
 const ProbePackets = 3
 
+// BriefBytes is the size of a TCP connection that does no work, at most: a banner, a key exchange and a
+// failed login fit into it.
+const BriefBytes = 8000
+
 // ICMPType returns the message type of an ICMP or ICMPv6 record, 0 if the exporter gives none.
 // Routers put type and code into the destination port; some programs put the type into the
 // source port.
