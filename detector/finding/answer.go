@@ -84,3 +84,8 @@ func (w *Window) Unanswered(caller graph.Vertex, l *graph.Link) bool {
 	seesReplies := l.Rate == 0 && !w.LacksReplies(caller) && !w.LacksReturnPaths()
 	return !l.Answered && (l.Syn || seesReplies && !mayBeKeepalive)
 }
+
+// IsDead reports whether a host's link leads to an address that answers nobody.
+func (w *Window) IsDead(x graph.Vertex, l *graph.Outbound) bool {
+	return w.Answered(x, l) == AnswerNo && !w.Serves(l.Peer)
+}

@@ -16,6 +16,7 @@ import (
 type network struct {
 	totals
 	servers []server // by vertex; nil if an older node sends none
+	outages map[flow.Slice]bool
 }
 
 // totals are sums over the hosts of some nodes.

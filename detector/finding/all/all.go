@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding/joint"
 	"github.com/flowhound/flowhound/detector/finding/likeness"
 	"github.com/flowhound/flowhound/detector/finding/p2p"
+	"github.com/flowhound/flowhound/detector/finding/reflector"
 	"github.com/flowhound/flowhound/detector/finding/scan"
 	"github.com/flowhound/flowhound/detector/finding/shared"
 	"github.com/flowhound/flowhound/detector/finding/spam"
@@ -24,4 +25,5 @@ func Searches() []finding.Search {
 // Rules judge single hosts.
 var Rules = []finding.Rule{
 	scan.Rule, spam.Rule, bruteforce.Rule, flood.Rule, c2.Rule, c2.Popular, c2.Listed, hint.DeadServer, hint.OddPort, likeness.Rule,
+	reflector.Rule, finding.Outages,
 }

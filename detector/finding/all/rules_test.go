@@ -47,13 +47,49 @@ func TestScan(t *testing.T) {
 		n.spread(200, tcp, 443, flagless)
 		n.spread(2000, tcp, 443, flagless, func(c *flow.Contact) { c.In, c.Bits = c.Out, c.Bits|flow.BitIn })
 	})
-	expect(t, "BitTorrent's port", func(n *network) { n.spread(500, tcp, 6881) })
-	expect(t, "one port of a file sharer's many", func(n *network) {
-		n.spread(40, tcp, 16881)
-		for port := range uint16(100) {
-			n.spread(1, tcp, 20_000+port)
-		}
+}
+
+// retransmitted makes a contact a SYN of the kernel with three retries.
+func retransmitted(c *flow.Contact) { c.Out.Packets, c.Out.Bytes = 4, 240 }
+
+func TestScanOrProgram(t *testing.T) {
+	const list, elsewhere = "; they may be a program's list of peers", "; they are private addresses, or many customers failed likewise"
+	sessions := func(n *network) { n.spread(30, tcp, 8444, connected(1, 900_000)) }
+	private := func(c *flow.Contact) { c.Traits.Private = true }
+	expect(t, "probes on BitTorrent's port", func(n *network) { n.spread(500, tcp, 6881) }, "scan: tried 500 addresses on TCP 6881 that did not answer")
+	expect(t, "a few dead peers", func(n *network) { n.spread(40, tcp, 16881) })
+	expect(t, "a list of peers", func(n *network) { n.spread(700, tcp, 8444, retransmitted) }, "hint scan: tried 700 addresses on TCP 8444 that did not answer"+list)
+	expect(t, "more than a list", func(n *network) { n.spread(2000, tcp, 8444, retransmitted) }, "scan: tried 2,000 addresses on TCP 8444 that did not answer")
+	expect(t, "stale peers beside sessions", func(n *network) { sessions(n); n.spread(2000, tcp, 8444, retransmitted) })
+	expect(t, "peers that are found by UDP", func(n *network) { n.seeReplies(); sessions(n); n.spread(2000, udp, 8444) })
+	expect(t, "sessions after a scan", func(n *network) { n.spread(2000, tcp, 8444, retransmitted); n.slice++; sessions(n) },
+		"scan: tried 2,000 addresses on TCP 8444 that did not answer")
+	expect(t, "sessions that last beyond the failures", func(n *network) {
+		first := n.next
+		sessions(n)
+		n.spread(2000, tcp, 8444, retransmitted)
+		n.slice += 100
+		n.next = first
+		sessions(n)
 	})
+	expect(t, "a search of a LAN", func(n *network) { n.spread(254, tcp, 631, private) }, "hint scan: tried 254 addresses on TCP 631 that did not answer"+elsewhere)
+	expect(t, "a wide private sweep", func(n *network) { n.spread(4000, tcp, 631, private) }, "scan: tried 4,000 addresses on TCP 631 that did not answer")
+
+	fail := func(n *network, customers int) {
+		for customer := range customers {
+			for range 150 {
+				n.send(customer, n.outside(), tcp, 443, retransmitted)
+			}
+		}
+	}
+	const failed = "scan: tried 150 addresses on TCP 443 that did not answer"
+	expect(t, "many customers fail at once", func(n *network) {
+		fail(n, 30)
+		n.slice += 20
+		n.seeReplies()
+	}, "hint "+failed+elsewhere)
+	expect(t, "a few do", func(n *network) { fail(n, 10); n.slice += 20; n.seeReplies() }, failed)
+	expect(t, "as many fail in every slice", func(n *network) { fail(n, 30) }, failed)
 }
 
 // Without the way back every UDP target and every ping looks unanswered.
@@ -66,24 +102,29 @@ func TestScanNeedsReplies(t *testing.T) {
 		n.spread(5000, icmp, 0, replied)
 		n.spread(300, icmp, 0, func(c *flow.Contact) { c.Skipped.Silent = 149 })
 	}, "scan: pinged 45,000 addresses that did not answer")
-	expect(t, "ping, one way", func(n *network) { n.spread(3000, icmp, 0) }, "hint scan: pinged 3,000 addresses once each; replies are not exported")
+	expect(t, "ping, one way", func(n *network) { n.spread(3000, icmp, 0) }, "hint scan: pinged 3,000 addresses; replies are not exported")
 	expect(t, "ICMP errors", func(n *network) { n.seeReplies(); n.spread(500, icmp, 0, func(c *flow.Contact) { c.Opened = false }) })
 }
 
 func TestSpam(t *testing.T) {
+	const doubt = "; it may be legitimate mail"
+	inbox := func(n *network) { n.spread(2, tcp, 25, connected(5, 90_000), replied, inbound) }
 	expect(t, "at the limit", func(n *network) { n.spread(25, tcp, 25, connected(1, 3000)); n.spread(25, tcp, 587) }, "spam: tried to send mail to 50 servers")
 	expect(t, "over two days", func(n *network) { n.spread(40, tcp, 25); n.slice += 288; n.spread(40, tcp, 25) })
-	expect(t, "a mail server", func(n *network) {
-		n.spread(500, tcp, 25, connected(1, 3000))
-		n.spread(3, tcp, 25, connected(1, 900), replied, inbound)
-	})
-	expect(t, "a shared address", func(n *network) {
-		n.spread(60, tcp, 587, connected(1, 3000))
-		n.spread(2000, tcp, 443, connected(1, 9000))
-	})
-	expect(t, "sampled", func(n *network) { n.rate = 1000; n.spread(20, tcp, 25, connected(1, 200_000)) },
-		"spam: tried to send mail to 20 servers, counting only sampled packets")
-	expect(t, "sampled deliveries", func(n *network) { n.rate = 1000; n.spread(60, tcp, 25, connected(1, 1_500_000)) })
+	expect(t, "a mail server behind a filter", func(n *network) { inbox(n); n.spread(500, tcp, 25, connected(1, 3000)) })
+	expect(t, "mail arrives after the spam", func(n *network) { n.spread(500, tcp, 25, connected(1, 3000)); n.slice++; inbox(n) },
+		"spam: tried to send mail to 500 servers")
+	expect(t, "far more spam than mail", func(n *network) { inbox(n); n.spread(4000, tcp, 25, connected(1, 3000)) }, "spam: tried to send mail to 4,000 servers")
+	expect(t, "an office", func(n *network) { n.spread(130, tcp, 25, connected(3, 20_000)) }, "hint spam: tried to send mail to 130 servers"+doubt)
+	expect(t, "a newsletter", func(n *network) { n.spread(3000, tcp, 25, connected(3, 60_000)) }, "hint spam: tried to send mail to 3,000 servers"+doubt)
+	expect(t, "a check of addresses", func(n *network) { n.spread(200, tcp, 25, connected(3, 900)) }, "hint spam: tried to send mail to 200 servers"+doubt)
+	expect(t, "sampled", func(n *network) { n.rate = 1000; n.spread(40, tcp, 25, connected(1, 200_000)) },
+		"spam: tried to send mail to 40 servers, counting only sampled packets")
+	expect(t, "sampled deliveries", func(n *network) {
+		n.rate = 1000
+		n.spread(2, tcp, 25)
+		n.spread(98, tcp, 25, connected(1, 1_500_000), func(c *flow.Contact) { c.Flags = ack })
+	}, "hint spam: tried to send mail to 100 servers, counting only sampled packets"+doubt)
 }
 
 // bursts makes a contact a burst of so many packets of a size, from a number of sockets out of 32.
@@ -108,6 +149,9 @@ func TestBruteForce(t *testing.T) {
 		}
 	}
 	expect(t, "one server", one(600, 3000, 600), "brute-force: opened 600 brief connections to one login server on TCP 22 in 10 min")
+	expect(t, "a playbook", func(n *network) {
+		n.spread(1, tcp, 22, connected(600, 0), bursts(6000, 300, 600, 32), func(c *flow.Contact) { c.Traits.LoggedIn = true })
+	})
 	expect(t, "a cron job", one(600, 3000, 36_000))
 	expect(t, "file transfers", one(600, 300_000, 600))
 }
@@ -122,6 +166,7 @@ func TestFlood(t *testing.T) {
 			n.spread(1, proto, port, options...)
 		}, want...)
 	}
+	const doubt = "; a benign program may do the same"
 	of := func(options ...option) []option { return options }
 	acks := func(c *flow.Contact) { c.Flags = ack }
 	f("SYN", false, tcp, 80, of(bursts(60_000, 44, 60, 32)), "flood: sent 60,000 TCP SYN packets (2.6 MB) to port 80 of one address in 60 s")
@@ -135,7 +180,13 @@ func TestFlood(t *testing.T) {
 	f("Mirai's size, one way", false, udp, 51000, of(bursts(600_000, 540, 60, 1)), "flood: sent 600,000 UDP packets (324 MB) to port 51000 of one address in 60 s")
 	f("a VPN with small packets, one way", false, udp, 1194, of(bursts(600_000, 1128, 60, 1)))
 	f("MPEG-TS", true, udp, 9000, of(bursts(600_000, 1356, 300, 1)))
-	f("NetFlow", true, udp, 2055, of(bursts(600_000, 1400, 300, 1)))
+	f("NetFlow", true, udp, 2055, of(bursts(600_000, 1492, 300, 1)), "hint flood: sent 600,000 UDP packets (895 MB) to port 2055 of one address in 5.0 min"+doubt)
+	f("telephone calls, one way", false, udp, 20_000, of(bursts(5_000_000, 200, 600, 32)))
+	f("a retry loop", false, tcp, 9000, of(func(c *flow.Contact) { c.Out.Flows = 15_000 }, bursts(15_000, 60, 75, 32)),
+		"hint flood: sent 15,000 TCP SYN packets (900 kB) to port 9000 of one address in 75 s"+doubt,
+		"hint dead-server: tried 15,000 times to reach an unresponsive server on TCP 9000")
+	f("a reflector", false, udp, 80, of(bursts(600_000, 468, 60, 1), func(c *flow.Contact) { c.Traits.Amplifier = 123 }),
+		"hint reflector: sent 600,000 amplified NTP packets (281 MB) to one address in 60 s; close UDP 123 to the Internet")
 	f("ICMP", true, icmp, 0, of(bursts(20_000, 1052, 100, 1)), "flood: sent 20,000 ICMP packets (21 MB) to one address in 100 s")
 	f("echo replies", true, icmp, 0, of(bursts(900_000, 1052, 100, 1), func(c *flow.Contact) { c.Opened = false }))
 

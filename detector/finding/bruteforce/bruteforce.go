@@ -19,9 +19,8 @@ var Rule = finding.Rule{
 	Report: finding.Report{Category: "connection", Type: "login_attack"},
 }
 
-// Bytes of an attempt, in both directions or in one.
+// Bytes of an attempt, in both directions or in one. It has [flow.BriefBytes] at most.
 const (
-	mostBytes     = 8000
 	leastBytes    = 300  // more than a handshake
 	leastSSHBytes = 1000 // a monitor reads the banner and leaves before the key exchange
 )
@@ -30,8 +29,7 @@ const (
 // log in, and they come on a schedule.
 const (
 	leastServers = 50
-	fleet        = 500 // servers; with fewer, each must have been tried often, or many be down
-	oftenEach    = 10
+	oftenEach    = 10 // attempts
 )
 
 // At one server.
@@ -55,13 +53,13 @@ func check(w *finding.Window, x graph.Vertex) finding.Hit {
 	return many
 }
 
-// tally counts a host's links to login services.
+// tally counts a host's links to login services until some slice.
 type tally struct {
-	brief, silent, long int // servers
-	once                int // of the brief ones, those with one flow
-	attempts            int
-	ports               map[uint16]int
-	rate                flow.Rate
+	brief          finding.Targets // servers that got short connections
+	dead, sessions int             // other servers
+	attempts       int
+	ports          map[uint16]int
+	rate           flow.Rate
 }
 
 func atMany(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
@@ -69,17 +67,27 @@ func atMany(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	if len(links) < leastServers {
 		return hit
 	}
-	t := count(w, x, links)
-	if t.brief < leastServers/5 || t.brief+t.silent < leastServers || t.brief < t.long {
-		return hit
+	hit.Last = links[len(links)-1].Last
+	t := tally{ports: map[uint16]int{}}
+	var triesLogins, guesses bool
+	for slice := range finding.InOrder(links) {
+		for i := range slice {
+			t.add(w, x, &slice[i])
+		}
+		triesLogins = triesLogins || t.triesLogins()
+		guesses = guesses || t.triesLogins() && t.guesses()
+	}
+	if !triesLogins {
+		return finding.Hit{}
 	}
 	s := finding.Service{Proto: finding.TCP, Port: t.mainPort()}
-	hit = finding.Hit{Count: uint64(t.brief), Last: links[len(links)-1].Last, Weight: hintWeight}
+	hit.Count, hit.Weight = uint64(t.brief.Seen), hintWeight
 	hit.Text = "opened brief connections to " + finding.Count(hit.Count) + " login servers, mostly on " + s.String() + finding.IfSampled(t.rate)
 	hit.Flow = w.SteadyFlow(x, w.LinksThat(x, func(l *graph.Outbound) bool {
 		return isLogin(l) && l.Port == s.Port && l.Answered && isAttempt(l.Port, uint64(l.Bytes)/w.Connections(x, l), l.Rate)
 	}))
-	if t.guesses() && 2*scheduled(w, x) < t.brief {
+	isMonitor := 2*scheduled(w, x) >= t.brief.Seen
+	if guesses && !isMonitor {
 		hit.Key, hit.Weight = s.String(), manyWeight
 	}
 	return hit
@@ -89,42 +97,49 @@ func isLogin(l *graph.Outbound) bool {
 	return l.Proto == finding.TCP && l.Opened && (flow.RemoteLogin(l.Port) || slices.Contains(otherLogins, l.Port))
 }
 
-func count(w *finding.Window, x graph.Vertex, links []graph.Outbound) tally {
-	t := tally{ports: map[uint16]int{}}
-	for _, l := range links {
-		connections := w.Connections(x, &l)
-		switch t.rate = max(t.rate, l.Rate); {
-		case w.Answered(x, &l) == finding.AnswerNo && !w.Serves(l.Peer):
-			t.silent++
-		case !l.Answered || l.Bytes == 0:
-		case isAttempt(l.Port, uint64(l.Bytes)/connections, l.Rate):
-			t.brief, t.attempts = t.brief+1, t.attempts+int(connections)
-			if t.ports[l.Port]++; l.Flows == 1 {
-				t.once++
-			}
-		default:
-			t.long++
-		}
+func (t *tally) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
+	t.rate = max(t.rate, l.Rate)
+	connections := w.Connections(x, l)
+	switch {
+	case w.IsDead(x, l) && !l.Private && !w.FailsWithOthers(l):
+		t.dead++
+	case !l.Answered || l.Bytes == 0:
+	case isAttempt(l.Port, uint64(l.Bytes)/connections, l.Rate):
+		t.brief.Add(l)
+		t.attempts += int(connections)
+		t.ports[l.Port]++
+	default:
+		t.sessions++
 	}
-	return t
 }
 
 // isAttempt reports whether a connection has the size of a failed login. Of a sampled one only the size of
 // a packet is known.
 func isAttempt(port uint16, bytes uint64, rate flow.Rate) bool {
-	const fullPacket = 1200
 	if rate > 0 {
-		return bytes < fullPacket*rate.N()
+		return finding.SizeOf(bytes, rate.N()) != finding.Full
 	}
-	return bytes >= leastBytes && bytes <= mostBytes && (bytes >= leastSSHBytes || port != 22 && port != 2222)
+	isSSH := port == 22 || port == 2222
+	return bytes >= leastBytes && bytes <= flow.BriefBytes && (bytes >= leastSSHBytes || !isSSH)
+}
+
+// triesLogins reports whether the host logs in briefly at many servers, and does little else there.
+func (t *tally) triesLogins() bool {
+	brief := t.brief.Seen
+	return brief+t.dead >= leastServers && brief >= leastServers/5 && brief >= t.sessions
 }
 
 // guesses reports whether no administrator explains the links.
 func (t *tally) guesses() bool {
-	if t.rate > 0 { // a SYN is no failure here. If most servers were sampled once, far more were not.
-		return 2*t.brief >= fleet && 5*t.once >= 4*t.brief || t.brief >= 4*fleet
+	brief := t.brief.Seen
+	exceedsFleet := t.brief.Estimate() > finding.LongestList/2
+	if t.rate > 0 { // a sampled SYN is no failure, and a sampled session has small packets too
+		hasNoTransfers := 10*t.sessions < brief
+		return exceedsFleet && hasNoTransfers && brief >= finding.LongestList/4
 	}
-	return 2*t.silent >= t.brief+t.long || t.brief >= leastServers && t.attempts >= oftenEach*t.brief || t.brief >= fleet
+	manyAreDead := 2*t.dead >= brief+t.sessions
+	triesEachOften := brief >= leastServers && t.attempts >= oftenEach*brief
+	return exceedsFleet || manyAreDead || triesEachOften
 }
 
 func (t *tally) mainPort() (port uint16) {
@@ -148,16 +163,31 @@ func scheduled(w *finding.Window, x graph.Vertex) (n int) {
 
 func atOne(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	for _, sent := range w.Activity.Sent(x) {
-		for _, b := range sent.Bursts {
-			n, took := uint64(b.Syns), time.Duration(b.LastMS-b.FirstMS)*time.Millisecond
-			if n < leastAttempts || n <= hit.Count || b.Proto != finding.TCP || !flow.RemoteLogin(b.Port) || !b.Opened || b.Rate > 0 ||
-				took > time.Duration(n)*slowest || !isAttempt(b.Port, b.Bytes/n, 0) || w.Peers(sent.Peer) >= publicServer {
+		if isPublic := w.Peers(sent.Peer) >= publicServer; isPublic {
+			continue
+		}
+		for i := range sent.Bursts {
+			b := &sent.Bursts[i]
+			n := uint64(b.Syns)
+			if n <= hit.Count || !isGuessing(b) {
 				continue
 			}
 			s := finding.Service{Proto: b.Proto, Port: b.Port}.String()
-			text := "opened " + finding.Count(n) + " brief connections to one login server on " + s + " in " + finding.Lasting(took)
+			text := "opened " + finding.Count(n) + " brief connections to one login server on " + s + " in " + finding.Lasting(b.Took())
 			hit = finding.Hit{Key: s, Text: text, Count: n, Last: b.Slice, Flow: b.Flow, Weight: oneWeight}
 		}
 	}
 	return hit
+}
+
+// isGuessing reports whether a burst is a quick run of logins that fail.
+func isGuessing(b *graph.Burst) bool {
+	n := uint64(b.Syns)
+	isLogin := b.Proto == finding.TCP && flow.RemoteLogin(b.Port) && b.Opened
+	if !isLogin || b.Rate > 0 || n < leastAttempts {
+		return false
+	}
+	isQuick := b.Took() <= time.Duration(n)*slowest
+	loginWorks := b.InSession
+	return isQuick && !loginWorks && isAttempt(b.Port, b.Bytes/n, 0)
 }

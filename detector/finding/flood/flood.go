@@ -3,10 +3,7 @@
 package flood
 
 import (
-	"math"
 	"math/bits"
-	"strconv"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -21,97 +18,78 @@ var Rule = finding.Rule{
 	Report: finding.Report{Category: "connection", Type: "ddos"},
 }
 
-const weight = 85
+const weight, hintWeight = 85, 30
 
-// sureSamples show a kind of packet that a real transfer has once in 500.
-const sureSamples = 2000
-
-// volume is the least size of a flood.
-type volume struct{ packets, perSecond float64 }
-
-var (
-	small = volume{10_000, 100}   // twice the worst retries of a benign host in public captures
-	large = volume{300_000, 1000} // a call, a game or a monitor stays below
-	brisk = volume{100_000, 1500} // an audio stream, whose packets have one size too, stays below
-	// A shared address reaches those with many users of one service.
-	shared = volume{300_000, 5000}
+// The least size of a flood, in packets and in packets per second.
+const (
+	leastPackets  = 10_000  // twice the worst retries of a benign host in public captures
+	leastStream   = 100_000 // where a benign program sends the same packets for some seconds
+	slow          = 100
+	fast          = 1500 // more than an audio stream, or a client that waits for each reply
+	fastestStream = 5000 // of a camera, or of a router's flow export
 )
 
 // burst is one burst with what is known around it.
 type burst struct {
-	graph.Burst
-	pair        *graph.Sent
+	*graph.Burst
 	seesReplies bool
-	popular     bool // the target serves many customers
 }
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	all := w.Activity.Sent(x)
 	for i := range all {
-		s := &all[i]
-		var newest flow.OwnFlow // of all floods of this victim
-		for _, b := range s.Bursts {
-			b = counted(b)
-			f := burst{b, s, w.SeesReplies(x), w.Serves(s.Peer) && w.Peers(s.Peer) >= graph.Popular}
-			what := f.kind()
-			if what == "" {
-				continue
-			}
-			if newest = newest.Newer(b.Flow); b.Packets > hit.Count {
-				hit = finding.Hit{Key: "one victim", Target: s.Peer, Text: f.say(what), Count: b.Packets, Last: b.Slice, Weight: weight}
-			}
-			if hit.Target == s.Peer {
-				hit.Flow = newest
-			}
+		found := checkVictim(&all[i], w.SeesReplies(x))
+		if outranks(&found, &hit) {
+			hit = found
 		}
 	}
 	return hit
 }
 
-// counted returns a burst with no more packets than it surely had. Where the sampling rate is unknown,
-// those are its samples.
-func counted(b graph.Burst) graph.Burst {
-	assumed := b.Rate.N() / b.Rate.AtLeast()
-	b.Packets = max(b.Packets/assumed, 1)
-	b.Bytes /= assumed
-	return b
+func outranks(a, b *finding.Hit) bool {
+	return a.Weight > b.Weight || a.Weight == b.Weight && a.Count > b.Count
+}
+
+// checkVictim returns the largest flood of one peer, with the newest flow of all its floods.
+func checkVictim(sent *graph.Sent, seesReplies bool) (hit finding.Hit) {
+	var newest [attack + 1]flow.OwnFlow
+	best := harmless
+	for i := range sent.Bursts {
+		b := burst{&sent.Bursts[i], seesReplies}
+		what, v := b.judge()
+		if v == harmless {
+			continue
+		}
+		newest[v] = newest[v].Newer(b.Flow)
+		found := finding.Hit{Key: "one victim", Target: sent.Peer, Last: b.Slice, Weight: weight}
+		found.Count, found.Text = finding.SayBurst(b.Burst, what)
+		if v == doubtful {
+			found.Key, found.Weight = "", hintWeight
+			found.Text += "; a benign program may do the same"
+		}
+		if outranks(&found, &hit) {
+			hit, best = found, v
+		}
+	}
+	hit.Flow = newest[best]
+	return hit
 }
 
 // manySockets reports whether there are about 90 pairs of ports or more.
 func (b *burst) manySockets() bool { return bits.OnesCount32(b.Sockets) >= 30 }
 
-func (b *burst) samples() uint64 { return b.Packets / b.Rate.AtLeast() }
+func (b *burst) samples() uint64 { return b.Packets / b.Rate.N() }
 
-func (b *burst) took() time.Duration {
-	return max(time.Second, time.Duration(b.LastMS-b.FirstMS)*time.Millisecond)
-}
+func (b *burst) size() finding.PacketSize { return finding.SizeOf(b.Bytes, b.Packets) }
 
-// reaches reports whether a burst surely has a volume. Sampled packets count four standard
-// deviations below their estimate.
-func (b *burst) reaches(v volume) bool {
-	packets := float64(b.Packets)
-	if n := float64(b.Rate.AtLeast()); n > 1 {
-		root := max(math.Sqrt(packets/n)-2, 0)
-		packets = root * root * n
-	}
-	return packets >= v.packets && packets >= v.perSecond*b.took().Seconds()
-}
+// isUniform reports whether all packets have one size, as far as their sum tells.
+func (b *burst) isUniform() bool { return b.Bytes > 0 && b.Bytes%b.Packets == 0 && b.samples() >= 50 }
 
-func (b *burst) say(what string) string {
-	text := "sent "
-	if b.Rate == flow.UnknownRate {
-		text += "more than "
-	} else if b.Rate > 0 {
-		text += "about "
-	}
-	text += finding.Count(b.Packets) + " " + what + " packets"
-	if b.Bytes > 0 {
-		text += " (" + finding.Size(b.Bytes) + ")"
-	}
-	if b.Port > 0 {
-		text += " to port " + strconv.Itoa(int(b.Port)) + " of"
-	} else {
-		text += " to"
-	}
-	return text + " one address in " + finding.Lasting(b.took())
+// isUnanswered reports whether less than one packet in 100 came back. Any transfer has more ACKs.
+func (b *burst) isUnanswered() bool { return b.Replies < b.Packets/100 }
+
+// reaches reports whether a burst surely has so many packets, at such a rate.
+func (b *burst) reaches(packets, perSecond float64) bool {
+	sure := finding.SurePackets(b.Burst)
+	return sure >= packets && sure >= perSecond*b.Took().Seconds()
 }

@@ -24,7 +24,7 @@ const (
 
 func checkDead(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	dead := links(w, x, func(l *graph.Outbound) bool {
-		return l.Flows >= listTries && w.Answered(x, l) == finding.AnswerNo && !w.Serves(l.Peer) && w.Connections(x, l) >= listTries && !incidental(l)
+		return l.Flows >= listTries && w.IsDead(x, l) && w.Connections(x, l) >= listTries && !incidental(l)
 	})
 	if peers := int(w.View.Degree(x)); deadLinks*len(dead) < peers {
 		dead = slices.DeleteFunc(dead, func(l graph.Outbound) bool {

@@ -19,179 +19,103 @@ var Rule = finding.Rule{
 	Report: finding.Report{Category: "connection", Type: "port_scan"},
 }
 
-// Points are log-likelihood ratios, in tenths of a nat. A benign program fails with half of the
-// addresses that it tries, a scanner with nine of ten. Sampling does not change that: at most one
-// packet in three of a good connection is a SYN.
+// Numbers of dead addresses. The third step is [finding.LongestList].
 const (
-	perSilent   = 6
-	perAnswered = -16
-	// tcpLimit allows one false finding in 10,000 customer-days of 10,000 tests each: 31 addresses.
-	tcpLimit = 184
-	// wideLimit is 100 addresses. UDP and ICMP are also used one way, and a web page has many servers.
-	wideLimit = 600
+	// few allows one false finding in 10,000 customer-days of 10,000 tests each.
+	few = 31
+	// many is more than the servers of a web page, or the peers of a one-way protocol.
+	many = 100
 )
 
-const weight = 85
-
-// walk is the test of one service.
-type walk struct {
-	links, silent, answered int
-	tries                   int        // flows to the silent addresses
-	points, most            int        // of the best span that ends now, and of the best of all
-	slice, last             flow.Slice // at hand; of the newest silent address
-	rate                    flow.Rate
-	skipped                 flow.Skipped
-	skippedFlow             flow.OwnFlow
-}
+const weight, hintWeight = 85, 30
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	if unanswered(w.Activity.Links(x))*perSilent < tcpLimit { // most hosts
-		return hit
-	}
-	walks, highPorts := walkAll(w, x)
-	for _, s := range slices.SortedFunc(maps.Keys(walks), finding.Service.Compare) {
-		k := walks[s]
-		unseen, _ := k.skipped.Unseen()
-		tried := uint64(k.silent) + unseen
-		// The peers of a file sharer choose their ports, so that none has many of them.
-		sharing := s.Unusual() && uint64(k.links)+unseen < uint64(highPorts)
-		if tried > hit.Count && !sharing && k.exceeds(tcpLimit) && k.exceeds(limit(w, x, s, k)) {
-			hit = finding.Hit{Key: s.String(), Text: say(s, tried, k.rate), Count: tried, Last: k.last, Flow: k.flow(w, x, s), Weight: weight}
+	services := candidates(w, x)
+	for _, s := range slices.SortedFunc(maps.Keys(services), finding.Service.Compare) {
+		found := judge(w, x, services[s])
+		if found.Weight > hit.Weight || found.Weight == hit.Weight && found.Count > hit.Count {
+			hit = found
 		}
 	}
-	if hit.Key == "" && !w.SeesReplies(x) {
+	if hit.Weight == 0 && !w.SeesReplies(x) {
 		return pings(w, x)
 	}
 	return hit
 }
 
-// pings returns a hint for a host that pings more addresses than a monitor does, where nobody knows whether
-// they answer. Sampled, it takes fewer, if most were sampled only once.
-func pings(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	const many, manySampled, hintWeight = 2000, 100, 30
-	var rate flow.Rate
-	pinged := func(l *graph.Outbound) bool {
-		return graph.LayerOf(l.Proto, l.Port) == graph.Ping && l.Opened && !l.Answered && l.Flows == 1
+// judge returns what a host's use of one service amounts to.
+func judge(w *finding.Window, x graph.Vertex, s *service) finding.Hit {
+	isDead := func(l *graph.Outbound) bool { return w.IsDead(x, l) }
+	// A program may search a LAN, whose probes follow the default route. In an outage everybody fails.
+	isUnexplained := func(l *graph.Outbound) bool { return isDead(l) && !l.Private && !w.FailsWithOthers(l) }
+
+	all := s.walk(w, x, isDead)
+	if !all.reaches(few) {
+		return finding.Hit{}
 	}
-	for _, l := range w.Activity.Links(x) {
-		if pinged(&l) {
-			hit.Count, hit.Last, rate = hit.Count+1, l.Last, max(rate, l.Rate)
-		}
-	}
-	if hit.Count >= manySampled && hit.Count*rate.AtLeast() >= many {
-		hit.Text, hit.Weight = "pinged "+finding.Count(hit.Count)+" addresses once each"+finding.IfSampled(rate)+"; replies are not exported", hintWeight
-		hit.Flow = w.SteadyFlow(x, w.LinksThat(x, pinged))
+	unexplained := s.walk(w, x, isUnexplained)
+	least := s.least(unexplained)
+
+	hit := finding.Hit{Count: all.tried, Last: all.last, Text: say(s.Service, all.tried, all.rate)}
+	switch {
+	case unexplained.reaches(least):
+		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isUnexplained)
+	case all.reaches(finding.LongestList):
+		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isDead)
+	case all.reaches(min(least, many)):
+		hit.Weight, hit.Flow = hintWeight, s.flow(w, x, isDead)
+		hit.Text += doubt(unexplained.reaches(min(least, many)))
+	default:
+		return finding.Hit{}
 	}
 	return hit
 }
 
-func unanswered(links []graph.Outbound) (n int) {
-	for i := range links {
-		if !links[i].Answered {
-			n++
-		}
-	}
-	return n
-}
-
-// walkAll returns the tests of a host's services, and how many of these are unusual.
-func walkAll(w *finding.Window, x graph.Vertex) (walks map[finding.Service]*walk, unusual int) {
-	walks, links := map[finding.Service]*walk{}, w.Activity.Links(x)
-	for i := range links {
-		l := &links[i]
-		s := finding.ServiceOf(l)
-		if walks[s] == nil {
-			if walks[s] = new(walk); s.Unusual() {
-				unusual++
-			}
-		}
-		walks[s].add(l, isSilent(w, x, l))
-	}
-	for _, sent := range w.Activity.Sent(x) {
-		if k := walks[finding.ServiceOf(&sent.Outbound)]; k != nil && sent.Skipped != (flow.Skipped{}) {
-			k.skipped = k.skipped.Add(sent.Skipped)
-			k.last, k.skippedFlow = max(k.last, sent.Last), k.skippedFlow.Newer(sent.Flow)
-		}
-	}
-	maps.DeleteFunc(walks, func(s finding.Service, k *walk) bool {
-		k.endSlice()
-		return k.silent*perSilent < tcpLimit || s.Swarm() || s.Proto == finding.TCP && graph.IsSMTP(s.Port) // see package spam
-	})
-	return walks, unusual
-}
-
-// flow returns the newest flow to an address that did not answer on the service.
-func (k *walk) flow(w *finding.Window, x graph.Vertex, s finding.Service) flow.OwnFlow {
-	silent := w.LinksThat(x, func(l *graph.Outbound) bool { return finding.ServiceOf(l) == s && isSilent(w, x, l) })
-	if graph.LayerOf(s.Proto, s.Port).Everyday() {
-		return k.skippedFlow.Newer(w.SteadyFlow(x, silent))
-	}
-	return k.skippedFlow.Newer(w.NewestFlow(x, silent))
-}
-
-// isSilent reports whether a host's link leads to an address that answers nobody.
-func isSilent(w *finding.Window, x graph.Vertex, l *graph.Outbound) bool {
-	return w.Answered(x, l) == finding.AnswerNo && !w.Serves(l.Peer)
-}
-
-// mayBeReply reports whether the packets of a TCP link without flags may be the host's replies to its peer.
-// The victim of a reflection attack has thousands of such links, and a few of them lack the peer's record.
-func mayBeReply(l *graph.Outbound) bool { return l.Proto == finding.TCP && !l.Syn && l.Heard }
-
-// add takes the next link. Those of one slice count together, for their order is not known.
-func (k *walk) add(l *graph.Outbound, silent bool) {
-	if l.Last != k.slice {
-		k.endSlice()
-		k.slice = l.Last
-	}
-	k.links++
+// least returns how many dead addresses make a scan of the service.
+func (s *service) least(k *walk) int {
+	const firstUserPort = 1024
+	isWeb := graph.LayerOf(s.Proto, s.Port) == graph.Web
 	switch {
-	case l.Answered, mayBeReply(l):
-		k.answered, k.points = k.answered+1, k.points+perAnswered
-	case silent:
-		k.silent, k.tries, k.points = k.silent+1, k.tries+int(l.Flows), k.points+perSilent
-		k.last, k.rate = l.Last, max(k.rate, l.Rate)
+	case s.Proto != finding.TCP:
+		return many
+	case isWeb && k.persistent:
+		return few
+	case isWeb:
+		return many
+	case s.Port < firstUserPort || s.Login() || flow.RemoteLogin(s.Port): // no program tries strangers there
+		return few
+	case k.sendsProbes:
+		return many
 	}
+	return finding.LongestList // P2P programs have such ports, and lists of peers that are gone
 }
 
-// endSlice lets a new span begin where the old one has lost its points (Page 1954).
-func (k *walk) endSlice() { k.most, k.points = max(k.most, k.points), max(k.points, 0) }
-
-// exceeds reports whether a span has so many points. Skipped addresses have no slice of their own, so
-// they count in the whole window only, and only if there are enough others: nobody knows of them
-// whether they answered somebody else.
-func (k *walk) exceeds(limit int) bool {
-	silent, answered := k.skipped.Unseen()
-	whole := perSilent*(k.silent+int(silent)) + perAnswered*(k.answered+int(answered))
-	return k.most >= limit || k.silent*perSilent >= min(limit, wideLimit) && whole >= limit
+// doubt says why a scan is only a hint.
+func doubt(mayBeList bool) string {
+	if mayBeList {
+		return "; they may be a program's list of peers"
+	}
+	return "; they are private addresses, or many customers failed likewise"
 }
 
-// limit returns the points from which a host scans a service. It rises with what else the host does, so that a
-// crawler, a resolver or a shared address does not reach it in an outage.
-func limit(w *finding.Window, x graph.Vertex, s finding.Service, k *walk) int {
-	const peersPerPoint = 20
-	layer, points := graph.LayerOf(s.Proto, s.Port), tcpLimit
-	if s.Proto != finding.TCP || layer == graph.Web && k.mayBeOutage() {
-		points = wideLimit
+// pings returns a hint for a host that pings more addresses than a list has, where nobody knows whether
+// they answer.
+func pings(w *finding.Window, x graph.Vertex) finding.Hit {
+	pinged := w.LinksThat(x, func(l *graph.Outbound) bool {
+		return graph.LayerOf(l.Proto, l.Port) == graph.Ping && l.Opened && !l.Answered
+	})
+	var targets finding.Targets
+	var rate flow.Rate
+	for i := range pinged {
+		targets.Add(&pinged[i])
+		rate = max(rate, pinged[i].Rate)
 	}
-	points += k.answered + max(0, int(w.View.Degree(x))-k.links)/peersPerPoint
-	for _, p := range w.View.Of(x) {
-		switch {
-		case p.Layer() != layer:
-		case w.IsVisit(p): // it answered, at some time of the window
-			points++
-		case k.rate > 0 && s.Proto != finding.TCP && !p.Has(graph.Out): // a reply whose request was not sampled
-			points -= perAnswered
-		}
+	if targets.Seen < many || targets.Estimate() < 2*finding.LongestList {
+		return finding.Hit{}
 	}
-	return points
-}
-
-// mayBeOutage reports whether a browser may have tried the silent addresses while the line was down. It soon
-// gives up, and few of its packets would be sampled.
-func (k *walk) mayBeOutage() bool {
-	const persistent, sparse = 20, 100 // flows of an address; a sampling rate
-	return k.tries < persistent*k.silent && k.rate.AtLeast() < sparse
+	count := uint64(targets.Seen)
+	text := "pinged " + finding.Count(count) + " addresses" + finding.IfSampled(rate) + "; replies are not exported"
+	return finding.Hit{Text: text, Count: count, Last: pinged[len(pinged)-1].Last, Flow: w.SteadyFlow(x, pinged), Weight: hintWeight}
 }
 
 func say(s finding.Service, tried uint64, rate flow.Rate) string {

@@ -21,59 +21,63 @@ var Rule = finding.Rule{
 const (
 	// leastServers in a day is ten times what the benign hosts of public captures reach.
 	leastServers = 50
-	// leastSampled servers are enough if most were sampled once: then far more were not sampled at all
-	// (Good 1953).
-	leastSampled = 20
-	// With fewer than sureSampled, the clients of a mail server may all have been missed. But it delivers,
-	// so that most of its packets are full, while most of a bot's are SYNs and commands.
-	sureSampled, deliveredBytes = 300, 1000
-	// A shared address has more of everything: one peer in shareOfPeers must be a mail server.
-	// Its users submit mail to many providers, so that takes one in submittedShare, or very many.
-	shareOfPeers, submittedShare, sureSubmitted = 50, 5, 500
-	// mailClients make a host a mail server. In sampled flows one does.
-	mailClients = 3
+	// realMail is the mean size of real mail in bytes, at least. Some of it has attachments, while a bot
+	// sends short texts or is turned away.
+	realMail = 32_000
+	// shortestMail is the size of an SMTP dialogue with a message, at least.
+	shortestMail = 2000
 
-	weight = 80
+	weight, hintWeight = 80, 25
 )
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	links := mailLinks(w, x)
-	day := w.BusiestDay(links)
+	day := slices.Clone(w.BusiestDay(links))
 	if len(day) < leastSampled {
 		return hit
 	}
-	var rate flow.Rate
-	var flows, once, submitted int
-	var bytes uint64
-	for _, l := range day {
-		if flows, bytes, rate = flows+int(l.Flows), bytes+uint64(l.Bytes), max(rate, l.Rate); l.Flows == 1 {
-			once++
+	first, last := day[0].Last, day[len(day)-1].Last
+	var sent mail
+	for slice := range finding.InOrder(day) {
+		for i := range slice {
+			sent.add(w, x, &slice[i])
 		}
-		if l.Port != relay && l.Answered {
-			submitted++
-		}
+		hit.Weight = max(hit.Weight, sent.judge(received(w, x, &slice[0])))
 	}
-	clients, servers, peers := w.Activity.Counts(x).MailClients, uint64(len(day)), int(w.View.Degree(x))
-	switch sparse := rate.N() >= 100; {
-	case clients >= mailClients || sparse && clients > 0:
-		return hit
-	case servers < leastServers && (!sparse || rate == flow.UnknownRate || 3*once < 2*flows):
-		return hit
-	case sparse && servers < sureSampled && bytes > deliveredBytes*uint64(flows)*rate.N():
-		return hit
-	case len(day)*shareOfPeers < peers, 2*submitted > len(day) && len(day) < sureSubmitted && len(day)*submittedShare < peers:
+	if hit.Weight == 0 {
 		return hit
 	}
-	last, newest := day[len(day)-1].Last, newestFlow(w, x, links)
+	servers := uint64(len(day))
+	var skippedFlow flow.OwnFlow
 	for _, s := range w.Activity.Sent(x) {
-		if s.Proto == finding.TCP && graph.IsSMTP(s.Port) && s.Last >= day[0].Last {
+		if s.Proto == finding.TCP && graph.IsSMTP(s.Port) && s.Last >= first {
 			silent, answered := s.Skipped.Unseen()
-			servers, last = servers+silent+answered, max(last, s.Last)
-			newest = newest.Newer(s.Flow)
+			servers += silent + answered
+			last = max(last, s.Last)
+			skippedFlow = skippedFlow.Newer(s.Flow)
 		}
 	}
-	text := "tried to send mail to " + finding.Count(servers) + " servers" + finding.IfSampled(rate)
-	return finding.Hit{Key: "mail servers", Text: text, Count: servers, Last: last, Flow: newest, Weight: weight}
+	hit.Count, hit.Last, hit.Flow = servers, last, skippedFlow.Newer(newestFlow(w, x, links))
+	hit.Text = "tried to send mail to " + finding.Count(servers) + " servers" + finding.IfSampled(sent.rate)
+	if hit.Weight == weight {
+		hit.Key = "mail servers"
+	} else {
+		hit.Text += "; it may be legitimate mail"
+	}
+	return hit
+}
+
+// received returns how many mails a host had received when one of its links began. Sampled flows do not
+// show that moment, so there all count.
+func received(w *finding.Window, x graph.Vertex, l *graph.Outbound) int {
+	counts := w.Activity.Counts(x)
+	if l.Rate > 0 {
+		return int(counts.MailFlows)
+	}
+	if counts.FirstMail > l.First() {
+		return 0
+	}
+	return int(counts.MailFlows+1) / 2 // a flow for each direction
 }
 
 // newestFlow returns that of a bot's mail. If most of it is relayed, what is submitted may be a person's.
@@ -86,17 +90,16 @@ func newestFlow(w *finding.Window, x graph.Vertex, links []graph.Outbound) flow.
 }
 
 // mailLinks returns a host's SMTP connections, but for those to the submission ports of providers.
-func mailLinks(w *finding.Window, x graph.Vertex) (links []graph.Outbound) {
-	for _, l := range w.Activity.Links(x) {
-		if l.Proto == finding.TCP && graph.IsSMTP(l.Port) && (l.Opened || w.Answered(x, &l) == finding.AnswerNo) && (l.Port == relay || w.Peers(l.Peer) < provider) {
-			links = append(links, l)
+func mailLinks(w *finding.Window, x graph.Vertex) []graph.Outbound {
+	return w.LinksThat(x, func(l *graph.Outbound) bool {
+		if l.Proto != finding.TCP || !graph.IsSMTP(l.Port) {
+			return false
 		}
-	}
-	return links
+		isClient := l.Opened || w.Answered(x, l) == finding.AnswerNo
+		usesProvider := l.Port != relay && w.Peers(l.Peer) >= graph.Popular
+		return isClient && !usesProvider
+	})
 }
 
 // relay is the port between mail servers; the others are for submission.
 const relay = 25
-
-// provider is the number of clients from which a submission server is that of a mail provider.
-const provider = 100

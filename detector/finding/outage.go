@@ -1,0 +1,92 @@
+package finding
+
+import (
+	"math"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Outages finds the slices in which many customers failed at once, for [Window.FailsWithOthers]. It accuses
+// nobody. It is a rule so that a ring takes its round only if all nodes have it.
+var Outages = Rule{Name: "outages", Prepare: (*Window).findOutages}
+
+// FailsWithOthers reports whether an unanswered link may be part of an outage: many customers try the same
+// dead server, or many failed at the same moment. A probe is no victim of the moment.
+func (w *Window) FailsWithOthers(l *graph.Outbound) bool {
+	isSharedServer := w.Peers(l.Peer) >= graph.Popular
+	return isSharedServer || w.outages[l.First()] && !IsProbe(l)
+}
+
+// failures is what a node tells the others about its customers.
+type failures struct {
+	From, To  flow.Slice         // the span of their links
+	Customers map[flow.Slice]int // that failed with several new targets
+}
+
+func (w *Window) findOutages() (func(*Window, graph.Vertex) Hit, error) {
+	all, err := round.Gather(w.Ring, w.ownFailures())
+	if err != nil {
+		return nil, err
+	}
+	sum := failures{From: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	for _, node := range all {
+		sum.From = min(sum.From, node.From)
+		sum.To = max(sum.To, node.To)
+		for s, n := range node.Customers {
+			sum.Customers[s] += n
+		}
+	}
+	// File sharers fail all day, so an outage must stand out from the usual slice.
+	const timesUsual = 5
+	least := max(graph.Popular, timesUsual*sum.median())
+	w.outages = map[flow.Slice]bool{}
+	for s, n := range sum.Customers {
+		w.outages[s] = n >= least
+	}
+	return nil, nil
+}
+
+// median returns the number of failing customers in the median slice.
+func (f *failures) median() int {
+	var counts []int
+	for _, n := range f.Customers {
+		counts = append(counts, n)
+	}
+	slices.Sort(counts)
+	span := int(f.To) - int(f.From) + 1
+	middle := len(counts) - 1 - span/2 // the slices without a count come first
+	if middle < 0 || middle >= len(counts) {
+		return 0
+	}
+	return counts[middle]
+}
+
+func (w *Window) ownFailures() failures {
+	const several = 5
+	own := failures{From: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	targets := map[flow.Slice]int{} // of one customer
+	for x := range w.View.OwnedVertices() {
+		links := w.Activity.Links(x)
+		isJudged := w.Customers() == 0 || w.View.Has(x, graph.Customer)
+		if len(links) == 0 || !isJudged {
+			continue
+		}
+		own.From = min(own.From, links[0].Last)
+		own.To = max(own.To, links[len(links)-1].Last)
+		clear(targets)
+		for i := range links {
+			l := &links[i]
+			if l.Answered || w.Answered(x, l) != AnswerNo || IsProbe(l) {
+				continue
+			}
+			targets[l.First()]++
+			if targets[l.First()] == several {
+				own.Customers[l.First()]++
+			}
+		}
+	}
+	return own
+}

@@ -1,0 +1,130 @@
+package scan
+
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// service is a host's use of one service.
+type service struct {
+	finding.Service
+	// links are those on the service, and the sessions on the same port of the other protocol: many P2P
+	// programs find their peers by UDP and then talk TCP.
+	links []graph.Outbound
+	// skipped has the targets that the collector only counted, by the peer whose link stands for them.
+	skipped     map[graph.Vertex]*graph.Sent
+	skippedFlow flow.OwnFlow
+}
+
+// candidates returns the services on which a host has enough unanswered targets for a scan.
+func candidates(w *finding.Window, x graph.Vertex) map[finding.Service]*service {
+	links, sent := w.Activity.Links(x), w.Activity.Sent(x)
+	if len(links) < few && len(sent) == 0 { // most hosts
+		return nil
+	}
+	found := map[finding.Service]*service{}
+	for s, n := range unanswered(links, sent) {
+		isMail := s.Proto == finding.TCP && graph.IsSMTP(s.Port) // see package spam
+		if n >= few && !isMail {
+			found[s] = &service{Service: s, skipped: map[graph.Vertex]*graph.Sent{}}
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	for i := range links {
+		l := &links[i]
+		if s := found[finding.ServiceOf(l)]; s != nil {
+			s.links = append(s.links, *l)
+		}
+		if s := found[finding.Service{Proto: finding.UDP, Port: l.Port}]; s != nil && l.Proto == finding.TCP && w.IsSession(x, l) {
+			s.links = append(s.links, *l)
+		}
+	}
+	addUnclearPeers(w, x, found)
+	for i := range sent {
+		if s := found[finding.ServiceOf(&sent[i].Outbound)]; s != nil && sent[i].Skipped != (flow.Skipped{}) {
+			s.addSkipped(&sent[i])
+		}
+	}
+	return found
+}
+
+// addUnclearPeers adds an answered link for each peer with which a host exchanged UDP on one of the services,
+// although the peer seems to be the client. Coarse times do not show who sent first.
+func addUnclearPeers(w *finding.Window, x graph.Vertex, services map[finding.Service]*service) {
+	links := w.Activity.Links(x)
+	if w.End == nil || len(links) == 0 {
+		return
+	}
+	called := make(map[graph.Vertex]bool, len(links))
+	for i := range links {
+		called[links[i].Peer] = true
+	}
+	const longestWindow = 1 << 14 // slices
+	newest := links[len(links)-1].Last + longestWindow
+	for host, f := range w.Activity.Flows().From(w.View.Host(x)) {
+		s := services[finding.Service{Proto: f.Proto, Port: f.DstPort}]
+		if s == nil || f.Proto != finding.UDP {
+			continue
+		}
+		peer, isKnown := w.View.Find(host)
+		if p, _ := w.View.Peer(x, peer); isKnown && !called[peer] && p.Has(graph.In) {
+			s.links = append(s.links, graph.Outbound{Peer: peer, Last: f.Slice(w.End, newest), Port: s.Port, Proto: s.Proto, Answered: true})
+		}
+	}
+}
+
+// unanswered counts a host's unanswered targets by service.
+func unanswered(links []graph.Outbound, sent []graph.Sent) map[finding.Service]uint64 {
+	targets := map[finding.Service]uint64{}
+	for i := range links {
+		if !links[i].Answered {
+			targets[finding.ServiceOf(&links[i])]++
+		}
+	}
+	for i := range sent {
+		silent, _ := sent[i].Skipped.Unseen()
+		targets[finding.ServiceOf(&sent[i].Outbound)] += silent
+	}
+	return targets
+}
+
+// addSkipped adds the targets that a link stands for. That link may have another service by now.
+func (s *service) addSkipped(sent *graph.Sent) {
+	s.skipped[sent.Peer] = sent
+	s.skippedFlow = s.skippedFlow.Newer(sent.Flow)
+	if !slices.ContainsFunc(s.links, func(l graph.Outbound) bool { return l.Peer == sent.Peer }) {
+		s.links = append(s.links, sent.Outbound)
+	}
+}
+
+// flow returns a flow of the scan itself, among the links for which counts holds.
+func (s *service) flow(w *finding.Window, x graph.Vertex, counts func(*graph.Outbound) bool) flow.OwnFlow {
+	var probes []graph.Outbound
+	for i := range s.links {
+		if counts(&s.links[i]) {
+			probes = append(probes, s.links[i])
+		}
+	}
+	return w.SteadyFlowAfter(x, probes, s.skippedFlow)
+}
+
+// unmatchedReplies returns how many peers answered a host on the service's layer although no request to them
+// was sampled. Only TCP shows an answer in the host's own packets.
+func (s *service) unmatchedReplies(w *finding.Window, x graph.Vertex) (n int) {
+	isSampled := slices.ContainsFunc(s.links, func(l graph.Outbound) bool { return l.Rate > 0 })
+	if s.Proto == finding.TCP || !isSampled {
+		return 0
+	}
+	layer := graph.LayerOf(s.Proto, s.Port)
+	for _, p := range w.View.Of(x) {
+		if p.Layer() == layer && !p.Has(graph.Out) {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,105 @@
+package scan
+
+import (
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Points are log-likelihood ratios, in tenths of a nat. A benign program fails with half of the
+// addresses that it tries, a scanner with nine of ten. Sampling does not change that: at most one
+// packet in three of a good connection is a SYN.
+const (
+	perDead     = 6
+	perAnswered = -16
+)
+
+// walk is the test of one service. It takes links in the order in which they began, and remembers its
+// highest point, so later links never lower the result.
+type walk struct {
+	targets     finding.Targets // the dead addresses that have a link
+	unanswered  int             // all links without an answer
+	probes      int             // of the targets, see [finding.IsProbe]
+	tries       int             // flows to the targets
+	tried       uint64          // the targets, with the skipped ones
+	last        flow.Slice      // in which the host tried one last
+	rate        flow.Rate
+	points      int  // of the best span that ends now
+	excused     int  // points that the host's use of the service explains until now
+	most        int  // points beyond those, at best, with the targets that sampling hides
+	sendsProbes bool // at some time, nearly all targets had got one SYN, as from a scanner
+	persistent  bool // at some time, the targets had been tried more often than a browser with a dead line does
+}
+
+// walk tests the service. The links for which counts holds are the evidence.
+func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(*graph.Outbound) bool) *walk {
+	k := &walk{excused: -perAnswered * s.unmatchedReplies(w, x)}
+	// Everybody has sessions on the web, so those say nothing about a P2P program.
+	sessionsExcuse := !graph.LayerOf(s.Proto, s.Port).Everyday()
+	for slice := range finding.InOrder(s.links) {
+		for i := range slice {
+			l := &slice[i]
+			switch {
+			case sessionsExcuse && w.IsSession(x, l):
+				k.excused += perDead * finding.SessionExcuses
+			case l.Answered, mayBeReply(l):
+				k.points += perAnswered
+				k.excused++ // a crawler must not become a scanner when its line is down
+			case counts(l):
+				k.addDead(l)
+			default:
+				k.unanswered++
+			}
+		}
+		for i := range slice {
+			if sent := s.skipped[slice[i].Peer]; sent != nil {
+				k.addSkipped(sent)
+			}
+		}
+		k.endSlice()
+	}
+	return k
+}
+
+// mayBeReply reports whether the packets of a TCP link without flags may be the host's replies to its peer.
+// The victim of a reflection attack has thousands of such links, and a few of them lack the peer's record.
+func mayBeReply(l *graph.Outbound) bool { return l.Proto == finding.TCP && !l.Syn && l.Heard }
+
+func (k *walk) addDead(l *graph.Outbound) {
+	k.targets.Add(l)
+	k.unanswered++
+	k.tried++
+	k.tries += int(l.Flows)
+	k.points += perDead
+	k.last = max(k.last, l.Last)
+	k.rate = max(k.rate, l.Rate)
+	if finding.IsProbe(l) {
+		k.probes++
+	}
+}
+
+// addSkipped adds targets that the collector only counted. Nobody knows whether they are evidence, so they
+// count in the same share as the unanswered links do.
+func (k *walk) addSkipped(sent *graph.Sent) {
+	silent, answered := sent.Skipped.Unseen()
+	dead := silent * uint64(k.targets.Seen) / uint64(max(1, k.unanswered))
+	k.tried += dead
+	k.points += perDead*int(dead) + perAnswered*int(answered)
+	k.last = max(k.last, sent.Last)
+}
+
+// endSlice takes the result so far. The links of one slice count together, for their order is not known. A
+// new span begins where the old one has lost its points (Page 1954).
+func (k *walk) endSlice() {
+	const browserTries = 20 // flows to one address, at most
+	seen := k.targets.Seen
+	if excess := k.points - k.excused; excess >= perDead*few && seen > 0 {
+		k.most = max(k.most, excess*k.targets.Estimate()/seen)
+		k.sendsProbes = k.sendsProbes || 10*k.probes >= 9*seen
+		k.persistent = k.persistent || k.tries >= browserTries*seen
+	}
+	k.points = max(k.points, 0)
+}
+
+// reaches reports whether some span is worth so many dead addresses.
+func (k *walk) reaches(addresses int) bool { return k.most >= perDead*addresses }

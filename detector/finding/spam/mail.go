@@ -1,0 +1,76 @@
+package spam
+
+import (
+	"math"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// leastSampled servers can show that there are far more.
+const leastSampled = 20
+
+// mail is what a host has sent to mail servers until some slice.
+type mail struct {
+	servers            finding.Targets
+	dead, turnedAway   int // servers; the latter answered, but took no real mail
+	connections, bytes uint64
+	rate               flow.Rate
+	syns               int // servers to which a SYN was seen
+}
+
+func (m *mail) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
+	m.servers.Add(l)
+	m.connections += w.Connections(x, l)
+	m.bytes += uint64(l.Bytes)
+	m.rate = max(m.rate, l.Rate)
+	if l.Syn {
+		m.syns++
+	}
+	// Without its SYN, a small flow may be a part of a large connection.
+	if l.Answered && l.Syn && l.Bytes > 0 && !w.IsSession(x, l) {
+		m.turnedAway++
+	}
+	if w.Answered(x, l) == finding.AnswerNo && !w.FailsWithOthers(l) {
+		m.dead++
+	}
+}
+
+// judge returns the weight of the finding for a host that has received so many mails, 0 for none.
+func (m *mail) judge(received int) int {
+	// A mail server also receives mail.
+	servers := m.servers.Seen - received*finding.SessionExcuses
+	if m.rate > 0 {
+		return m.judgeSampled(servers)
+	}
+	if servers < leastServers {
+		return 0
+	}
+	isRealMail := m.bytes >= realMail*m.connections
+	// A program that verifies addresses ends each dialogue before the message.
+	sendsNoMail := m.bytes < shortestMail*m.connections && 4*m.dead < m.servers.Seen
+	mostlyFails := 2*(m.dead+m.turnedAway) > m.servers.Seen
+	switch {
+	case isRealMail:
+		return hintWeight
+	case servers > finding.LongestList, mostlyFails && !sendsNoMail:
+		return weight
+	}
+	return hintWeight
+}
+
+// judgeSampled is judge for sampled flows, in which a SYN without an answer is no failure. The SYNs still
+// tell how many connections share the bytes.
+func (m *mail) judgeSampled(servers int) int {
+	if servers < leastSampled || m.servers.Estimate() < leastServers {
+		return 0
+	}
+	root := max(math.Sqrt(float64(m.syns))-1, 0) // two standard deviations below the count
+	connections := root * root * float64(m.rate.N())
+	mayBeRealMail := float64(m.bytes) >= realMail*connections
+	if mayBeRealMail || m.servers.Estimate() <= finding.LongestList/2 {
+		return hintWeight
+	}
+	return weight
+}
