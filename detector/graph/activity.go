@@ -25,6 +25,7 @@ type Activity struct {
 	links   byHost[Outbound]
 	chains  byHost[Recurring]
 	details map[Vertex][]Sent
+	inboxes map[Vertex][]Inbound
 	counts  []Counts // by the number of the host
 	flows   *Flows
 }
@@ -32,6 +33,7 @@ type Activity struct {
 // newActivity returns one of some vertices, without their links.
 func newActivity(v *View, hosts iter.Seq[Vertex]) *Activity {
 	a := &Activity{view: v, watched: newHostSet(v.Len()), hosts: make(placeNumbers, v.Len()/64+1), details: map[Vertex][]Sent{}}
+	a.inboxes = map[Vertex][]Inbound{}
 	for x := range hosts {
 		a.hosts.add(uint32(x))
 	}
@@ -83,9 +85,16 @@ type Sent struct {
 	Skipped  flow.Skipped // if there are any, the service of Outbound is theirs
 	Flow     flow.OwnFlow // the newest one to a skipped target
 	Bursts   []Burst
+	Uses     []Use // of a listed server, if there are several
 	// Packets went to the peer and Back came from it, in bursts and beside them.
 	Packets, Back uint64
 	Flags         uint8 // TCP flags of these, ORed
+}
+
+// Inbound is a link from a peer that calls.
+type Inbound struct {
+	First flow.Slice // see [Outbound.First]
+	Flows uint32     // of both directions
 }
 
 // Counts are numbers of a host's links, visits included.
@@ -94,10 +103,6 @@ type Counts struct {
 	// whether the replies were seen. With asymmetric routing many are one-way.
 	TwoWay, OneWay uint32
 	MailClients    uint32 // peers that it took SMTP connections from
-	// MailFlows are the flows of these connections, in both directions.
-	MailFlows uint32
-	// FirstMail is the slice in which the first of them began, 0 if there is none.
-	FirstMail flow.Slice
 }
 
 // Has reports whether it is the activity of a host, too.
@@ -124,6 +129,9 @@ func (a *Activity) Recurring(x Vertex) []Recurring {
 
 // Sent returns a host's bursts and skipped targets, by peer.
 func (a *Activity) Sent(x Vertex) []Sent { return a.details[x] }
+
+// Inbox returns the links on which a host took SMTP connections, the oldest first.
+func (a *Activity) Inbox(x Vertex) []Inbound { return a.inboxes[x] }
 
 // Counts returns those of a host.
 func (a *Activity) Counts(x Vertex) Counts {
@@ -191,6 +199,9 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 			}
 		}
 		kept.counts[kept.hosts.of(uint32(x))] = a.Counts(was)
+		if inbox := a.Inbox(was); inbox != nil {
+			kept.inboxes[x] = inbox
+		}
 	}
 	return kept
 }
@@ -235,5 +246,6 @@ func (d *Detail) sent(l Outbound, dir int, oldest flow.Slice) (s Sent, some bool
 	s.Bursts = slices.DeleteFunc([]Burst{d.Largest, d.Newest}, func(b Burst) bool {
 		return b.Packets == 0 || b.Backward != (dir == backward) || b.Slice < oldest
 	})
-	return s, len(s.Bursts) > 0 || s.Skipped != (flow.Skipped{})
+	s.Uses = d.uses(dir, oldest)
+	return s, len(s.Bursts) > 0 || len(s.Uses) > 0 || s.Skipped != (flow.Skipped{})
 }

@@ -100,7 +100,7 @@ func move(t *testing.T, nodes []*Graph, owned [3]flow.ShardSet) {
 
 // doingsOf returns what an activity says of a host, with the vertices of the whole graph's view.
 func doingsOf(a *Activity, v, whole *View, x Vertex) doings {
-	d := doings{Counts: a.Counts(x)}
+	d := doings{Counts: a.Counts(x), Inbox: a.Inbox(x)}
 	renumbered := func(l Outbound) Outbound {
 		l.Peer, _ = whole.Find(v.Host(l.Peer))
 		return l

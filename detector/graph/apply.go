@@ -104,6 +104,9 @@ func (g *Graph) refresh(l *lookup) bool {
 	if l.bits&^p.bits != 0 {
 		return false
 	}
+	if p.isOtherUse(l.contact) {
+		ps.keepUse(l.place, g.oldest)
+	}
 	g.notePort(p, l)
 	g.note(makeRef(l.lo.Shard, l.place), l)
 	return true
@@ -185,6 +188,9 @@ func (g *Graph) link(l *lookup, gen flow.Generation) {
 	p, r, fresh, ok := g.pairFor(l, gen)
 	if !ok {
 		return
+	}
+	if p.isOtherUse(l.contact) {
+		g.pairs[r.shard()].keepUse(r.local(), g.oldest)
 	}
 	g.notePort(p, l)
 	added := l.bits &^ p.bits

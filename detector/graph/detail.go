@@ -8,8 +8,8 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Detail is what few pairs have beside their entry: bursts, or the targets that the collector
-// skipped. It has a fixed size. Unlike the rest of a pair it depends on the order of contacts, which
+// Detail is what few pairs have beside their entry: bursts, the targets that the collector skipped, or
+// further services of a listed server. It has a fixed size. Unlike the rest of a pair it depends on the order of contacts, which
 // is that of the log on every node.
 type Detail struct {
 	Scan  Scan
@@ -20,6 +20,7 @@ type Detail struct {
 	Flags   uint8 // TCP flags of the same contacts, ORed
 	// Newest is the burst that may go on, and Largest the one before it with the most packets.
 	Newest, Largest Burst
+	Uses            [3]Use // of a listed server, once the pair has had more than one service
 }
 
 // Scan counts the further targets of a scan that a pair stands for. The pair may have another service
@@ -86,6 +87,9 @@ func (ps *pairs) noteDetail(local uint32, l *lookup) {
 	if c.Skipped != (flow.Skipped{}) {
 		d.Scan.add(&c, l.gen)
 		d.Slice = max(d.Slice, c.Slice)
+	}
+	if c.Listed && d.Uses[0].Port != 0 && !goesOn(&c) {
+		d.addUse(useOf(&c, l.gen))
 	}
 	d.Largest.accompany(&c)
 	d.Newest.accompany(&c)
@@ -179,6 +183,9 @@ func (d *Detail) worth() (worth uint64) {
 	const rare, minuteMS = 1 << 32, 60_000
 	if d.Scan.Skipped != (flow.Skipped{}) {
 		worth = rare + uint64(d.Scan.Silent)
+	}
+	if d.Uses[0].Port != 0 {
+		worth = max(worth, rare)
 	}
 	for _, b := range [...]*Burst{&d.Newest, &d.Largest} {
 		sent, back := d.Packets[forward], d.Packets[backward]

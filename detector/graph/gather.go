@@ -20,6 +20,13 @@ type gatherer struct {
 	chosen [flow.Shards][]uint64 // a bit for each pair that is a link
 	links  dealer[Outbound]
 	chains dealer[Recurring]
+	mails  [flow.Shards][]mail // by the shard of the pair
+}
+
+// mail is a link on which a host receives mail.
+type mail struct {
+	to Vertex
+	Inbound
 }
 
 func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
@@ -42,6 +49,7 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 		}
 	}
 	inParallel(flow.Shards, func(s int) { in.choose(s, &g.pairs[s]) })
+	in.gatherInboxes()
 	in.links.makeRoom()
 	in.chains.makeRoom()
 	inParallel(flow.Shards, func(s int) { in.gatherLinks(s, &g.pairs[s]) })
@@ -69,7 +77,8 @@ func (in *gatherer) choose(s int, ps *pairs) {
 		caller, server := p.ordered(dir)
 		x, peer := uint32(in.numbers.of(caller)), in.numbers.of(server)
 		if IsSMTP(p.port) && p.proto == tcp && p.answered() && in.hosts.has(uint32(peer)) {
-			in.counts[in.hosts.of(uint32(peer))].addMail(p, in.oldest)
+			flows, _ := p.unpack()
+			in.mails[s] = append(in.mails[s], mail{peer, Inbound{p.first(in.oldest), flows}})
 		}
 		if !in.hosts.has(x) {
 			continue
@@ -82,6 +91,19 @@ func (in *gatherer) choose(s int, ps *pairs) {
 		if in.links.next[s][caller.shard()]++; ps.chains.state(p.chain).Recurs() {
 			in.chains.next[s][caller.shard()]++
 		}
+	}
+}
+
+// gatherInboxes gives each host the mail that choose has found.
+func (in *gatherer) gatherInboxes() {
+	for _, mails := range in.mails {
+		for _, m := range mails {
+			in.inboxes[m.to] = append(in.inboxes[m.to], m.Inbound)
+		}
+	}
+	for x, inbox := range in.inboxes {
+		slices.SortFunc(inbox, func(a, b Inbound) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Flows, b.Flows)) })
+		in.counts[in.hosts.of(uint32(x))].MailClients = uint32(len(inbox))
 	}
 }
 
@@ -141,19 +163,5 @@ func (c *Counts) addWays(p *pair) {
 		atomic.AddUint32(&c.TwoWay, 1)
 	case p.live(p.calling()):
 		atomic.AddUint32(&c.OneWay, 1)
-	}
-}
-
-// addMail counts a pair in which the host receives mail. Many may add at the same time.
-func (c *Counts) addMail(p *pair, oldest flow.Slice) {
-	flows, _ := p.unpack()
-	atomic.AddUint32(&c.MailClients, 1)
-	atomic.AddUint32(&c.MailFlows, flows)
-	first, earliest := uint32(max(1, p.first(oldest))), (*uint32)(&c.FirstMail)
-	for {
-		known := atomic.LoadUint32(earliest)
-		if known != 0 && known <= first || atomic.CompareAndSwapUint32(earliest, known, first) {
-			return
-		}
 	}
 }

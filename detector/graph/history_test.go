@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -154,6 +155,7 @@ type doings struct {
 	Links     []Outbound
 	Recurring []Recurring
 	Sent      []Sent
+	Inbox     []Inbound
 	Counts    Counts
 }
 
@@ -175,10 +177,7 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 		switch tells := established && p.detailed == nil && l.Bytes > 0 && (o.Rate == 0 || l.Flows >= sampledBoth); {
 		case !l.Called && l.Proto == tcp && l.Port == 25 && (l.Answered || ack):
 			d.Counts.MailClients++
-			d.Counts.MailFlows += l.Flows
-			if first := max(p.all[0].Slice, oldest); d.Counts.FirstMail == 0 || first < d.Counts.FirstMail {
-				d.Counts.FirstMail = first
-			}
+			d.Inbox = append(d.Inbox, Inbound{max(p.all[0].Slice, oldest), l.Flows})
 		case l.Called && tells && l.Mutual:
 			d.Counts.TwoWay++
 		case l.Called && tells && sends:
@@ -191,6 +190,7 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 			}
 		}
 	}
+	slices.SortFunc(d.Inbox, func(a, b Inbound) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Flows, b.Flows)) })
 	slices.SortStableFunc(d.Links, func(a, b Outbound) int { return int(a.Last) - int(b.Last) })
 	slices.SortStableFunc(d.Recurring, func(a, b Recurring) int { return int(a.Last) - int(b.Last) })
 	return d

@@ -12,8 +12,8 @@ import (
 //
 //	bits:u8 marks:u8 [rate:u8] [flow] [flow] [detail]
 //
-// A detail has the fields of [graph.Detail] in their order, without padding. Version 6 had no marks, and its
-// bursts ended with their flow. Version 5 had no flows, neither here nor in a detail.
+// A detail has the fields of [graph.Detail] in their order, without padding. Version 6 had no marks, its
+// bursts ended with their flow, and it had no uses. Version 5 had no flows, neither here nor in a detail.
 const openingSize = 3
 
 // Bits of an opening's marks.
@@ -117,6 +117,7 @@ func parseFormerDetail(d *graph.Detail, b []byte, version uint16) (rest []byte, 
 		whole = append(whole, make([]byte, part.size-part.saved)...)
 		b = b[part.saved:]
 	}
+	whole = append(whole, make([]byte, binary.Size(d.Uses))...)
 	if _, err = binary.Decode(whole, binary.LittleEndian, d); err != nil {
 		return b, err
 	}

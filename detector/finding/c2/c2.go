@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Rule finds the clients of listed C2 servers.
@@ -54,6 +55,7 @@ type connection struct {
 	// entries are those that match the link. If some of them convict, it has only these.
 	entries  []wire.Seed
 	convicts bool
+	flow     flow.OwnFlow // the newest one on the service
 }
 
 // connections yields the links of a customer that match an entry of a feed, the oldest first.
@@ -62,14 +64,40 @@ func connections(w *finding.Window, x graph.Vertex) iter.Seq[connection] {
 		links := w.Activity.Links(x)
 		for i := range links {
 			l := &links[i]
-			if !w.IsListed(l.Peer) || l.Port == 0 || !l.Opened && !established(l) {
+			if !w.IsListed(l.Peer) {
 				continue
 			}
-			if c := match(x, l, w.Listed(w.View.Host(l.Peer))); c.entries != nil && !yield(c) {
+			if c := bestUse(w, x, l); c.entries != nil && !yield(c) {
 				return
 			}
 		}
 	}
+}
+
+// bestUse returns the connection of a link to a listed server. If the link's newest service does not
+// convict, an earlier one may.
+func bestUse(w *finding.Window, x graph.Vertex, l *graph.Outbound) (best connection) {
+	entries := w.Listed(w.View.Host(l.Peer))
+	if l.Port != 0 && (l.Opened || established(l)) {
+		best = match(x, l, entries)
+		best.flow = w.Flow(x, l)
+	}
+	for _, sent := range w.Activity.Sent(x) {
+		for _, use := range sent.Uses {
+			if sent.Peer != l.Peer || !use.Opened || best.convicts {
+				continue
+			}
+			earlier := *l
+			earlier.Last, earlier.Span = use.Slice, 0
+			earlier.Port, earlier.Proto = use.Port, use.Proto
+			earlier.Opened, earlier.Answered = use.Opened, use.Answered
+			if c := match(x, &earlier, entries); c.convicts {
+				best = c
+				best.flow = use.Flow
+			}
+		}
+	}
+	return best
 }
 
 // match compares a link with the entries of its server.
@@ -88,9 +116,9 @@ func match(x graph.Vertex, l *graph.Outbound, entries []wire.Seed) connection {
 		}
 	}
 	if convicting != nil {
-		return connection{x, l, convicting, true}
+		return connection{client: x, Outbound: l, entries: convicting, convicts: true}
 	}
-	return connection{x, l, hinting, false}
+	return connection{client: x, Outbound: l, entries: hinting}
 }
 
 func (c connection) weight() int {
@@ -109,7 +137,7 @@ func (c connection) hit(w *finding.Window) finding.Hit {
 	entry, listing := describe(c.entries)
 	listing.Server = wire.Name{Pseudonym: w.View.Host(c.Peer).Pseudonym, Generation: w.View.Generation(c.Peer)}
 	return finding.Hit{
-		Target: c.Peer, Text: say(c.Outbound, entry, flows), Count: flows, Last: c.Last, Flow: w.Flow(c.client, c.Outbound), Listing: listing,
+		Target: c.Peer, Text: say(c.Outbound, entry, flows), Count: flows, Last: c.Last, Flow: c.flow, Listing: listing,
 	}
 }
 

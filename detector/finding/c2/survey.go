@@ -186,7 +186,7 @@ func (c connection) usage(w *finding.Window) usage {
 // precedesListing reports whether the client used the server before any feed listed it.
 func (c connection) precedesListing(w *finding.Window) bool {
 	// The graph keeps the flow of a web visit only if the collector had the server listed at the time.
-	if graph.LayerOf(c.Proto, c.Port) == graph.Web && !w.Flow(c.client, c.Outbound).Known() {
+	if graph.LayerOf(c.Proto, c.Port) == graph.Web && !c.flow.Known() {
 		return true
 	}
 	if w.End == nil {
