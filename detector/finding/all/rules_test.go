@@ -20,6 +20,9 @@ func TestScan(t *testing.T) {
 		n.spread(299, tcp, 23)
 		n.spread(1, tcp, 23, func(c *flow.Contact) { c.Skipped = flow.Skipped{Silent: 7758, Retried: 10} })
 	}, "scan: tried 8,048 addresses on TCP 23 that did not answer")
+	expect(t, "a short window, which has only the link that stands for the thinned targets", func(n *network) {
+		n.spread(1, tcp, 23, func(c *flow.Contact) { c.Skipped = flow.Skipped{Silent: 1799} })
+	}, "scan: tried 1,800 addresses on TCP 23 that did not answer")
 	expect(t, "half answer, by the client's own ACKs", func(n *network) { n.spread(500, tcp, 7000); n.spread(500, tcp, 7000, connected(1, 900)) })
 	expect(t, "an hour before a day of ordinary use", func(n *network) {
 		n.spread(200, tcp, 80)
@@ -218,6 +221,15 @@ func TestC2(t *testing.T) {
 	f("a resolver", wire.Seed{Role: wire.C2}, udp, 53, replied, "hint c2: connected to a C2 server on UDP 53, listed by feodo (1 flow)")
 	f("no role", wire.Seed{}, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo (3 flows)")
 	f("an infected host", wire.Seed{Role: wire.Infected}, tcp, 447, talks)
+
+	expect(t, "page views before and after", func(n *network) {
+		server := n.outside()
+		n.list(server, c2)
+		for _, port := range []uint16{80, 447, 443, 80} {
+			n.send(subject, server, tcp, port, talks, func(c *flow.Contact) { c.Listed = true })
+			n.slice++
+		}
+	}, "c2: connected to a C2 server on TCP 447, listed by feodo for trickbot (12 flows)")
 
 	doubted := wire.Seed{Role: wire.C2, Port: 447, Since: 1_700_000_000}.Doubted(wire.Offline)
 	f("a doubt", doubted, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo since 2023-11-14, but marked as offline (3 flows)")

@@ -60,37 +60,52 @@ type tally struct {
 	attempts       int
 	ports          map[uint16]int
 	rate           flow.Rate
+
+	weight  int        // the highest that the links had after any slice
+	foundIn flow.Slice // the first slice after which they had it
 }
 
 func atMany(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	links := w.BusiestDay(w.LinksThat(x, isLogin))
-	if len(links) < leastServers {
+	links := w.LinksThat(x, isLogin)
+	day := slices.Clone(w.BusiestDay(links))
+	if len(day) < leastServers {
 		return hit
 	}
-	hit.Last = links[len(links)-1].Last
-	t := tally{ports: map[uint16]int{}}
-	var triesLogins, guesses bool
+	last := day[len(day)-1].Last
+	t := count(w, x, day)
+	if t.weight == 0 {
+		return hit
+	}
+	s := finding.Service{Proto: finding.TCP, Port: t.mainPort()}
+	hit = finding.Hit{Count: uint64(t.brief.Seen), Last: last, Weight: hintWeight}
+	hit.Text = "opened brief connections to " + finding.Count(hit.Count) + " login servers, mostly on " + s.String() + finding.IfSampled(t.rate)
+	isEvidence := func(l *graph.Outbound) bool {
+		return l.Port == s.Port && l.Answered && isAttempt(l.Port, uint64(l.Bytes)/w.Connections(x, l), l.Rate)
+	}
+	foundIn := func(some []graph.Outbound) (flow.Slice, bool) {
+		part := count(w, x, some)
+		return part.foundIn, part.weight >= t.weight
+	}
+	hit.Flow = w.AttackFlow(x, finding.Attack{Links: links, IsEvidence: isEvidence, FoundIn: foundIn})
+	isMonitor := 2*scheduled(w, x) >= t.brief.Seen
+	if t.weight == manyWeight && !isMonitor {
+		hit.Key, hit.Weight = s.String(), manyWeight
+	}
+	return hit
+}
+
+// count adds up some links, and judges them after each slice.
+func count(w *finding.Window, x graph.Vertex, links []graph.Outbound) *tally {
+	t := &tally{ports: map[uint16]int{}}
 	for slice := range finding.InOrder(links) {
 		for i := range slice {
 			t.add(w, x, &slice[i])
 		}
-		triesLogins = triesLogins || t.triesLogins()
-		guesses = guesses || t.triesLogins() && t.guesses()
+		if weight := t.judge(); weight > t.weight {
+			t.weight, t.foundIn = weight, slice[0].First()
+		}
 	}
-	if !triesLogins {
-		return finding.Hit{}
-	}
-	s := finding.Service{Proto: finding.TCP, Port: t.mainPort()}
-	hit.Count, hit.Weight = uint64(t.brief.Seen), hintWeight
-	hit.Text = "opened brief connections to " + finding.Count(hit.Count) + " login servers, mostly on " + s.String() + finding.IfSampled(t.rate)
-	hit.Flow = w.SteadyFlow(x, w.LinksThat(x, func(l *graph.Outbound) bool {
-		return isLogin(l) && l.Port == s.Port && l.Answered && isAttempt(l.Port, uint64(l.Bytes)/w.Connections(x, l), l.Rate)
-	}))
-	isMonitor := 2*scheduled(w, x) >= t.brief.Seen
-	if guesses && !isMonitor {
-		hit.Key, hit.Weight = s.String(), manyWeight
-	}
-	return hit
+	return t
 }
 
 func isLogin(l *graph.Outbound) bool {
@@ -121,6 +136,17 @@ func isAttempt(port uint16, bytes uint64, rate flow.Rate) bool {
 	}
 	isSSH := port == 22 || port == 2222
 	return bytes >= leastBytes && bytes <= flow.BriefBytes && (bytes >= leastSSHBytes || !isSSH)
+}
+
+// judge returns the weight of the finding, 0 for none.
+func (t *tally) judge() int {
+	switch {
+	case !t.triesLogins():
+		return 0
+	case t.guesses():
+		return manyWeight
+	}
+	return hintWeight
 }
 
 // triesLogins reports whether the host logs in briefly at many servers, and does little else there.

@@ -142,7 +142,8 @@ func (b *burst) hasAttackSize() bool {
 			return isNoStream || showsSession && b.reaches(leastStream, fastestStream)
 		}
 		// This may be an upload. A tunnel may use any port, but has some small packets too.
-		return b.manySockets() || toLowPort && showsSession && !b.seesReplies
+		isNoTunnel := !b.seesReplies && toLowPort && (showsSession || b.hasRoundPayload())
+		return b.manySockets() || isNoTunnel
 	}
 	return false
 }

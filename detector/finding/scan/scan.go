@@ -59,11 +59,11 @@ func judge(w *finding.Window, x graph.Vertex, s *service) finding.Hit {
 	hit := finding.Hit{Count: all.tried, Last: all.last, Text: say(s.Service, all.tried, all.rate)}
 	switch {
 	case unexplained.reaches(least):
-		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isUnexplained)
+		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isUnexplained, least)
 	case all.reaches(finding.LongestList):
-		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isDead)
+		hit.Key, hit.Weight, hit.Flow = s.String(), weight, s.flow(w, x, isDead, finding.LongestList)
 	case all.reaches(min(least, many)):
-		hit.Weight, hit.Flow = hintWeight, s.flow(w, x, isDead)
+		hit.Weight, hit.Flow = hintWeight, s.flow(w, x, isDead, min(least, many))
 		hit.Text += doubt(unexplained.reaches(min(least, many)))
 	default:
 		return finding.Hit{}

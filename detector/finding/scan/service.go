@@ -102,15 +102,14 @@ func (s *service) addSkipped(sent *graph.Sent) {
 	}
 }
 
-// flow returns a flow of the scan itself, among the links for which counts holds.
-func (s *service) flow(w *finding.Window, x graph.Vertex, counts func(*graph.Outbound) bool) flow.OwnFlow {
-	var probes []graph.Outbound
-	for i := range s.links {
-		if counts(&s.links[i]) {
-			probes = append(probes, s.links[i])
-		}
+// flow returns a flow of the scan itself, which so many of the links for which counts holds make.
+func (s *service) flow(w *finding.Window, x graph.Vertex, counts func(*graph.Outbound) bool, least int) flow.OwnFlow {
+	foundIn := func(links []graph.Outbound) (flow.Slice, bool) {
+		part := *s
+		part.links = links
+		return part.walk(w, x, counts).reachedIn(least)
 	}
-	return w.SteadyFlowAfter(x, probes, s.skippedFlow)
+	return w.AttackFlow(x, finding.Attack{Links: s.links, IsEvidence: counts, FoundIn: foundIn, Skipped: s.skippedFlow})
 }
 
 // unmatchedReplies returns how many peers answered a host on the service's layer although no request to them

@@ -24,11 +24,17 @@ type walk struct {
 	tried       uint64          // the targets, with the skipped ones
 	last        flow.Slice      // in which the host tried one last
 	rate        flow.Rate
-	points      int  // of the best span that ends now
-	excused     int  // points that the host's use of the service explains until now
-	most        int  // points beyond those, at best, with the targets that sampling hides
-	sendsProbes bool // at some time, nearly all targets had got one SYN, as from a scanner
-	persistent  bool // at some time, the targets had been tried more often than a browser with a dead line does
+	points      int      // of the best span that ends now
+	excused     int      // points that the host's use of the service explains until now
+	records     []record // each higher than the one before
+	sendsProbes bool     // at some time, nearly all targets had got one SYN, as from a scanner
+	persistent  bool     // at some time, the targets had been tried more often than a browser with a dead line does
+}
+
+// record is a new high of the points that nothing explains, with the targets that sampling hides.
+type record struct {
+	points int
+	slice  flow.Slice
 }
 
 // walk tests the service. The links for which counts holds are the evidence.
@@ -56,7 +62,7 @@ func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(*graph.Out
 				k.addSkipped(sent)
 			}
 		}
-		k.endSlice()
+		k.endSlice(slice[0].First())
 	}
 	return k
 }
@@ -90,16 +96,31 @@ func (k *walk) addSkipped(sent *graph.Sent) {
 
 // endSlice takes the result so far. The links of one slice count together, for their order is not known. A
 // new span begins where the old one has lost its points (Page 1954).
-func (k *walk) endSlice() {
+func (k *walk) endSlice(slice flow.Slice) {
 	const browserTries = 20 // flows to one address, at most
 	seen := k.targets.Seen
 	if excess := k.points - k.excused; excess >= perDead*few && seen > 0 {
-		k.most = max(k.most, excess*k.targets.Estimate()/seen)
+		points := excess * k.targets.Estimate() / seen
+		if n := len(k.records); n == 0 || points > k.records[n-1].points {
+			k.records = append(k.records, record{points, slice})
+		}
 		k.sendsProbes = k.sendsProbes || 10*k.probes >= 9*seen
 		k.persistent = k.persistent || k.tries >= browserTries*seen
 	}
 	k.points = max(k.points, 0)
 }
 
-// reaches reports whether some span is worth so many dead addresses.
-func (k *walk) reaches(addresses int) bool { return k.most >= perDead*addresses }
+// reachedIn returns the first slice in which some span was worth so many dead addresses.
+func (k *walk) reachedIn(addresses int) (flow.Slice, bool) {
+	for _, r := range k.records {
+		if r.points >= perDead*addresses {
+			return r.slice, true
+		}
+	}
+	return 0, false
+}
+
+func (k *walk) reaches(addresses int) bool {
+	_, ok := k.reachedIn(addresses)
+	return ok
+}

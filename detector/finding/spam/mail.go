@@ -37,8 +37,12 @@ func (m *mail) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
 	}
 }
 
-// judge returns the weight of the finding for a host that has received so many mails, 0 for none.
-func (m *mail) judge(received int) int {
+// judge returns the weight of the finding for a host that has received mail in so many flows, 0 for none.
+func (m *mail) judge(receivedFlows int) int {
+	received := receivedFlows
+	if m.rate == 0 {
+		received = (receivedFlows + 1) / 2 // a flow for each direction
+	}
 	// A mail server also receives mail.
 	servers := m.servers.Seen - received*finding.SessionExcuses
 	if m.rate > 0 {

@@ -37,13 +37,11 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 		return hit
 	}
 	first, last := day[0].Last, day[len(day)-1].Last
-	var sent mail
-	for slice := range finding.InOrder(day) {
-		for i := range slice {
-			sent.add(w, x, &slice[i])
-		}
-		hit.Weight = max(hit.Weight, sent.judge(received(w, x, &slice[0])))
+	var rate flow.Rate
+	for i := range day {
+		rate = max(rate, day[i].Rate)
 	}
+	hit.Weight, _ = weigh(w, x, day)
 	if hit.Weight == 0 {
 		return hit
 	}
@@ -57,8 +55,8 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 			skippedFlow = skippedFlow.Newer(s.Flow)
 		}
 	}
-	hit.Count, hit.Last, hit.Flow = servers, last, skippedFlow.Newer(newestFlow(w, x, links))
-	hit.Text = "tried to send mail to " + finding.Count(servers) + " servers" + finding.IfSampled(sent.rate)
+	hit.Count, hit.Last, hit.Flow = servers, last, evidenceFlow(w, x, links, hit.Weight, skippedFlow)
+	hit.Text = "tried to send mail to " + finding.Count(servers) + " servers" + finding.IfSampled(rate)
 	if hit.Weight == weight {
 		hit.Key = "mail servers"
 	} else {
@@ -67,26 +65,41 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	return hit
 }
 
-// received returns how many mails a host had received when one of its links began. Sampled flows do not
-// show that moment, so there all count.
-func received(w *finding.Window, x graph.Vertex, l *graph.Outbound) int {
-	counts := w.Activity.Counts(x)
-	if l.Rate > 0 {
-		return int(counts.MailFlows)
+// weigh returns the highest weight that some links reach after any slice, and the first such slice.
+func weigh(w *finding.Window, x graph.Vertex, links []graph.Outbound) (highest int, in flow.Slice) {
+	var sent mail
+	inbox, receivedFlows := w.Activity.Inbox(x), 0
+	for slice := range finding.InOrder(links) {
+		for i := range slice {
+			sent.add(w, x, &slice[i])
+		}
+		// Sampled flows do not show when the first mail arrived, so there all mail counts.
+		for len(inbox) > 0 && (inbox[0].First <= slice[0].First() || sent.rate > 0) {
+			receivedFlows += int(inbox[0].Flows)
+			inbox = inbox[1:]
+		}
+		if weight := sent.judge(receivedFlows); weight > highest {
+			highest, in = weight, slice[0].First()
+		}
 	}
-	if counts.FirstMail > l.First() {
-		return 0
-	}
-	return int(counts.MailFlows+1) / 2 // a flow for each direction
+	return highest, in
 }
 
-// newestFlow returns that of a bot's mail. If most of it is relayed, what is submitted may be a person's.
-func newestFlow(w *finding.Window, x graph.Vertex, links []graph.Outbound) flow.OwnFlow {
-	relayed := slices.DeleteFunc(slices.Clone(links), func(l graph.Outbound) bool { return l.Port != relay })
-	if 2*len(relayed) > len(links) {
-		links = relayed
+// evidenceFlow returns a flow of the mail that gives a finding its weight.
+func evidenceFlow(w *finding.Window, x graph.Vertex, links []graph.Outbound, weight int, skipped flow.OwnFlow) flow.OwnFlow {
+	relayed := 0
+	for i := range links {
+		if links[i].Port == relay {
+			relayed++
+		}
 	}
-	return w.SteadyFlow(x, links)
+	// If most of the mail is relayed, what is submitted may be a person's.
+	isEvidence := func(l *graph.Outbound) bool { return l.Port == relay || 2*relayed <= len(links) }
+	foundIn := func(some []graph.Outbound) (flow.Slice, bool) {
+		highest, in := weigh(w, x, some)
+		return in, highest >= weight
+	}
+	return w.AttackFlow(x, finding.Attack{Links: links, IsEvidence: isEvidence, FoundIn: foundIn, Skipped: skipped})
 }
 
 // mailLinks returns a host's SMTP connections, but for those to the submission ports of providers.
