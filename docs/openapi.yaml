@@ -872,10 +872,11 @@ components:
         - `league`: group that several operators found together
         - `dead-server`: repeated connections to servers that never reply
         - `odd-port`: repeated small connections to a rare server on an unusual port
+        - `reflector`: an open UDP service that is abused for a reflection attack
         - `family`: traffic that resembles a confirmed malware family
         - `rank`: high PageRank from known bots (hosts that are listed, confirmed or have a finding)
       type: string
-      enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, dead-server, odd-port, family, rank]
+      enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, dead-server, odd-port, reflector, family, rank]
 
     CustomerState:
       description: |

@@ -25,8 +25,8 @@ const (
 	leastSSHBytes = 1000 // a monitor reads the banner and leaves before the key exchange
 )
 
-// At many servers. Administrators and monitors have many too, but theirs are up, they do more than
-// log in, and they come on a schedule.
+// At many servers. Administrators and monitors have many too, but they do more than log in,
+// or they come on a schedule.
 const (
 	leastServers = 50
 	oftenEach    = 10 // attempts
@@ -55,11 +55,11 @@ func check(w *finding.Window, x graph.Vertex) finding.Hit {
 
 // tally counts a host's links to login services until some slice.
 type tally struct {
-	brief          finding.Targets // servers that got short connections
-	dead, sessions int             // other servers
-	attempts       int
-	ports          map[uint16]int
-	rate           flow.Rate
+	brief    finding.Targets // servers that got short connections
+	sessions int             // servers that got more
+	attempts int
+	ports    map[uint16]int
+	rate     flow.Rate
 
 	weight  int        // the highest that the links had after any slice
 	foundIn flow.Slice // the first slice after which they had it
@@ -116,8 +116,6 @@ func (t *tally) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
 	t.rate = max(t.rate, l.Rate)
 	connections := w.Connections(x, l)
 	switch {
-	case w.IsDead(x, l) && !l.Private && !w.FailsWithOthers(l):
-		t.dead++
 	case !l.Answered || l.Bytes == 0:
 	case isAttempt(l.Port, uint64(l.Bytes)/connections, l.Rate):
 		t.brief.Add(l)
@@ -152,20 +150,19 @@ func (t *tally) judge() int {
 // triesLogins reports whether the host logs in briefly at many servers, and does little else there.
 func (t *tally) triesLogins() bool {
 	brief := t.brief.Seen
-	return brief+t.dead >= leastServers && brief >= leastServers/5 && brief >= t.sessions
+	return brief >= leastServers && brief >= t.sessions
 }
 
 // guesses reports whether no administrator explains the links.
 func (t *tally) guesses() bool {
 	brief := t.brief.Seen
-	exceedsFleet := t.brief.Estimate() > finding.LongestList/2
+	exceedsFleet := t.brief.Estimate() > finding.ShortList
 	if t.rate > 0 { // a sampled SYN is no failure, and a sampled session has small packets too
 		hasNoTransfers := 10*t.sessions < brief
-		return exceedsFleet && hasNoTransfers && brief >= finding.LongestList/4
+		return exceedsFleet && hasNoTransfers && brief >= finding.ShortList/2
 	}
-	manyAreDead := 2*t.dead >= brief+t.sessions
-	triesEachOften := brief >= leastServers && t.attempts >= oftenEach*brief
-	return exceedsFleet || manyAreDead || triesEachOften
+	triesEachOften := t.attempts >= oftenEach*brief
+	return exceedsFleet || triesEachOften
 }
 
 func (t *tally) mainPort() (port uint16) {

@@ -8,9 +8,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// leastSampled servers can show that there are far more.
-const leastSampled = 20
-
 // mail is what a host has sent to mail servers until some slice.
 type mail struct {
 	servers            finding.Targets
@@ -45,8 +42,8 @@ func (m *mail) judge(receivedFlows int) int {
 	}
 	// A mail server also receives mail.
 	servers := m.servers.Seen - received*finding.SessionExcuses
-	if m.rate > 0 {
-		return m.judgeSampled(servers)
+	if m.rate > 0 && servers > 0 {
+		return m.judgeSampled()
 	}
 	if servers < leastServers {
 		return 0
@@ -66,14 +63,14 @@ func (m *mail) judge(receivedFlows int) int {
 
 // judgeSampled is judge for sampled flows, in which a SYN without an answer is no failure. The SYNs still
 // tell how many connections share the bytes.
-func (m *mail) judgeSampled(servers int) int {
-	if servers < leastSampled || m.servers.Estimate() < leastServers {
+func (m *mail) judgeSampled() int {
+	if m.servers.Estimate() <= finding.ShortList {
 		return 0
 	}
 	root := max(math.Sqrt(float64(m.syns))-1, 0) // two standard deviations below the count
 	connections := root * root * float64(m.rate.N())
 	mayBeRealMail := float64(m.bytes) >= realMail*connections
-	if mayBeRealMail || m.servers.Estimate() <= finding.LongestList/2 {
+	if mayBeRealMail {
 		return hintWeight
 	}
 	return weight

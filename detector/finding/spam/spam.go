@@ -33,7 +33,7 @@ const (
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	links := mailLinks(w, x)
 	day := slices.Clone(w.BusiestDay(links))
-	if len(day) < leastSampled {
+	if len(day) == 0 {
 		return hit
 	}
 	first, last := day[0].Last, day[len(day)-1].Last
