@@ -15,10 +15,10 @@ import (
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
-// poorTraffic returns five minutes of four bots and of their look-alikes, as a perfect meter reports them.
+// poorTraffic returns some minutes of four bots and of their look-alikes, as a perfect meter reports them.
 func poorTraffic() (records []flow.Record, bots map[netip.Addr]string) {
 	router := subscriber.NewRouter(subscriber.View{Sampling: 1, Roles: true}, 1, func(r *flow.Record) { records = append(records, *r) })
-	begin, next := time.Now().Add(-6*time.Minute), 0
+	begin, next := time.Now().Add(-8*time.Minute), 0
 	play := func(name string, took time.Duration) netip.Addr {
 		kind, _ := subscriber.Named(name)
 		next++
@@ -31,7 +31,7 @@ func poorTraffic() (records []flow.Record, bots map[netip.Addr]string) {
 		}
 	}
 	bots = map[netip.Addr]string{
-		play("scanner", 5*time.Minute): "scan", play("spammer", 5*time.Minute): "spam",
+		play("scanner", 7*time.Minute): "scan", play("spammer", 5*time.Minute): "spam",
 		play("syn-flood", 4*time.Second): "flood", play("udp-flood", 2*time.Minute): "flood",
 	}
 	return records, bots

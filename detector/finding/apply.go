@@ -33,7 +33,7 @@ type Applied struct {
 	Groups   []group.Group // one for each case, the largest first
 }
 
-// Apply applies rules to all customers. The nodes of a ring must pass the same rules. They take two
+// Apply applies rules to all customers. The nodes of a ring must pass the same rules. They take three
 // rounds and those of [Rule.Prepare], or none if there is no rule.
 func Apply(rules []Rule, w *Window) (Applied, error) {
 	if len(rules) == 0 {
@@ -46,6 +46,11 @@ func Apply(rules []Rule, w *Window) (Applied, error) {
 		return Applied{}, err
 	}
 	w.Activity = w.Activity.Settled(w.View, w.isVisit)
+	if w.Outages {
+		if err := w.findOutages(); err != nil {
+			return Applied{}, err
+		}
+	}
 	rules, err := w.prepare(rules)
 	if err != nil {
 		return Applied{}, err

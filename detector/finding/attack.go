@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -29,7 +30,8 @@ func (w *Window) AttackFlow(x graph.Vertex, a Attack) flow.OwnFlow {
 	}
 	middle := newest[len(newest)/2]
 	if a.Skipped.Second >= middle.Second { // the few links of a thinned scan have no steady pace
-		return a.Skipped
+		later := sort.Search(len(flows), func(i int) bool { return flows[i].Second > a.Skipped.Second })
+		return a.Skipped.Newer(flows[later-1])
 	}
 	at, _ := slices.BinarySearchFunc(flows, middle, flow.OwnFlow.Compare)
 	return follow(flows, at)

@@ -59,6 +59,8 @@ type Window struct {
 	Roles bool // all nodes heed the roles in Feeds; an older one does not
 	// SharedPeers says that all nodes search for shared peers, and allow for sampling in signs.
 	SharedPeers bool
+	// Outages says that all nodes take the round that finds outages.
+	Outages bool
 
 	network // what the nodes tell each other before they apply rules
 }

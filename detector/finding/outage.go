@@ -9,10 +9,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Outages finds the slices in which many customers failed at once, for [Window.FailsWithOthers]. It accuses
-// nobody. It is a rule so that a ring takes its round only if all nodes have it.
-var Outages = Rule{Name: "outages", Prepare: (*Window).findOutages}
-
 // FailsWithOthers reports whether an unanswered link may be part of an outage: many customers try the same
 // dead server, or many failed at the same moment. A probe is no victim of the moment.
 func (w *Window) FailsWithOthers(l *graph.Outbound) bool {
@@ -26,10 +22,11 @@ type failures struct {
 	Customers map[flow.Slice]int // that failed with several new targets
 }
 
-func (w *Window) findOutages() (func(*Window, graph.Vertex) Hit, error) {
+// findOutages finds the slices in which many customers failed at once. It takes one round.
+func (w *Window) findOutages() error {
 	all, err := round.Gather(w.Ring, w.ownFailures())
 	if err != nil {
-		return nil, err
+		return err
 	}
 	sum := failures{From: math.MaxUint32, Customers: map[flow.Slice]int{}}
 	for _, node := range all {
@@ -46,7 +43,7 @@ func (w *Window) findOutages() (func(*Window, graph.Vertex) Hit, error) {
 	for s, n := range sum.Customers {
 		w.outages[s] = n >= least
 	}
-	return nil, nil
+	return nil
 }
 
 // median returns the number of failing customers in the median slice.

@@ -43,8 +43,15 @@ func SizeOf(bytes, packets uint64) PacketSize {
 // moves on. A program that wants the connection retransmits. Sampling hides retransmissions, so there only
 // the size of the SYN tells.
 func IsProbe(l *graph.Outbound) bool {
-	size := SizeOf(uint64(l.Bytes)/l.Rate.N(), uint64(l.Flows))
-	return l.Proto == TCP && (size == Tiny || size == Header && l.Rate == 0)
+	return IsRawProbe(l) || l.Proto == TCP && l.Rate == 0 && flowSize(l) == Header
+}
+
+// IsRawProbe reports whether an unanswered link has SYNs that no kernel sends.
+func IsRawProbe(l *graph.Outbound) bool { return l.Proto == TCP && flowSize(l) == Tiny }
+
+// flowSize returns the size of a link's packets, if each of its flows has one.
+func flowSize(l *graph.Outbound) PacketSize {
+	return SizeOf(uint64(l.Bytes)/l.Rate.N(), uint64(l.Flows))
 }
 
 // SurePackets returns how many packets a burst surely had. Sampled packets count four standard deviations

@@ -59,6 +59,8 @@ type Outbound struct {
 	Answered bool
 	// Syn says that a TCP SYN was seen. Without one, a link that is not answered may only lack flags.
 	Syn bool
+	// Ack says that a TCP ACK was seen.
+	Ack bool
 	// Heard says that the peer sent anything, be it a refusal.
 	Heard bool
 	// Private says that the peer's address is not routed on the Internet. Only a link that went unanswered tells.
@@ -233,7 +235,7 @@ func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	return Outbound{
 		Peer: peer, Last: wide(oldest, p.seen[dir]), Flows: flows, Bytes: uint32(min(bytes, math.MaxUint32)), Port: p.port, Proto: p.proto,
 		Rate: p.sampling(), Opened: p.ends>>openedShift>>dir&1 != 0, Answered: p.answered() && !refuses || replied, Syn: p.rate&synBit != 0,
-		Heard: p.live(1 - dir), Private: p.evidence[0]&privateBit != 0, Span: p.seen[dir] - uint16(p.first(oldest)),
+		Ack: p.ends&ackBit != 0, Heard: p.live(1 - dir), Private: p.evidence[0]&privateBit != 0, Span: p.seen[dir] - uint16(p.first(oldest)),
 	}
 }
 

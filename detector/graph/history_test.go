@@ -114,6 +114,7 @@ func (p *pairHistory) outbound(x flow.Host, peer Vertex, l Link) (o Outbound, ac
 		o.Rate, o.Opened = max(o.Rate, c.Rate), o.Opened || c.Opened && c.Bits&flow.BitServes == 0
 		o.Syn, ack = o.Syn || c.Proto == tcp && c.Flags&flow.TCPSyn != 0, ack || c.Proto == tcp && c.Flags&flow.TCPAck != 0
 	}
+	o.Ack = ack
 	o.Heard = l.Mutual
 	o.Span = uint16(o.Last - max(p.all[0].Slice, p.oldest))
 	o.Answered = l.Answered || ack || l.Mutual && l.Proto != tcp

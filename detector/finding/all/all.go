@@ -25,5 +25,5 @@ func Searches() []finding.Search {
 // Rules judge single hosts.
 var Rules = []finding.Rule{
 	scan.Rule, spam.Rule, bruteforce.Rule, flood.Rule, c2.Rule, c2.Popular, c2.Listed, hint.DeadServer, hint.OddPort, likeness.Rule,
-	reflector.Rule, finding.Outages,
+	reflector.Rule,
 }

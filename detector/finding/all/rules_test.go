@@ -33,7 +33,7 @@ func TestScan(t *testing.T) {
 	expect(t, "a bot that goes on for hours", func(n *network) { n.spread(48, tcp, 443, func(c *flow.Contact) { c.Out.Flows = 140 }) },
 		"scan: tried 48 addresses on TCP 443 that did not answer", "hint dead-server: keeps retrying 48 unresponsive servers, one of them 140 times on TCP 443")
 	expect(t, "a crawler whose line is down", func(n *network) { n.spread(5000, tcp, 443, connected(1, 9000)); n.slice++; n.spread(500, tcp, 443) })
-	expect(t, "a shared address", func(n *network) { n.spread(2000, tcp, 443, connected(1, 9000)); n.spread(38, tcp, 5222) })
+	expect(t, "a shared address", func(n *network) { n.spread(2000, tcp, 443, connected(1, 9000)); n.spread(38, tcp, 5222, retransmitted) })
 	expect(t, "an outage: the servers answer others", func(n *network) {
 		for range 200 {
 			server := n.outside()
@@ -60,7 +60,7 @@ func TestScanOrProgram(t *testing.T) {
 	sessions := func(n *network) { n.spread(30, tcp, 8444, connected(1, 900_000)) }
 	private := func(c *flow.Contact) { c.Traits.Private = true }
 	expect(t, "probes on BitTorrent's port", func(n *network) { n.spread(500, tcp, 6881) }, "scan: tried 500 addresses on TCP 6881 that did not answer")
-	expect(t, "a few dead peers", func(n *network) { n.spread(40, tcp, 16881) })
+	expect(t, "a few dead peers", func(n *network) { n.spread(40, tcp, 16881, retransmitted) })
 	expect(t, "a list of peers", func(n *network) { n.spread(700, tcp, 8444, retransmitted) }, "hint scan: tried 700 addresses on TCP 8444 that did not answer"+list)
 	expect(t, "more than a list", func(n *network) { n.spread(2000, tcp, 8444, retransmitted) }, "scan: tried 2,000 addresses on TCP 8444 that did not answer")
 	expect(t, "stale peers beside sessions", func(n *network) { sessions(n); n.spread(2000, tcp, 8444, retransmitted) })

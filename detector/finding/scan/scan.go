@@ -84,7 +84,9 @@ func (s *service) least(k *walk) int {
 		return many
 	case s.Port < firstUserPort || s.Login() || flow.RemoteLogin(s.Port): // no program tries strangers there
 		return few
-	case k.sendsProbes:
+	case k.sendsRawProbes:
+		return few
+	case k.sendsProbes: // a refusal ends a connection after one SYN too
 		return many
 	}
 	return finding.LongestList // P2P programs have such ports, and lists of peers that are gone

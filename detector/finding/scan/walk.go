@@ -17,18 +17,20 @@ const (
 // walk is the test of one service. It takes links in the order in which they began, and remembers its
 // highest point, so later links never lower the result.
 type walk struct {
-	targets     finding.Targets // the dead addresses that have a link
-	unanswered  int             // all links without an answer
-	probes      int             // of the targets, see [finding.IsProbe]
-	tries       int             // flows to the targets
-	tried       uint64          // the targets, with the skipped ones
-	last        flow.Slice      // in which the host tried one last
-	rate        flow.Rate
-	points      int      // of the best span that ends now
-	excused     int      // points that the host's use of the service explains until now
-	records     []record // each higher than the one before
-	sendsProbes bool     // at some time, nearly all targets had got one SYN, as from a scanner
-	persistent  bool     // at some time, the targets had been tried more often than a browser with a dead line does
+	targets        finding.Targets // the dead addresses that have a link
+	unanswered     int             // all links without an answer
+	probes         int             // of the targets, see [finding.IsProbe]
+	rawProbes      int             // likewise
+	tries          int             // flows to the targets
+	tried          uint64          // the targets, with the skipped ones
+	last           flow.Slice      // in which the host tried one last
+	rate           flow.Rate
+	points         int      // of the best span that ends now
+	excused        int      // points that the host's use of the service explains until now
+	records        []record // each higher than the one before
+	sendsProbes    bool     // at some time, nearly all targets had got one SYN, as from a scanner
+	sendsRawProbes bool     // likewise, from a raw socket
+	persistent     bool     // at some time, the targets had been tried more often than a browser with a dead line does
 }
 
 // record is a new high of the points that nothing explains, with the targets that sampling hides.
@@ -82,6 +84,9 @@ func (k *walk) addDead(l *graph.Outbound) {
 	if finding.IsProbe(l) {
 		k.probes++
 	}
+	if finding.IsRawProbe(l) {
+		k.rawProbes++
+	}
 }
 
 // addSkipped adds targets that the collector only counted. Nobody knows whether they are evidence, so they
@@ -105,6 +110,7 @@ func (k *walk) endSlice(slice flow.Slice) {
 			k.records = append(k.records, record{points, slice})
 		}
 		k.sendsProbes = k.sendsProbes || 10*k.probes >= 9*seen
+		k.sendsRawProbes = k.sendsRawProbes || 10*k.rawProbes >= 9*seen
 		k.persistent = k.persistent || k.tries >= browserTries*seen
 	}
 	k.points = max(k.points, 0)

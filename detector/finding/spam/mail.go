@@ -25,8 +25,8 @@ func (m *mail) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
 	if l.Syn {
 		m.syns++
 	}
-	// Without its SYN, a small flow may be a part of a large connection.
-	if l.Answered && l.Syn && l.Bytes > 0 && !w.IsSession(x, l) {
+	isPart := l.Ack && !l.Syn // of a connection that may be large
+	if l.Answered && !isPart && l.Bytes > 0 && !w.IsSession(x, l) {
 		m.turnedAway++
 	}
 	if w.Answered(x, l) == finding.AnswerNo && !w.FailsWithOthers(l) {
@@ -49,13 +49,16 @@ func (m *mail) judge(receivedFlows int) int {
 		return 0
 	}
 	isRealMail := m.bytes >= realMail*m.connections
-	// A program that verifies addresses ends each dialogue before the message.
-	sendsNoMail := m.bytes < shortestMail*m.connections && 4*m.dead < m.servers.Seen
+	// A program that verifies addresses returns to the same living servers, and ends each dialogue before
+	// the message.
+	sendsNoMail := m.bytes < shortestMail*m.connections
+	keepsToList := m.connections >= 2*uint64(m.servers.Seen) && m.dead < m.turnedAway
+	verifiesAddresses := sendsNoMail && keepsToList
 	mostlyFails := 2*(m.dead+m.turnedAway) > m.servers.Seen
 	switch {
 	case isRealMail:
 		return hintWeight
-	case servers > finding.LongestList, mostlyFails && !sendsNoMail:
+	case servers > finding.LongestList, mostlyFails && !verifiesAddresses:
 		return weight
 	}
 	return hintWeight
