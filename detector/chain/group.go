@@ -62,8 +62,12 @@ type Group struct {
 // the members have a clock. Sampling hides clocks: then most of the host's pairs are
 // members, and after many calls still share the pace.
 func (g *Group) Alarming() bool {
-	return g.Evidence >= 15 && (g.Evenness >= 2 || 2*len(g.Members) > g.Recurring && g.Pauses >= 25)
+	return g.Evidence >= 15 && (g.Evenness >= Regular || 2*len(g.Members) > g.Recurring && g.Pauses >= 25)
 }
+
+// Regular is the [Group.Evenness] from which the intervals of a group are regular: their standard
+// deviation is at most 71 % of their mean. That of random connections is 100 %.
+const Regular = 2
 
 // Group returns the group of one host's pairs that stands out most from all pairs, which
 // were counted in p. It takes O(n log n) for n pairs, in whatever order they come. Without

@@ -94,6 +94,9 @@ type Facts struct {
 	Shared *group.Shared `json:",omitzero"`
 }
 
+// SmallPacket is the size in bytes up to which a sampled packet may carry commands, and not content.
+const SmallPacket = 700
+
 // Pair is what is known of two hosts that are linked.
 type Pair struct {
 	Caller, Called uint32 // places of the hosts

@@ -2,6 +2,7 @@ package graph
 
 import (
 	"cmp"
+	"math"
 	"runtime"
 	"slices"
 
@@ -182,6 +183,9 @@ type Chain struct {
 	Port           uint16 // of the server
 	Proto          uint8
 	Inbound        bool // an outside host calls a customer
+	// SampledBytes is the mean size of the sampled packets in one flow record, before it was multiplied by
+	// the sampling rate. It is at least 1 if the pair is sampled, and 0 if it is not. It saturates.
+	SampledBytes uint16
 	chain.State
 }
 
@@ -226,7 +230,7 @@ func (cs *pacedChains) add(s int, state chain.State, p *pair, lo, hi Vertex) {
 	if !state.Recurs() {
 		return
 	}
-	c := Chain{Caller: lo, Server: hi, Port: p.port, Proto: p.proto, State: state}
+	c := Chain{Caller: lo, Server: hi, Port: p.port, Proto: p.proto, SampledBytes: p.sampledBytes(), State: state}
 	customers := p.ends & customerBits // the caller in the lower bit
 	if p.bits&loServesBit != 0 {
 		c.Caller, c.Server, customers = hi, lo, reversed(customers)
@@ -234,4 +238,15 @@ func (cs *pacedChains) add(s int, state chain.State, p *pair, lo, hi Vertex) {
 	c.Inbound = customers == 2
 	cs.all[cs.next[s]] = c
 	cs.next[s]++
+}
+
+// sampledBytes returns the [Chain.SampledBytes] of a pair.
+func (p *pair) sampledBytes() uint16 {
+	rate := p.sampling()
+	if rate == 0 {
+		return 0
+	}
+	flows, bytes := p.unpack()
+	perFlow := bytes / rate.N() / uint64(max(1, flows))
+	return uint16(min(max(1, perFlow), math.MaxUint16))
 }

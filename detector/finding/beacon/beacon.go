@@ -21,6 +21,7 @@ type Search struct {
 	clocks []group.Group // stars and fans, until it is known which of them count
 	lists  sync.Map      // a set of flow.Host: the clients of this node's fans that walk a C2 list
 	probes sync.Map      // a *probes by flow.Host: the clients of this node's fans that may be scans
+
 }
 
 const otherPace = "The case clears after an hour without a common beacon interval."
@@ -36,7 +37,7 @@ func (*Search) Kinds() []finding.Kind {
 		Says:   sayStar, Signs: starSigns, ByHints: finding.Unclear, Evidence: clockEvidence, Report: report,
 
 		Title: "Shared beacon", Advice: "Find out who runs the server. Update clients and IoT devices beacon too.",
-		BotDoes: starBotDoes,
+		BotDoes: starBotDoes, Watches: watchesStar,
 	}, {
 		Name: Fan, Is: "one host that beacons to many servers at the same interval", Clears: otherPace,
 		Centre: finding.Centre{Role: finding.Bot, Name: "caller", Is: "the client that beacons to the other hosts"},

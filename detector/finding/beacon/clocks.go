@@ -123,13 +123,15 @@ func (s *Search) centre(paces *chain.Paces, of shape, chains []uint64) (x group.
 		states[i] = s.Chains[uint32(at)].State
 	}
 	g := paces.Group(states)
-	// Peers of a harmless DHT share a pace too, but no clock: each is called at random.
-	if !g.Alarming() || of.kind == Fan && g.Evenness < 2 {
+	if !g.Alarming() {
 		return x, false
 	}
 	var pairs []graph.Chain
 	for _, i := range g.Members {
 		pairs = append(pairs, s.Chains[uint32(chains[i])])
+	}
+	if isRandom(of, &g, pairs) || of.kind == Star && isBroadcast(s.View, pairs) {
+		return x, false
 	}
 	if of.kind == Fan && s.sweeps(pairs) {
 		s.noteProbes(pairs, true)

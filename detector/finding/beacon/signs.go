@@ -8,7 +8,7 @@ var starSigns = []finding.Indicator{
 	finding.KnownBots, finding.ClientsScan, finding.ClientsSpam, unanswered,
 	{
 		ID: "rare-server", Topic: finding.AboutCompany, Points: 1, Hint: true, Always: "the server is rarely used otherwise",
-		Holds: func(f *finding.Facts) bool { return !guesses(f) && 2*f.Strangers <= f.Hosts },
+		Holds: hasRareServer,
 		Text: func(f *finding.Facts) string {
 			return finding.English.Sprintf("the server is rarely used otherwise: %s", finding.Plural(f.Strangers, "other peer"))
 		},
@@ -55,6 +55,16 @@ var unanswered = finding.Indicator{
 	Text: func(f *finding.Facts) string {
 		return finding.Part(f.Dead, f.Pairs) + " of the links get no reply"
 	},
+}
+
+// hasRareServer reports whether few hosts outside a star use its server.
+func hasRareServer(f *finding.Facts) bool { return !guesses(f) && 2*f.Strangers <= f.Hosts }
+
+// watchesStar implements [finding.Kind.Watches]. Where sampling hides the interval, the most frequent visitors
+// of a popular site look like a star, so that it takes a second reason.
+func watchesStar(f *finding.Facts) bool {
+	isAccused := finding.KnownBots.Holds(f) || finding.ClientsScan.Holds(f) || finding.ClientsSpam.Holds(f)
+	return isRegular(f.Jitter) || hasRareServer(f) || isAccused
 }
 
 // guesses reports whether hosts call one server to log in.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/chain"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
 )
@@ -35,10 +36,16 @@ func every(seconds float64) string {
 	return "every " + strconv.FormatFloat(n, 'f', 0, 64) + " " + unit + "s"
 }
 
+// isRegular reports whether the jitter of a star or fan is that of visible, regular intervals.
+func isRegular(jitter float64) bool { return jitter*jitter*chain.Regular <= 1 }
+
 // clockEvidence says why a star or fan is one.
 func clockEvidence(g *group.Group) []string {
 	c := g.Clock
 	pace := finding.Every(c.Period(), c.Jitter)
+	if !isRegular(c.Jitter) {
+		pace = "(sampling hides the interval: a connection is seen about " + every(c.Period()) + ")"
+	}
 	first := finding.English.Sprintf("%d hosts beacon to one server %s", g.Links, pace)
 	if g.Kind == Fan {
 		first = finding.English.Sprintf("one host beacons to %d servers %s", g.Links, pace)

@@ -96,11 +96,11 @@ func control(f *finding.Facts) bool {
 // counts many times, so one small packet is allowed for. Its flows are cut short, so all of them
 // together must be small too.
 func little(f *finding.Facts) bool {
-	const smallPacket, megabyte = 700, 1e6
+	const megabyte = 1e6
 	if f.Rate == 0 {
 		return f.Flow > 0 && f.Flow <= oneBreath
 	}
-	sample := smallPacket * f.Rate.N()
+	sample := finding.SmallPacket * f.Rate.N()
 	return f.Flow > 0 && f.Flow <= oneBreath+sample && f.Bytes <= megabyte+sample
 }
 
