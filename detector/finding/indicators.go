@@ -22,7 +22,7 @@ var (
 		ID: "clients-spam", Topic: AboutAbuse, Points: 1, Always: "most clients also send spam",
 		Holds: func(f *Facts) bool { return 2*f.Mailers >= f.Callers && f.Mailers > 0 },
 		Text: func(f *Facts) string {
-			return English.Sprintf("%d of %d clients also send spam: mail to 100 or more servers", f.Mailers, f.Callers)
+			return English.Sprintf("%d of %d clients also send spam", f.Mailers, f.Callers)
 		},
 	}
 	MostShareFiles = Indicator{

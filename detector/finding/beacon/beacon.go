@@ -15,13 +15,14 @@ const (
 	Fan  = "fan"
 )
 
-// Search implements [finding.Search] and [finding.Preparer].
+// Search implements [finding.Search], [finding.Preparer] and [finding.Reader].
 type Search struct {
 	*finding.Window
 	clocks []group.Group // stars and fans, until it is known which of them count
 	lists  sync.Map      // a set of flow.Host: the clients of this node's fans that walk a C2 list
 	probes sync.Map      // a *probes by flow.Host: the clients of this node's fans that may be scans
 
+	subjects []finding.Subject // the hosts with findings, on all nodes
 }
 
 const otherPace = "The case clears after an hour without a common beacon interval."

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -22,7 +21,7 @@ type company struct {
 	// Of a fan. An older node sends none of these, and then all nodes ignore them.
 	Sent    bool
 	List    bool // see walksList
-	Sharer  bool // the client shares files, and the fan is its peers
+	Sharer  bool // always false: it keeps the form of the message
 	Popular int  // servers
 
 	// Swept counts the clients whose beacon is part of their sweep. It is used if all nodes heed roles.
@@ -33,14 +32,12 @@ type company struct {
 func (c *company) add(o company) {
 	c.Asked, c.Scan, c.Mail, c.Popular = c.Asked+o.Asked, c.Scan+o.Scan, c.Mail+o.Mail, c.Popular+o.Popular
 	c.Swept += o.Swept
-	c.Sent, c.List, c.Sharer = c.Sent && o.Sent, c.List || o.List, c.Sharer || o.Sharer
+	c.Sent = c.Sent && o.Sent
+	c.List = c.List || o.List
 }
 
-// bad reports whether half of the callers have a bad habit. A file sharer's dead peers are no scan.
+// bad reports whether half of the callers scan, or half of them send spam.
 func (c company) bad() bool {
-	if c.Sent && c.Sharer {
-		c.Scan = 0
-	}
 	return c.Asked > 0 && 2*max(c.Scan, c.Mail) >= c.Asked
 }
 
@@ -55,6 +52,12 @@ func (s *Search) counts(g *group.Group, c company, l listing) bool {
 		return s.Usual == nil || g.Clock.New
 	}
 	return c.Sent && c.List && 2*c.Popular < g.Links
+}
+
+// Read implements [finding.Reader].
+func (s *Search) Read(_ *finding.Window, subjects []finding.Subject) error {
+	s.subjects = subjects
+	return nil
 }
 
 // Find adds the stars and fans that count to the groups.
@@ -111,15 +114,14 @@ func (s *Search) companyOf(g *group.Group) company {
 		switch centre := m.Host == g.Clock.Centre.Host; {
 		case !ok || !s.Owns(x):
 		case g.Kind == Star && !centre:
-			c.ask(s.Window, x)
+			c.ask(s.AbuseOf(x, s.subjects))
 			if _, swept := slices.BinarySearchFunc(s.swept(x), g.Clock.Centre.Host, flow.Host.Compare); swept {
 				c.Swept++
 			}
 		case g.Kind == Fan && centre:
-			c.ask(s.Window, x)
+			c.ask(s.AbuseOf(x, s.subjects))
 			c.Swept = min(len(s.swept(x)), 1)
 			_, c.List = s.lists.Load(m.Host)
-			c.Sharer = !c.List && s.View.Has(x, graph.Bulk) && !ordinary(g)
 		case g.Kind == Fan && s.View.Degree(x) >= popular:
 			c.Popular++
 		}
@@ -127,24 +129,13 @@ func (s *Search) companyOf(g *group.Group) company {
 	return c
 }
 
-// ordinary reports whether most pairs of a group use ordinary services.
-func ordinary(g *group.Group) bool {
-	n := 0
-	for _, p := range g.Pairs {
-		if (finding.Service{Proto: p.Proto, Port: p.Port}).Ordinary() {
-			n++
-		}
-	}
-	return 2*n >= len(g.Pairs)
-}
-
 // ask adds what a caller does.
-func (c *company) ask(w *finding.Window, x graph.Vertex) {
+func (c *company) ask(abuse finding.Abuse) {
 	c.Asked++
-	if w.Scans(x) {
+	if abuse.Scans {
 		c.Scan++
 	}
-	if w.View.Has(x, graph.Mails) {
+	if abuse.Spams {
 		c.Mail++
 	}
 }

@@ -41,13 +41,3 @@ func TestWalksList(t *testing.T) {
 	view = graph.FromLinks(2, []uint32{0}, []uint32{1})
 	f("a monitor whose replies take another way", tcp, on(443), dead, 300, .01, false)
 }
-
-// A file sharer has many dead peers, which is no scan. With an older node in the ring it still is.
-func TestFileSharerIsNoBadCompany(t *testing.T) {
-	for _, other := range []company{{Sent: true}, {}} {
-		c := company{Asked: 1, Scan: 1, Sent: true, Sharer: true}
-		if c.add(other); c.bad() == other.Sent {
-			t.Errorf("with %+v of another node: got %v", other, c.bad())
-		}
-	}
-}
