@@ -1608,7 +1608,7 @@ components:
         id:
           description: The stable name of the indicator.
           type: string
-          enum: [known-bots, clients-scan, clients-spam, client-scans, unanswered, little-data, unusual-port, closed-group, same-servers, rare-server, same-interval, most-share-files, some-share-files, client-shares-files, file-sharing-ports, bulk-transfers, known-program, server-pool, common-use, ordinary-use, brute-force-target, may-be-chance, scan, spam, brute-force, flood, c2, popular-server, listed]
+          enum: [known-bots, clients-scan, clients-spam, client-scans, unanswered, little-data, unusual-port, closed-group, same-servers, rare-server, same-interval, most-share-files, some-share-files, client-shares-files, file-sharing-ports, bulk-transfers, known-program, server-pool, common-use, local-discovery, full-mesh, ordinary-use, brute-force-target, may-be-chance, scan, spam, brute-force, flood, c2, popular-server, listed]
         for:
           description: True if the indicator suggests a botnet.
           type: boolean

@@ -1,8 +1,10 @@
 package finding
 
 import (
+	"math"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -66,11 +68,16 @@ type Facts struct {
 	// Clients are hosts that call nearly the same Servers: 0 if there are none who have
 	// half of all pairs.
 	Clients, Servers int
-	// Callers are the hosts that call others. Some also call 100 hosts that do not
-	// answer, send mail to 100 servers, or moved 1 MB or more on a high port.
+	// Callers are the hosts that call others. Some also scan or send spam (see [Abuse]),
+	// or moved 1 MB or more on a high port.
 	Callers, Scanners, Mailers, Movers int
 	// ClientServer says that hardly any host both calls and is called, as with a game's server browser.
 	ClientServer bool `json:",omitzero"`
+	// Discovery says that the links look like those of hosts that find each other by broadcast or multicast.
+	// It means something only if the hosts are in one network.
+	Discovery bool `json:",omitzero"`
+	// Transfers says that the group's main service also carries large transfers of most of its users.
+	Transfers bool `json:",omitzero"`
 	// KnownServers are the known bots among the hosts that call nobody.
 	KnownServers int `json:",omitzero"`
 	// Talks are contacts of some hosts that are on no ordinary service, with
@@ -94,8 +101,11 @@ type Facts struct {
 	Shared *group.Shared `json:",omitzero"`
 }
 
-// SmallPacket is the size in bytes up to which a sampled packet may carry commands, and not content.
-const SmallPacket = 700
+// Sizes in bytes up to which traffic may carry commands, and not content.
+const (
+	SmallPacket = 700    // of a sampled packet
+	SmallFlow   = 14_600 // of a flow: TCP's initial window (RFC 6928 §2)
+)
 
 // Pair is what is known of two hosts that are linked.
 type Pair struct {
@@ -148,6 +158,9 @@ func (f *Facts) Add(hosts map[uint32]Host, pairs []Pair) {
 	}
 	f.Clients, f.Servers = clients(calls, f.Pairs)
 	f.ClientServer = clientServer(settledCalls(pairs))
+	known := slices.DeleteFunc(slices.Clone(pairs), func(p Pair) bool { return p.Flows == 0 })
+	f.Discovery = isDiscovery(known, f.Links)
+	f.Transfers = f.Most(f.Main) && f.Most(pairsOfMovers(known, f.Service))
 	f.addHosts(hosts, calls)
 }
 
@@ -174,6 +187,33 @@ func (f *Facts) addHosts(hosts map[uint32]Host, calls map[uint32][]uint32) {
 		}
 	}
 	f.Partners = int(middle(partners))
+}
+
+// isTransfer reports whether a pair with flows made a large transfer. Many small flows add up to none, nor
+// do small packets that count many times.
+func (p *Pair) isTransfer() bool {
+	link := graph.Outbound{Flows: p.Flows, Bytes: uint32(min(p.Bytes, math.MaxUint32)), Port: p.Service.Port, Rate: p.Rate}
+	hasLargeFlows := p.Bytes/uint64(p.Flows) > SmallFlow+SmallPacket*p.Rate.N()
+	return link.Bulk() && hasLargeFlows
+}
+
+// pairsOfMovers counts the pairs of which either host has made a large transfer on a service, with any
+// host of the group.
+func pairsOfMovers(pairs []Pair, s Service) int {
+	movers := map[uint32]bool{}
+	for _, p := range pairs {
+		if p.Service.Port == s.Port && p.isTransfer() {
+			movers[p.Caller] = true
+			movers[p.Called] = true
+		}
+	}
+	n := 0
+	for _, p := range pairs {
+		if movers[p.Caller] || movers[p.Called] {
+			n++
+		}
+	}
+	return n
 }
 
 // count counts a pair by what its service is for.

@@ -123,6 +123,7 @@ type Judgement struct {
 func (k *Kind) Judge(f Facts) Judgement {
 	j := Judgement{Summary: Summary{Group: f.Group, PeriodSeconds: f.Period, FileSharing: f.FileSharing, Signs: []Sign{}}}
 	counted, onlyHints := map[Topic]bool{}, true
+	hinted := false
 	for _, i := range k.Signs {
 		if i.Holds != nil && !i.Holds(&f) {
 			continue
@@ -133,6 +134,7 @@ func (k *Kind) Judge(f Facts) Judgement {
 		}
 		counted[i.Topic] = counted[i.Topic] || s.For
 		onlyHints = onlyHints && (i.Hint || !s.For)
+		hinted = hinted || i.Hint
 		j.Signs = append(j.Signs, s)
 	}
 	if f.accident() {
@@ -141,7 +143,6 @@ func (k *Kind) Judge(f Facts) Judgement {
 	if j.Level = levelOf(j.Points); onlyHints && k.ByHints != "" && j.Level.Surer(k.ByHints) {
 		j.Level = k.ByHints
 	}
-	hinted := slices.ContainsFunc(j.Signs, func(s Sign) bool { return s.For })
 	j.Hint = onlyHints && j.Level != Harmless && (hinted || k.ByHints != "")
 	j.Looks = f.looks(j.Level, j.Signs)
 	j.SharesFiles = f.sharesFiles(j.Looks)

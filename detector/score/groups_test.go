@@ -38,9 +38,9 @@ func TestOverlays(t *testing.T) {
 	}
 	const large = 1 << 20 // bytes of a flow: one sign is left
 	f("70 overlay", nil)
-	f("35 overlay", func(f *finding.Facts) { f.ClientServer, f.Seeds = true, 3 })
+	f("10 overlay", func(f *finding.Facts) { f.ClientServer, f.Seeds = true, 3 })
 	f("35 overlay", func(f *finding.Facts) { f.Flow, f.Callers, f.Scanners = large, 50, 50 })
-	f("20 overlay", func(f *finding.Facts) { f.Service.Port = 8333 })
+	f("20 overlay", func(f *finding.Facts) { f.Transfers = true })
 	f("20 overlay", func(f *finding.Facts) { f.Flow = large })
 	f("20 overlay", func(f *finding.Facts) { f.Flow, f.Seeds = large, 1 })
 	f("70 overlay", func(f *finding.Facts) { f.Flow, f.Seeds = large, 3 })

@@ -7,10 +7,10 @@ import "github.com/flowhound/flowhound/detector/finding"
 const severalBots = 3
 
 // convicts implements [finding.Kind.Convicts]. The clients of the same game servers, and the targets of the
-// same scanners, are no P2P network. Dead peers, which every one has, are no scan. A few samples
-// do not prove little data.
+// same scanners, are no P2P network. A service that carries large transfers is there for them, as that of
+// a blockchain is. Scans and spam are findings of their own. A few samples do not prove little data.
 func convicts(k *finding.Kind, f finding.Facts) bool {
-	if f.Most(f.Ordinary) || f.ClientServer || f.Most(f.Main) && f.Service.Swarm() {
+	if f.Most(f.Ordinary) || f.ClientServer || isLocalDiscovery(&f) || f.Transfers {
 		return false
 	}
 	f.Scanners, f.Mailers = 0, 0
@@ -20,8 +20,10 @@ func convicts(k *finding.Kind, f finding.Facts) bool {
 	if j := k.Judge(f); f.Seeds >= severalBots && finding.Infected(f.Seeds, f.Hosts) && j.SharesFiles != "yes" && !f.Most(f.Sharing) {
 		return j.Level == finding.Likely
 	}
+	// Sampling hides the links that would show a full mesh or service discovery.
+	mayBeLAN := isLocal(&f) && f.Rate > 0
 	f.Seeds = 0
-	return k.Judge(f).Level == finding.Likely
+	return !mayBeLAN && k.Judge(f).Level == finding.Likely
 }
 
 func botDoes(f *finding.Facts) string {

@@ -26,7 +26,7 @@ var (
 	UnusualPort = finding.Indicator{
 		ID: "unusual-port", Topic: finding.AboutService, Points: 1, Always: "most links use one unusual port",
 		Holds: func(f *finding.Facts) bool {
-			return f.Most(f.Main) && f.Service.Unusual() && !f.Service.Swarm() && !common(f)
+			return f.Most(f.Main) && f.Service.Unusual() && !f.Transfers && !common(f)
 		},
 		Text: func(f *finding.Facts) string {
 			return finding.Part(f.Main, f.Pairs) + " of the links use one unusual port, " + f.Service.String()
@@ -36,10 +36,10 @@ var (
 
 var indicators = []finding.Indicator{
 	knownBots(), finding.ClientsScan, finding.ClientsSpam,
-	LittleData, UnusualPort,
+	ifOverlay(LittleData), ifOverlay(UnusualPort),
 	{
 		ID: "closed-group", Topic: finding.AboutCompany, Points: 1, Always: "the hosts talk mostly to each other",
-		Holds: closed,
+		Holds: func(f *finding.Facts) bool { return isOverlay(f) && closed(f) },
 		Text: func(f *finding.Facts) string {
 			return "the hosts talk mostly to each other: " + finding.Part(f.Inside, f.Talks) + " of their contacts, excluding common services such as web and mail"
 		},
@@ -49,6 +49,7 @@ var indicators = []finding.Indicator{
 		Hint: true, Holds: sameServers, Text: sayServers,
 	},
 	finding.MostShareFiles, finding.SomeShareFiles, finding.SharingPorts, finding.Chance, CommonUse,
+	localDiscovery, serverPool, fullMesh,
 	{
 		ID: "ordinary-use", Topic: finding.AboutService, Points: -1, Always: "most links use common services",
 		Holds: func(f *finding.Facts) bool { return f.Most(f.Ordinary) && !sameServers(f) },
@@ -58,23 +59,29 @@ var indicators = []finding.Indicator{
 	},
 }
 
-// knownBots is [finding.KnownBots], but not for one or two clients of shared servers: an infected household
-// has smart plugs like any other. Nor for less than a tenth of a swarm: feeds list file sharers and nodes
-// of the DHT.
+// knownBots is [finding.KnownBots], but not for one or two clients of shared servers or hosts of a LAN: an
+// infected household has smart plugs and printers like any other. Nor for less than a tenth of a swarm:
+// feeds list file sharers and nodes of the DHT.
 func knownBots() finding.Indicator {
 	i := finding.KnownBots
 	i.Holds = func(f *finding.Facts) bool {
 		if (f.Shares() || common(f)) && 10*f.Seeds < f.Hosts {
 			return false
 		}
-		return f.Seeds >= severalBots || f.Seeds > 0 && (!f.ClientServer || f.KnownServers > 0)
+		if f.Seeds >= severalBots {
+			return true
+		}
+		if f.ClientServer {
+			return f.Seeds > 0 && f.KnownServers > 0
+		}
+		return f.Seeds > 0 && !isLocalDiscovery(f)
 	}
 	return i
 }
 
 // oneBreath is what a host may send before it hears an answer, TCP's initial window (RFC
 // 6928 §2). Commands and lists of peers fit into it, content does not.
-const oneBreath = 14_600
+const oneBreath = finding.SmallFlow
 
 // peers reports whether the hosts talk with each other on services that not everybody
 // uses.
