@@ -38,7 +38,8 @@ func TestOverlays(t *testing.T) {
 	}
 	const large = 1 << 20 // bytes of a flow: one sign is left
 	f("70 overlay", nil)
-	f("10 overlay", func(f *finding.Facts) { f.ClientServer, f.Seeds = true, 3 })
+	f("35 overlay", func(f *finding.Facts) { f.ClientServer, f.Seeds = true, 3 })
+	f("10 overlay", func(f *finding.Facts) { f.ClientServer, f.Clients = true, 20 })
 	f("35 overlay", func(f *finding.Facts) { f.Flow, f.Callers, f.Scanners = large, 50, 50 })
 	f("20 overlay", func(f *finding.Facts) { f.Transfers = true })
 	f("20 overlay", func(f *finding.Facts) { f.Flow = large })

@@ -167,8 +167,9 @@ func TestBenignGroups(t *testing.T) {
 			}
 		})
 	}
-	f("relay pool", hint, pool(on(tcp, 22_067), 300, 20, load{3, 54}))
-	f("latency test over UDP", hint, pool(on(udp, 8_888), 300, 20, load{1, 60}))
+	f("relay pool", hintUnlessSampled, pool(on(tcp, 22_067), 300, 20, load{3, 54}))
+	f("test of some relays", hintUnlessSampled, pool(on(tcp, 22_067), 60, 20, load{4, 54}))
+	f("latency test over UDP", hintUnlessSampled, pool(on(udp, 8_888), 300, 20, load{1, 60}))
 	f("sessions with some relays", hint, pool(on(tcp, 9_443), 60, 20, load{400, 900}))
 
 	f("UPnP", clean, discovery(1900, on(tcp, 2869), false))
@@ -202,9 +203,9 @@ func TestBotsBesideBenignGroups(t *testing.T) {
 	})
 	t.Run("bots behind NAT", func(t *testing.T) {
 		n := newTraffic()
-		pool(on(udp, 16_464), 100, 4, load{2, 200})(n)
-		if o := n.judge(t, degrade.Export{}); len(o.Infected)+len(o.Watch) != 20 {
-			t.Errorf("got %d infected and %d watched customers, want 20 on a list", len(o.Infected), len(o.Watch))
+		pool(on(udp, 16_464), 60, 4, load{2, 200})(n)
+		if o := n.judge(t, degrade.Export{}); len(o.alerts) != 1 || len(o.Watch) != 20 {
+			t.Errorf("got %d alerts and %d customers on the watch list, want 1 and 20", len(o.alerts), len(o.Watch))
 		}
 	})
 	t.Run("datagrams to a dead C2 server", func(t *testing.T) {

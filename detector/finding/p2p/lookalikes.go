@@ -11,7 +11,7 @@ var (
 		ID: "local-discovery", Topic: finding.AboutCompany, Points: -1, Looks: finding.Ordinary,
 		Always: "customers find each other by broadcast or multicast", Holds: isLocalDiscovery,
 	}
-	// Bots behind NAT only connect too, so flows cannot tell them from the clients of a pool.
+	// A hint, for bots with a short list of peers look the same.
 	serverPool = finding.Indicator{
 		ID: "server-pool", Topic: finding.AboutCompany, Hint: true,
 		Always: "the customers use a pool of servers", Holds: isServerPool,
@@ -41,8 +41,21 @@ func isLocal(f *finding.Facts) bool {
 func isLocalDiscovery(f *finding.Facts) bool { return peers(f) && f.Discovery && isLocal(f) }
 
 // isServerPool reports whether some hosts only connect and the others only listen, as with relays, game
-// servers and latency tests.
-func isServerPool(f *finding.Facts) bool { return peers(f) && f.ClientServer && !isLocalDiscovery(f) }
+// servers and latency tests. Bots behind NAT only connect too, but each of them exchanges short messages
+// with a small part of the botnet.
+func isServerPool(f *finding.Facts) bool {
+	hasSessions := f.Flow > 0 && !little(f)
+	return peers(f) && f.ClientServer && (TestsServers(f) || hasSessions) && !isLocalDiscovery(f)
+}
+
+// TestsServers reports whether the clients of a group only try out its servers: they all go through nearly
+// the same list, or their connections carry no data.
+func TestsServers(f *finding.Facts) bool {
+	const emptyConnection = 5 * 60 // bytes of the packets with which one side opens and closes it
+	sameList := f.Clients > 0
+	carriesNoData := f.Service.Proto == finding.TCP && f.Rate == 0 && f.Flow > 0 && f.Flow <= emptyConnection
+	return sameList || carriesNoData
+}
 
 // isFullMesh reports whether customers have nine of ten possible links with each other. They then know
 // each other from a configuration or a multicast, and need no overlay.

@@ -32,7 +32,7 @@ var indicators = []finding.Indicator{
 	{
 		ID: p2p.UnusualPort.ID, Topic: finding.AboutService, Points: 1, Always: p2p.UnusualPort.Always, Text: p2p.UnusualPort.Text,
 		Holds: func(f *finding.Facts) bool {
-			return p2p.UnusualPort.Holds(f) && p2p.LittleData.Holds(f) && !benign(f) && !isSmallPool(f) && of(f).Peers >= peersEach*of(f).Customers
+			return p2p.UnusualPort.Holds(f) && p2p.LittleData.Holds(f) && !benign(f) && !p2p.TestsServers(f) && of(f).Peers >= peersEach*of(f).Customers
 		},
 	},
 	{
@@ -83,13 +83,6 @@ func isP2P(s *group.Shared) bool {
 	return s.Partners >= leastPartners && s.Peers >= min(s.Customers, many)
 }
 
-// isSmallPool reports whether the peers are a short list of hosts on one port, which the customers have gone
-// through several times. A botnet keeps showing new peers.
-func isSmallPool(f *finding.Facts) bool {
-	s := of(f)
-	return f.Most(f.Main) && s.Peers < max(largePool, peersEach*s.Customers) && s.Customers*s.Partners >= 2*s.Peers
-}
-
 // movesData reports whether a group is there to move data: a third of its customers do so with its peers,
 // or a third more than usual with anybody, as the users of a DHT do. Some owners of bots share files too.
 func movesData(s *group.Shared) bool {
@@ -114,7 +107,7 @@ func benign(f *finding.Facts) bool {
 // nobody, nor does a small pool on one port that the customers have gone through several times.
 func convicts(_ *finding.Kind, f finding.Facts) bool {
 	s := of(&f)
-	servers := f.Most(f.Ordinary) || isSmallPool(&f)
+	servers := f.Most(f.Ordinary) || f.Most(f.Main) && s.Peers < max(largePool, peersEach*s.Customers) && s.Customers*s.Partners >= 2*s.Peers
 	return s.Seeds >= severalSeeds && 100*s.Seeds >= s.Customers && !benign(&f) && !servers
 }
 
