@@ -32,7 +32,7 @@ var indicators = []finding.Indicator{
 	{
 		ID: p2p.UnusualPort.ID, Topic: finding.AboutService, Points: 1, Always: p2p.UnusualPort.Always, Text: p2p.UnusualPort.Text,
 		Holds: func(f *finding.Facts) bool {
-			return p2p.UnusualPort.Holds(f) && p2p.LittleData.Holds(f) && !benign(f) && of(f).Peers >= peersEach*of(f).Customers
+			return p2p.UnusualPort.Holds(f) && p2p.LittleData.Holds(f) && !benign(f) && !p2p.TestsServers(f) && of(f).Peers >= peersEach*of(f).Customers
 		},
 	},
 	{
