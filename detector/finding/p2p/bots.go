@@ -10,7 +10,9 @@ const severalBots = 3
 // same scanners, are no P2P network. A service that carries large transfers is there for them, as that of
 // a blockchain is. Scans and spam are findings of their own. A few samples do not prove little data.
 func convicts(k *finding.Kind, f finding.Facts) bool {
-	if f.Most(f.Ordinary) || f.ClientServer || isLocalDiscovery(&f) || f.Transfers {
+	// The control traffic of a mesh VPN or a DHT behaves like a botnet's. Only its port tells.
+	isKnownProgram := f.Most(f.Main) && f.Service.Swarm()
+	if f.Most(f.Ordinary) || f.ClientServer || isLocalDiscovery(&f) || f.Transfers || isKnownProgram {
 		return false
 	}
 	f.Scanners, f.Mailers = 0, 0

@@ -26,7 +26,7 @@ var (
 	UnusualPort = finding.Indicator{
 		ID: "unusual-port", Topic: finding.AboutService, Points: 1, Always: "most links use one unusual port",
 		Holds: func(f *finding.Facts) bool {
-			return f.Most(f.Main) && f.Service.Unusual() && !f.Transfers && !common(f)
+			return f.Most(f.Main) && f.Service.Unusual() && !f.Service.Swarm() && !f.Transfers && !common(f)
 		},
 		Text: func(f *finding.Facts) string {
 			return finding.Part(f.Main, f.Pairs) + " of the links use one unusual port, " + f.Service.String()
