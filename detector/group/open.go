@@ -71,6 +71,10 @@ func (s *scanner) open() (open scanner, hosts []graph.Vertex) {
 			links += int(near)
 		}
 	}
+	// The links of the other layers count as the web does: only a self-contained set is compared with them.
+	others := s.volume.sum() - s.volume[graph.Open]
+	open.volume[graph.Web] = others
+	open.within[graph.Web] = others
 	in := newNumbers(s.len(), hosts)
 	rows := graph.Rows{Start: huge.Make[uint32](len(hosts) + 1)[:1], Peers: huge.Make[graph.Peer](links)[:0]}
 	for _, x := range hosts {

@@ -29,6 +29,7 @@ func newScanner(n network, c *chance, workers, levels int) *scanner {
 func (s *scanner) take(group []graph.Vertex) {
 	for _, x := range group {
 		s.taken.add(x)
+		s.excludeHost(&s.network, x)
 		for _, t := range s.layers.of(x) {
 			s.volume[t.layer] -= uint64(t.all)
 			s.within[t.layer] -= 2 * uint64(t.all-t.near)
