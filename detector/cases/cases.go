@@ -172,12 +172,8 @@ func (c *Cases) admit(groups []Group) []Group {
 	var admitted []Group
 	weight := 0
 	c.LeftOut = 0
-	before := map[flow.Host]flow.Host{}
-	for _, g := range c.names.joinKeys(groups) {
-		if c.names.again(&g, before) {
-			continue
-		}
-		g = c.names.rename(g.cut())
+	for _, g := range c.joinTwins(c.names.joinKeys(groups)) {
+		g = g.cut()
 		if len(g.Members) == 0 || len(admitted) == maxCases/2 || weight+g.weight() > maxWeight/2 {
 			c.LeftOut++
 			continue

@@ -63,8 +63,15 @@ func (ns names) joinKeys(groups []Group) (joined []Group) {
 	return joined
 }
 
-// join returns a group with the hosts and pairs of another one, too.
+// join is union for two groups with one key.
 func (g Group) join(other *Group) Group {
+	g = g.union(other)
+	g.Links = g.Hosts - 1 // each with the centre
+	return g
+}
+
+// union returns a group with the hosts and pairs of another one, too.
+func (g Group) union(other *Group) Group {
 	first := uint32(len(g.Members))
 	g.Members, g.Pairs = slices.Concat(g.Members, other.Members), slices.Clip(g.Pairs)
 	for _, p := range other.Pairs {
@@ -74,7 +81,5 @@ func (g Group) join(other *Group) Group {
 	if g.Customers != nil && other.Customers != nil {
 		g.SetCustomers(*g.Customers + *other.Customers)
 	}
-	g = g.named(g.Members)
-	g.Links = g.Hosts - 1 // each with the centre
-	return g
+	return g.named(g.Members)
 }

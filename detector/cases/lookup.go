@@ -42,7 +42,8 @@ func (c *Cases) OfGroup(g *Group) *Case {
 	most := len(sample) / 2
 	for i := range c.Known {
 		x := &c.Known[i]
-		if x.Kind != g.Kind || x.Life == Gone {
+		isAlike := x.Kind == g.Kind || c.mayBeTwin(x, g)
+		if !isAlike || x.Life == Gone {
 			continue
 		}
 		shared := 0

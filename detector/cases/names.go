@@ -128,11 +128,15 @@ func (ns names) again(g *Group, before map[flow.Host]flow.Host) bool {
 	}
 	twins := 0
 	for _, m := range g.Members {
-		now := ns.host(m.Host)
-		if other, ok := before[now]; !ok {
-			before[now] = m.Host
-		} else if other != m.Host {
+		if other, ok := before[ns.host(m.Host)]; ok && other != m.Host {
 			twins++
+		}
+	}
+	// A group by port has its own hosts under both names, so they are recorded only after the count.
+	for _, m := range g.Members {
+		now := ns.host(m.Host)
+		if _, ok := before[now]; !ok {
+			before[now] = m.Host
 		}
 	}
 	return 2*twins >= len(g.Members)
