@@ -157,6 +157,7 @@ func (n *network) seedsOf(c *candidate, peers map[int32]bool) (seeds int, what s
 // A client does not count that was convicted for connecting to one of their peers: a wrong entry in a
 // feed would else convict the users of a program twice over.
 func (n *network) seedsAmong(members []int32, peers map[flow.Pseudonym]bool) (seeds int, what string) {
+	all := n.reference(members)
 	for x := range sources {
 		found := 0
 		for _, c := range members {
@@ -164,7 +165,7 @@ func (n *network) seedsAmong(members []int32, peers map[flow.Pseudonym]bool) (se
 				found++
 			}
 		}
-		if found > seeds && enrichment(found, n.Seeds[x], float64(len(members))/float64(n.Customers)) >= bipartite.Bar {
+		if found > seeds && enrichment(found, all.Seeds[x], float64(len(members))/float64(all.Customers)) >= bipartite.Bar {
 			seeds, what = found, known[x]
 		}
 	}

@@ -17,6 +17,7 @@ type network struct {
 	peers   []group.Member
 	graphs  [layers]*bipartite.Graph
 	census
+	seeded           seeded
 	lacksReturnPaths bool // see [finding.Window.LacksReturnPaths]
 }
 

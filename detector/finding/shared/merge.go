@@ -24,7 +24,9 @@ type overlay struct {
 func (n *network) merge(w *finding.Window, found []group.Group) group.Result {
 	overlays, starts := n.overlays(found)
 	var groups []group.Group
-	for _, c := range n.candidates(starts) {
+	candidates := n.candidates(starts)
+	n.markSeeded(candidates)
+	for _, c := range candidates {
 		g := n.group(&c)
 		isNew, replaces := n.settle(&g, &c, overlays)
 		if replaces || isNew && stands(n, &c, g.Shared) {
