@@ -2,6 +2,7 @@ package group
 
 import (
 	"runtime"
+	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/huge"
@@ -18,11 +19,46 @@ func (s *scanner) scanOpen() []Group {
 	// The search until now left much behind, and this network may be as large as the whole one.
 	runtime.GC()
 	open, hosts := s.open()
-	dense := dense(open.network, &open.chance, s.workers, nil)
-	if len(dense) < leastHosts {
-		return nil
+	selfContained := s.selfContained(open.network, hosts)
+	var groups []Group
+	if dense := dense(open.network, &open.chance, s.workers, nil); len(dense) >= leastHosts {
+		groups = s.choose(of(hosts, dense), open.candidates(dense))
 	}
-	return s.choose(of(hosts, dense), open.candidates(dense))
+	return append(groups, s.choose(hosts, selfContained)...)
+}
+
+// selfContained returns the connected components of the layer Open that are self-contained and have a
+// gain, best first. Among the links of that layer alone, a botnet that has most of them explains itself.
+// The network and its hosts are those of [scanner.open].
+func (s *scanner) selfContained(open network, hosts []graph.Vertex) (found []candidate) {
+	root, size := components(open, make([]uint32, open.len()))
+	next := make([]graph.Vertex, open.len())
+	head := make([]graph.Vertex, open.len()) // by root, the first host of the component's chain
+	byRoot := map[graph.Vertex]*sums{}       // without the links in other layers
+	for x := range graph.Vertex(open.len()) {
+		r := root[x]
+		if size[r] < leastHosts {
+			continue
+		}
+		component := byRoot[r]
+		if component == nil {
+			component = new(sums)
+			byRoot[r] = component
+		}
+		component.add(&s.network, hosts[x])
+		component.open += uint64(open.Degree(x))
+		component.ends = component.open
+		next[x] = head[r]
+		head[r] = x
+	}
+	for r, component := range byRoot {
+		if gain := s.gain(component); gain > 0 && component.isSelfContained() {
+			n := int(size[r])
+			found = append(found, candidate{gain: gain, size: n, left: n, first: head[r], lowest: r, next: next})
+		}
+	}
+	slices.SortFunc(found, candidate.compare)
+	return found
 }
 
 // mixed reports whether some links between hosts that are in no group are in other layers than Open.
@@ -71,10 +107,6 @@ func (s *scanner) open() (open scanner, hosts []graph.Vertex) {
 			links += int(near)
 		}
 	}
-	// The links of the other layers count as the web does: only a self-contained set is compared with them.
-	others := s.volume.sum() - s.volume[graph.Open]
-	open.volume[graph.Web] = others
-	open.within[graph.Web] = others
 	in := newNumbers(s.len(), hosts)
 	rows := graph.Rows{Start: huge.Make[uint32](len(hosts) + 1)[:1], Peers: huge.Make[graph.Peer](links)[:0]}
 	for _, x := range hosts {
