@@ -187,3 +187,18 @@ func TestListedBotsOfAnotherBotnet(t *testing.T) {
 	e.list(1000, 150, wire.Infected)
 	e.want(t, 240, "shared-peers of 200: likely a botnet, alerts", likely)
 }
+
+// With the replies of every second outside host missing, the customers of a botnet are on the watch list.
+func TestHalfOfReturnPaths(t *testing.T) {
+	n := newSmallISP(1, false)
+	n.run(program{users: 60, pool: 600, peers: 60})
+	for i := range n.contacts {
+		if c := &n.contacts[i]; c.Remote.Shard%2 == 0 {
+			c.Bits &^= flow.BitIn | flow.BitAnswered
+			c.In = flow.Counters{}
+		}
+	}
+	if lists := n.want(t, 0, "shared-peers of 60: unclear"); len(lists.Watch) != 60 {
+		t.Errorf("got %d on the watch list, want 60", len(lists.Watch))
+	}
+}
