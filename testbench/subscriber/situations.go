@@ -122,6 +122,23 @@ var Situations = []Kind{
 	{Name: "sftp-client", play: sftpClient},
 	{Name: "key-scan", play: keyScan},
 	{Name: "mail-checks", play: mailChecks},
+
+	// Programs from public complaints about abuse notices, blocks and false alarms.
+	{Name: "teredo", play: teredo},
+	{Name: "cdn-speed-test", play: cdnSpeedTest},
+	{Name: "electrumx", play: electrumX},
+	{Name: "hole-punching", play: holePunching},
+	{Name: "solana-validator", play: solanaValidator},
+	{Name: "kcp-proxy", play: kcpProxy},
+	{Name: "tls-audit", play: tlsAudit},
+	{Name: "mailing-list", play: mailingList},
+	{Name: "newsletter", play: newsletter},
+	{Name: "sshfs-reconnect", play: sshfsReconnect},
+	{Name: "imap-polling", play: imapPolling},
+	{Name: "censorship-probe", play: censorshipProbe},
+	{Name: "listed-time-server", play: listedTimeServer},
+	{Name: "metrics-agent", Together: 12, play: metricsAgent},
+	{Name: "honeypot", play: honeypot},
 }
 
 // Bots are the daily kinds of single infected subscribers.
