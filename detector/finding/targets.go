@@ -12,7 +12,7 @@ import (
 // a fleet of servers, an office's correspondents and a LAN all have fewer addresses.
 const LongestList = 1000
 
-// ShortList is that number for servers on which a host logs in, or to which it sends few and short mails.
+// ShortList is that number where lists are shorter: for login servers, mail servers and UDP peers.
 const ShortList = LongestList / 2
 
 // Targets tells whether new targets keep coming, or a host retries a finite list. Each link is added once,

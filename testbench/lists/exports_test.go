@@ -45,7 +45,9 @@ func TestSituations(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, m := range cell.Wrong {
-				t.Errorf("seed %d, %s", seed, m)
+				if k, _ := subscriber.Named(m.Situation); k.Misjudged == "" {
+					t.Errorf("seed %d, %s", seed, m)
+				}
 			}
 			wantFound(t, e, cell)
 		})

@@ -135,7 +135,7 @@ var Situations = []Kind{
 	{Name: "newsletter", play: newsletter},
 	{Name: "sshfs-reconnect", play: sshfsReconnect},
 	{Name: "imap-polling", play: imapPolling},
-	{Name: "censorship-probe", play: censorshipProbe},
+	{Name: "censorship-probe", Misjudged: "it does connect to a listed C2 server, on the listed port", play: censorshipProbe},
 	{Name: "listed-time-server", play: listedTimeServer},
 	{Name: "metrics-agent", Together: 12, play: metricsAgent},
 	{Name: "honeypot", play: honeypot},

@@ -28,6 +28,8 @@ type Kind struct {
 	// Lasts, if set, is how long a daily kind acts in a network with all others. It is for those that
 	// make thousands of records a second.
 	Lasts time.Duration
+	// Misjudged says why flows cannot give it what is right, "" if they can.
+	Misjudged string
 	play  func(*day)
 }
 

@@ -97,7 +97,8 @@ func TestScanOrProgram(t *testing.T) {
 
 // Without the way back every UDP target and every ping looks unanswered.
 func TestScanNeedsReplies(t *testing.T) {
-	expect(t, "UDP", func(n *network) { n.seeReplies(); n.spread(100, udp, 6892) }, "scan: tried 100 addresses on UDP 6892 that did not answer")
+	expect(t, "UDP", func(n *network) { n.seeReplies(); n.spread(100, udp, 123) }, "scan: tried 100 addresses on UDP 123 that did not answer")
+	expect(t, "UDP, a high port", func(n *network) { n.seeReplies(); n.spread(500, udp, 6892) }, "scan: tried 500 addresses on UDP 6892 that did not answer")
 	expect(t, "UDP, one way", func(n *network) { n.spread(1, tcp, 443, connected(1, 900)); n.spread(5000, udp, 53) })
 	expect(t, "ping", func(n *network) { n.seeReplies(); n.spread(100, icmp, 0) }, "scan: pinged 100 addresses that did not answer")
 	expect(t, "a long sweep, of which only the answered addresses are all kept", func(n *network) {

@@ -133,8 +133,8 @@ func (b *burst) hasAttackSize() bool {
 	switch b.size() {
 	case finding.Tiny:
 		return true
-	case finding.Header, finding.Small: // a download's ACKs and telephone calls have a way back
-		return b.seesReplies
+	case finding.Header, finding.Small: // a download's ACKs and telephone calls get replies
+		return b.seesReplies && b.Replies == 0
 	case finding.Odd:
 		return showsSession || isNoStream
 	case finding.Full:

@@ -49,12 +49,14 @@ func isServerPool(f *finding.Facts) bool {
 }
 
 // TestsServers reports whether the clients of a group only try out its servers: they all go through nearly
-// the same list, or their connections carry no data.
+// the same list, each tries half of the servers, or their connections carry no data.
 func TestsServers(f *finding.Facts) bool {
 	const emptyConnection = 5 * 60 // bytes of the packets with which one side opens and closes it
 	sameList := f.Clients > 0
+	servers := f.Hosts - f.Callers
+	triesMost := f.ClientServer && f.Pairs == f.Links && 2*f.Links >= f.Callers*servers
 	carriesNoData := f.Service.Proto == finding.TCP && f.Rate == 0 && f.Flow > 0 && f.Flow <= emptyConnection
-	return sameList || carriesNoData
+	return sameList || triesMost || carriesNoData
 }
 
 // isFullMesh reports whether customers have nine of ten possible links with each other. They then know

@@ -76,6 +76,8 @@ func (s *service) least(k *walk) int {
 	const firstUserPort = 1024
 	isWeb := graph.LayerOf(s.Proto, s.Port) == graph.Web
 	switch {
+	case s.Proto == finding.UDP && s.Port >= firstUserPort: // NAT traversal tries many peers in vain
+		return finding.ShortList
 	case s.Proto != finding.TCP:
 		return many
 	case isWeb && k.persistent:
