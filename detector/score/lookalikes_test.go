@@ -274,7 +274,8 @@ func TestRealLAN(t *testing.T) {
 	}
 }
 
-// An ISP of UGR'16 has a worm, and a mail server that retries its queue. Both are model-labelled.
+// An ISP of UGR'16 has a worm, an office that sends mail, and a mail server that retries its queue. All are
+// model-labelled.
 func TestRealISP(t *testing.T) {
 	o := judgeFile(t, "ugr16-isp-open.csv.xz", "42.219.144.0/20")
 	if mailServer := netip.MustParseAddr("42.219.157.11"); o.alerted[mailServer] {
@@ -283,9 +284,7 @@ func TestRealISP(t *testing.T) {
 	if worm := netip.MustParseAddr("42.219.159.95"); !o.alerted[worm] {
 		t.Errorf("the worm on %s is in no case that alerts", worm)
 	}
-	for _, s := range o.alerts {
-		if s.Key == "" {
-			t.Errorf("got an alert that no finding explains: %s", s.Says)
-		}
+	if len(o.Infected) != 1 || len(o.alerts) != 1 {
+		t.Errorf("got %d infected customers and %d alerts, want only the worm", len(o.Infected), len(o.alerts))
 	}
 }

@@ -30,7 +30,7 @@ type Kind struct {
 	Lasts time.Duration
 	// Misjudged says why flows cannot give it what is right, "" if they can.
 	Misjudged string
-	play  func(*day)
+	play      func(*day)
 }
 
 // Span is the time in which every situation has room.
