@@ -157,3 +157,12 @@ func TestBotnetIsNoWorld(t *testing.T) {
 	n.mesh(leastWorld+200, 4)
 	n.checkFound(t)
 }
+
+// Some subscribers and their servers on high ports are no group, although nobody else uses such ports.
+func TestServersOnHighPorts(t *testing.T) {
+	n := newLab(1)
+	subscribers := n.newHosts(800)
+	n.use(graph.Web, subscribers, 5000, 30*subscribers.size)
+	n.use(graph.Open, span{0, 200}, 300, 1000)
+	n.checkFound(t)
+}

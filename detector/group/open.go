@@ -2,7 +2,6 @@ package group
 
 import (
 	"runtime"
-	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/huge"
@@ -19,46 +18,12 @@ func (s *scanner) scanOpen() []Group {
 	// The search until now left much behind, and this network may be as large as the whole one.
 	runtime.GC()
 	open, hosts := s.open()
-	selfContained := s.selfContained(open.network, hosts)
+	islands := s.islands(&open, hosts)
 	var groups []Group
 	if dense := dense(open.network, &open.chance, s.workers, nil); len(dense) >= leastHosts {
 		groups = s.choose(of(hosts, dense), open.candidates(dense))
 	}
-	return append(groups, s.choose(hosts, selfContained)...)
-}
-
-// selfContained returns the connected components of the layer Open that are self-contained and have a
-// gain, best first. Among the links of that layer alone, a botnet that has most of them explains itself.
-// The network and its hosts are those of [scanner.open].
-func (s *scanner) selfContained(open network, hosts []graph.Vertex) (found []candidate) {
-	root, size := components(open, make([]uint32, open.len()))
-	next := make([]graph.Vertex, open.len())
-	head := make([]graph.Vertex, open.len()) // by root, the first host of the component's chain
-	byRoot := map[graph.Vertex]*sums{}       // without the links in other layers
-	for x := range graph.Vertex(open.len()) {
-		r := root[x]
-		if size[r] < leastHosts {
-			continue
-		}
-		component := byRoot[r]
-		if component == nil {
-			component = new(sums)
-			byRoot[r] = component
-		}
-		component.add(&s.network, hosts[x])
-		component.open += uint64(open.Degree(x))
-		component.ends = component.open
-		next[x] = head[r]
-		head[r] = x
-	}
-	for r, component := range byRoot {
-		if gain := s.gain(component); gain > 0 && component.isSelfContained() {
-			n := int(size[r])
-			found = append(found, candidate{gain: gain, size: n, left: n, first: head[r], lowest: r, next: next})
-		}
-	}
-	slices.SortFunc(found, candidate.compare)
-	return found
+	return append(groups, s.choose(hosts, islands)...)
 }
 
 // mixed reports whether some links between hosts that are in no group are in other layers than Open.

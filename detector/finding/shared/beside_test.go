@@ -147,7 +147,7 @@ var additions = []addition{
 // same traffic under another key.
 func TestMoreTrafficNeverAcquits(t *testing.T) {
 	// The last seeds draw botnets that grow from a small part, and sampled ones beside many listed bots.
-	seeds := []uint64{0, 1, 3, 4, 5, 6, 11, 48, 49, 52}
+	seeds := []uint64{0, 1, 3, 4, 5, 6, 11, 49, 52, 108}
 	if testing.Short() {
 		seeds = []uint64{0, 49}
 	}
