@@ -37,7 +37,11 @@ func (i *island) hasPopularServers() bool {
 // isCandidate reports whether the island may be a botnet that the cores of the layer Open miss. The layer
 // has so many ends of links.
 func (i *island) isCandidate(layerEnds uint64) bool {
-	if !i.isSelfContained() {
+	// A few clients of one pool of servers are many hosts, but no group.
+	subscribers := i.size() - int(i.outside.hosts)
+	isAllOutside := subscribers == 0 // bots that do nothing else
+	hasFewSubscribers := !isAllOutside && subscribers < leastHosts
+	if hasFewSubscribers || !i.isSelfContained() {
 		return false
 	}
 	// Subscribers and outside hosts with most links of the layer are just the network's use of high ports.
