@@ -57,6 +57,10 @@ func (e *Epoch) TellSuspects(groups []cases.Group, c *cases.Cases) {
 	found := make([]*cases.Case, len(groups)+1) // by the number of the group
 	for i := range groups {
 		found[i+1] = c.Find(c.NumberOf(&groups[i]))
+		if found[i+1] == nil && groups[i].Key == "" {
+			// An earlier release may have ranked this epoch first, and found other hosts in the group.
+			found[i+1] = c.OfGroup(&groups[i])
+		}
 	}
 	for i := range e.Suspects {
 		s := &e.Suspects[i]
