@@ -22,7 +22,7 @@ type service struct {
 // candidates returns the services on which a host has enough unanswered targets for a scan.
 func candidates(w *finding.Window, x graph.Vertex) map[finding.Service]*service {
 	links, sent := w.Activity.Links(x), w.Activity.Sent(x)
-	if len(links) < few && len(sent) == 0 { // most hosts
+	if countUnanswered(links) < few && len(sent) == 0 { // most hosts
 		return nil
 	}
 	found := map[finding.Service]*service{}
@@ -57,7 +57,11 @@ func candidates(w *finding.Window, x graph.Vertex) map[finding.Service]*service 
 // although the peer seems to be the client. Coarse times do not show who sent first.
 func addUnclearPeers(w *finding.Window, x graph.Vertex, services map[finding.Service]*service) {
 	links := w.Activity.Links(x)
-	if w.End == nil || len(links) == 0 {
+	hasUDP := false
+	for s := range services {
+		hasUDP = hasUDP || s.Proto == finding.UDP
+	}
+	if !hasUDP || w.End == nil || len(links) == 0 {
 		return
 	}
 	called := make(map[graph.Vertex]bool, len(links))
@@ -76,6 +80,15 @@ func addUnclearPeers(w *finding.Window, x graph.Vertex, services map[finding.Ser
 			s.links = append(s.links, graph.Outbound{Peer: peer, Last: f.Slice(w.End, newest), Port: s.Port, Proto: s.Proto, Answered: true})
 		}
 	}
+}
+
+func countUnanswered(links []graph.Outbound) (n int) {
+	for i := range links {
+		if !links[i].Answered {
+			n++
+		}
+	}
+	return n
 }
 
 // unanswered counts a host's unanswered targets by service.
