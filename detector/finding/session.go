@@ -11,7 +11,7 @@ const SessionExcuses = 100
 
 // IsSession reports whether a link of a host is a real session: the peer answered, and a connection
 // carried more than a banner or a failed login does. One sampled packet stands for many bytes, so a
-// sampled link needs that much in its samples, or several flows.
+// sampled link needs that much in its samples, several flows, or a full packet.
 //
 // For a burst, [graph.Burst.InSession] answers the same question.
 func (w *Window) IsSession(x graph.Vertex, l *graph.Outbound) bool {
@@ -20,7 +20,9 @@ func (w *Window) IsSession(x graph.Vertex, l *graph.Outbound) bool {
 		return false
 	}
 	if l.Rate > 0 {
-		return l.Flows >= severalFlows || uint64(l.Bytes)/l.Rate.N() > flow.BriefBytes
+		sampled := uint64(l.Bytes) / l.Rate.N()
+		hasContent := SizeOf(sampled, 1) == Full && !flow.RemoteLogin(l.Port) // a key exchange fills packets too
+		return l.Flows >= severalFlows || sampled > flow.BriefBytes || hasContent && l.Bytes > flow.BriefBytes
 	}
 	return uint64(l.Bytes)/w.Connections(x, l) > flow.BriefBytes
 }

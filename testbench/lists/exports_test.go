@@ -74,12 +74,14 @@ func TestPoorerExportOfRealTraffic(t *testing.T) {
 		t.Skip("replays a million flows several times")
 	}
 	noFlags, firstFlags := degrade.Export{Flags: quality.NoFlags}, degrade.Export{Flags: quality.FirstFlags, Paths: degrade.Outbound}
+	mikroTik := firstFlags
+	mikroTik.NoICMPTypes = true
 	t.Run("hosts", func(t *testing.T) {
 		n, err := ReadHosts(peer.Data(t, "data/hosts"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, e := range []degrade.Export{noFlags, firstFlags, {Paths: degrade.RequestsLate, WholeSeconds: true}, {Sampling: 10, Rate: degrade.Unstated}} {
+		for _, e := range []degrade.Export{noFlags, mikroTik, {Paths: degrade.RequestsLate, WholeSeconds: true}, {Sampling: 10, Rate: degrade.Unstated}} {
 			wantNobodyAccused(t, n, e, 1)
 		}
 	})

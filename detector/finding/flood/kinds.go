@@ -40,13 +40,16 @@ func (b *burst) isSYN() bool {
 	if !b.Opened || b.Syns == 0 {
 		return false
 	}
+	isMostlySYNs := 4*uint64(b.Syns) >= b.samples()
 	if neverACKs := b.Flags&flow.TCPAck == 0; neverACKs {
-		return true
+		// With the flags of the first packet only, a download's ACKs look like SYNs. They come from few
+		// sockets, follow other connections, and are smaller than their SYN.
+		mayBeDownload := !b.manySockets() && !isMostlySYNs && (b.InSession || b.Bytes%b.Packets != 0)
+		return !mayBeDownload
 	}
 	// The ACK flag may be the victim's. A download has fewer ACKs than data, and hardly any SYN.
 	hasData := b.PairFlags&(flow.TCPPsh|flow.TCPFin) != 0
 	outnumbersReplies := b.Replies > 0 && 2*b.Replies < b.Packets && !hasData
-	isMostlySYNs := 4*uint64(b.Syns) >= b.samples()
 	return (outnumbersReplies || isMostlySYNs) && b.size() <= finding.Header
 }
 
@@ -64,12 +67,12 @@ func (b *burst) isBare() bool {
 func (b *burst) judgeSYN() verdict {
 	const mostRetries = 8 // SYNs of one connection
 	repeatsSocket := b.Syns > 0 && b.samples() > mostRetries*uint64(b.Syns)
-	isCrafted := b.size() == finding.Tiny || repeatsSocket
+	mayBeClient := b.InSession && !repeatsSocket
 	isFast := b.reaches(leastPackets, fast)
 	switch {
 	case !b.reaches(leastPackets, slow):
 		return harmless
-	case isCrafted, isFast && !b.InSession:
+	case b.size() == finding.Tiny, isFast && !mayBeClient:
 		return attack
 	}
 	return doubtful
