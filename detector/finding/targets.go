@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
@@ -38,7 +39,9 @@ func (t *Targets) Add(l *graph.Outbound) {
 // Estimate returns the number of different targets, with those that sampling hides. If most targets were
 // sampled once, far more were not sampled at all. If they come again, the list is known (Chao 1987).
 func (t *Targets) Estimate() int {
-	hidden := t.once * (t.once - 1) / (2 * (t.twice + 1))
+	// A list may show few repeats by chance, so they count at about their upper confidence bound.
+	mostTwice := t.twice + 2*int(math.Sqrt(float64(t.twice))) + 2
+	hidden := t.once * (t.once - 1) / (2 * mostTwice)
 	return min(t.Seen+hidden, t.Seen*int(t.rate))
 }
 

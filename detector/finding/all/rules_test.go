@@ -121,9 +121,13 @@ func TestSpam(t *testing.T) {
 	expect(t, "far more spam than mail", func(n *network) { inbox(n); n.spread(4000, tcp, 25, connected(1, 3000)) }, "spam: tried to send mail to 4,000 servers")
 	expect(t, "an office", func(n *network) { n.spread(130, tcp, 25, connected(3, 20_000)) }, "hint spam: tried to send mail to 130 servers"+doubt)
 	expect(t, "a newsletter", func(n *network) { n.spread(3000, tcp, 25, connected(3, 60_000)) }, "hint spam: tried to send mail to 3,000 servers"+doubt)
+	expect(t, "many mails in a connection, and old addresses", func(n *network) {
+		n.spread(1400, tcp, 25, connected(1, 200_000))
+		n.spread(1, tcp, 25, func(c *flow.Contact) { c.Skipped.Silent = 599 })
+	}, "spam: tried to send mail to 2,000 servers")
 	expect(t, "a check of addresses", func(n *network) { n.spread(200, tcp, 25, connected(3, 900)) }, "hint spam: tried to send mail to 200 servers"+doubt)
-	expect(t, "sampled", func(n *network) { n.rate = 1000; n.spread(40, tcp, 25, connected(1, 200_000)) },
-		"spam: tried to send mail to 40 servers, counting only sampled packets")
+	expect(t, "sampled", func(n *network) { n.rate = 1000; n.spread(60, tcp, 25, connected(1, 200_000)) },
+		"spam: tried to send mail to 60 servers, counting only sampled packets")
 	expect(t, "sampled deliveries", func(n *network) {
 		n.rate = 1000
 		n.spread(2, tcp, 25)

@@ -114,12 +114,12 @@ func (s *Search) companyOf(g *group.Group) company {
 		switch centre := m.Host == g.Clock.Centre.Host; {
 		case !ok || !s.Owns(x):
 		case g.Kind == Star && !centre:
-			c.ask(s.AbuseOf(x, s.subjects))
+			c.ask(s.AbuseOf(g, x, s.subjects))
 			if _, swept := slices.BinarySearchFunc(s.swept(x), g.Clock.Centre.Host, flow.Host.Compare); swept {
 				c.Swept++
 			}
 		case g.Kind == Fan && centre:
-			c.ask(s.AbuseOf(x, s.subjects))
+			c.ask(s.AbuseOf(g, x, s.subjects))
 			c.Swept = min(len(s.swept(x)), 1)
 			_, c.List = s.lists.Load(m.Host)
 		case g.Kind == Fan && s.View.Degree(x) >= popular:

@@ -12,6 +12,7 @@ import (
 type mail struct {
 	servers            finding.Targets
 	dead, turnedAway   int // servers; the latter answered, but took no real mail
+	skipped            int // of those, the servers that the collector only counted
 	connections, bytes uint64
 	rate               flow.Rate
 	syns               int // servers to which a SYN was seen
@@ -34,14 +35,23 @@ func (m *mail) add(w *finding.Window, x graph.Vertex, l *graph.Outbound) {
 	}
 }
 
+// addSkipped adds the servers that a link stands for. Their connections failed or were brief.
+func (m *mail) addSkipped(s flow.Skipped) {
+	silent, answered := s.Unseen()
+	m.dead += int(silent)
+	m.turnedAway += int(answered)
+	m.skipped += int(silent + answered)
+}
+
 // judge returns the weight of the finding for a host that has received mail in so many flows, 0 for none.
 func (m *mail) judge(receivedFlows int) int {
 	received := receivedFlows
 	if m.rate == 0 {
 		received = (receivedFlows + 1) / 2 // a flow for each direction
 	}
+	tried := m.servers.Seen + m.skipped
 	// A mail server also receives mail.
-	servers := m.servers.Seen - received*finding.SessionExcuses
+	servers := tried - received*finding.SessionExcuses
 	if m.rate > 0 && servers > 0 {
 		return m.judgeSampled()
 	}
@@ -54,11 +64,16 @@ func (m *mail) judge(receivedFlows int) int {
 	sendsNoMail := m.bytes < shortestMail*m.connections
 	keepsToList := m.connections >= 2*uint64(m.servers.Seen) && m.dead < m.turnedAway
 	verifiesAddresses := sendsNoMail && keepsToList
-	mostlyFails := 2*(m.dead+m.turnedAway) > m.servers.Seen
+	mostlyFails := 2*(m.dead+m.turnedAway) > tried
+	exceedsList := servers > finding.LongestList
+	// Harvested addresses are old, while a newsletter drops those that bounce.
+	manyAreDead := 5*m.dead > tried
 	switch {
+	case exceedsList && manyAreDead:
+		return weight
 	case isRealMail:
 		return hintWeight
-	case servers > finding.LongestList, mostlyFails && !verifiesAddresses:
+	case exceedsList, mostlyFails && !verifiesAddresses:
 		return weight
 	}
 	return hintWeight
@@ -72,7 +87,7 @@ func (m *mail) judgeSampled() int {
 	}
 	root := max(math.Sqrt(float64(m.syns))-1, 0) // two standard deviations below the count
 	connections := root * root * float64(m.rate.N())
-	mayBeRealMail := float64(m.bytes) >= realMail*connections
+	mayBeRealMail := 2*float64(m.bytes) >= realMail*connections // retransmitted SYNs count too
 	if mayBeRealMail {
 		return hintWeight
 	}

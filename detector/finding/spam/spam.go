@@ -68,10 +68,12 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 // weigh returns the highest weight that some links reach after any slice, and the first such slice.
 func weigh(w *finding.Window, x graph.Vertex, links []graph.Outbound) (highest int, in flow.Slice) {
 	var sent mail
+	skipped := skippedByPeer(w, x)
 	inbox, receivedFlows := w.Activity.Inbox(x), 0
 	for slice := range finding.InOrder(links) {
 		for i := range slice {
 			sent.add(w, x, &slice[i])
+			sent.addSkipped(skipped[slice[i].Peer])
 		}
 		// Sampled flows do not show when the first mail arrived, so there all mail counts.
 		for len(inbox) > 0 && (inbox[0].First <= slice[0].First() || sent.rate > 0) {
@@ -83,6 +85,17 @@ func weigh(w *finding.Window, x graph.Vertex, links []graph.Outbound) (highest i
 		}
 	}
 	return highest, in
+}
+
+// skippedByPeer returns the mail servers that the collector only counted, by the peer that stands for them.
+func skippedByPeer(w *finding.Window, x graph.Vertex) map[graph.Vertex]flow.Skipped {
+	skipped := map[graph.Vertex]flow.Skipped{}
+	for _, s := range w.Activity.Sent(x) {
+		if s.Proto == finding.TCP && graph.IsSMTP(s.Port) {
+			skipped[s.Peer] = s.Skipped
+		}
+	}
+	return skipped
 }
 
 // evidenceFlow returns a flow of the mail that gives a finding its weight.
