@@ -87,7 +87,8 @@ func (m *mail) judgeSampled() int {
 	}
 	root := max(math.Sqrt(float64(m.syns))-1, 0) // two standard deviations below the count
 	connections := root * root * float64(m.rate.N())
-	mayBeRealMail := 2*float64(m.bytes) >= realMail*connections // retransmitted SYNs count too
+	const margin = 0.6 // retransmitted SYNs count as connections too
+	mayBeRealMail := float64(m.bytes) >= margin*realMail*connections
 	if mayBeRealMail {
 		return hintWeight
 	}
