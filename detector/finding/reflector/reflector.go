@@ -12,7 +12,7 @@ import (
 )
 
 // Rule finds abused DNS, NTP, SSDP, CLDAP and memcached servers.
-var Rule = finding.Rule{Name: "reflector", Check: check}
+var Rule = finding.Rule{Name: "reflector", Title: "Reflector", Check: check}
 
 // leastReplies to one address are more than a client asks for in one go.
 const leastReplies = 1000
