@@ -7,7 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // record is an event as a line of the events file: in fields of the Elastic Common
@@ -71,7 +71,7 @@ func newRecord(e event) record {
 		Event: ecsEvent{Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
 			Module: "flowhound", Dataset: "flowhound.cases", Action: e.What, Reason: e.Reason},
 	}
-	if e.State == cases.Open && (e.Summary.Alarm() != signs.Harmless || e.alarmed) && slices.Contains(alerts, e.What) {
+	if e.State == cases.Open && (e.Summary.Alarm() != finding.Harmless || e.alarmed) && slices.Contains(alerts, e.What) {
 		r.Event.Kind = "alert"
 	}
 	for _, feed := range e.Feeds {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/ingest"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -32,7 +32,7 @@ func epochOf(now flow.Slice, hosts int, groups ...[2]int) *epoch.Epoch {
 			g.Members = append(g.Members, group.Member{Host: v.Host(graph.Vertex(x))})
 		}
 		e.Groups = append(e.Groups, g)
-		e.Facts = append(e.Facts, signs.Facts{Group: signs.Group{Kind: g.Kind, Gain: g.Gain}})
+		e.Facts = append(e.Facts, finding.Facts{Group: finding.Group{Kind: g.Kind, Gain: g.Gain}})
 	}
 	return e
 }

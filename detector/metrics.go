@@ -10,8 +10,8 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/exchange"
 )
 
@@ -209,7 +209,7 @@ func collectCases(out emitter, c *cases.Cases) {
 	out.gauge(descOpenCases, float64(c.CountOpen()))
 	type judged struct {
 		*cases.Case
-		signs.Judgement
+		finding.Judgement
 	}
 	var open []judged
 	for i := range slices.Backward(c.All()) {
@@ -220,7 +220,7 @@ func collectCases(out emitter, c *cases.Cases) {
 	slices.SortStableFunc(open, func(a, b judged) int { return a.Compare(&b.Judgement) })
 	largest := 0
 	for _, x := range open {
-		if x.Level != signs.Harmless {
+		if x.Level != finding.Harmless {
 			largest = max(largest, x.Hosts)
 		}
 	}
@@ -236,7 +236,7 @@ func collectCases(out emitter, c *cases.Cases) {
 			continue // an earlier release saw it last, and knew no signs: it would be news
 		}
 		out.gauge(descCaseInfo, 1, number, x.Kind, string(x.Level), x.Always)
-		if x.Level == signs.Harmless {
+		if x.Level == finding.Harmless {
 			continue
 		}
 		for _, s := range x.Signs {
@@ -263,13 +263,13 @@ func collectConfirmed(out emitter, c *cases.Cases) {
 }
 
 // severities are those of alerts, by the level of a case.
-var severities = map[signs.Level]string{signs.Likely: "critical", signs.Maybe: "warning", signs.Unclear: "warning"}
+var severities = map[finding.Level]string{finding.Likely: "critical", finding.Maybe: "warning", finding.Unclear: "warning"}
 
 // collectAlarms shows to which cases a person is called: all likely botnets, and of the
 // others the surest, then the oldest, so that a flood of new ones ends no alert. A case that
 // was judged says 0, for the alert rules believe what was said last while nothing is said.
 func collectAlarms(out emitter, c *cases.Cases) {
-	calls := map[signs.Level][]*cases.Case{}
+	calls := map[finding.Level][]*cases.Case{}
 	for i := range c.All() {
 		x := &c.All()[i]
 		if level, ok := c.Calls(x); ok {
@@ -277,10 +277,10 @@ func collectAlarms(out emitter, c *cases.Cases) {
 		}
 	}
 	shown := 0
-	for _, level := range signs.Levels {
+	for _, level := range finding.Levels {
 		for _, x := range calls[level] {
 			hosts := map[string]float64{}
-			if level != signs.Likely {
+			if level != finding.Likely {
 				shown++
 			}
 			if shown <= maxCaseSeries {

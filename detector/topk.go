@@ -7,7 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // topK chooses which suspects become metric labels. A suspect that is shown
@@ -52,8 +52,8 @@ func called(e *epoch.Epoch, c *cases.Cases) (suspects []epoch.Suspect) {
 	levels := map[uint32]int{}
 	for i := range c.All() {
 		x := &c.All()[i]
-		if level, _ := c.Calls(x); level != signs.Harmless && x.Key == "" {
-			levels[x.Number] = slices.Index(signs.Levels, level)
+		if level, _ := c.Calls(x); level != finding.Harmless && x.Key == "" {
+			levels[x.Number] = slices.Index(finding.Levels, level)
 		}
 	}
 	for _, s := range e.Suspects {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -73,7 +73,7 @@ func TestCalled(t *testing.T) {
 	c := cases.New(24)
 	var groups []cases.Group
 	e := &epoch.Epoch{}
-	for i, f := range []signs.Facts{{Pairs: 10, Flow: 1e6}, {Pairs: 10, Flow: 1e6, Bulk: 1}, {Pairs: 10, Flow: 100, Main: 9, Service: signs.Service{Proto: 6, Port: 7999}}, {Pairs: 10, Flow: 1e6}} {
+	for i, f := range []finding.Facts{{Pairs: 10, Flow: 1e6}, {Pairs: 10, Flow: 1e6, Bulk: 1}, {Pairs: 10, Flow: 100, Main: 9, Service: finding.Service{Proto: 6, Port: 7999}}, {Pairs: 10, Flow: 1e6}} {
 		g := cases.Group{Facts: f}
 		g.Kind, g.Gain, g.Hosts = "overlay", 100, 3
 		for j := range 3 {

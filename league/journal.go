@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
@@ -113,19 +113,19 @@ func (r *Report) String() string {
 
 // outcome says what was told and asked, for a data protection officer.
 func (r *Report) outcome() string {
-	text := signs.English.Sprintf("%d outside hosts got tokens, and partners saw only blinded values; %s received these tokens and %d links of %d customers, who are numbered for this round only",
+	text := finding.English.Sprintf("%d outside hosts got tokens, and partners saw only blinded values; %s received these tokens and %d links of %d customers, who are numbered for this round only",
 		r.Told.Names, r.Searcher, r.Told.Links, r.Told.Customers)
 	for _, partner := range slices.Sorted(maps.Keys(r.Asked)) {
-		text += signs.English.Sprintf("; computed %d tokens for %s", r.Asked[partner], partner)
+		text += finding.English.Sprintf("; computed %d tokens for %s", r.Asked[partner], partner)
 	}
 	text += r.refusals()
 	if r.Failed != "" {
 		return "failed: " + r.Failed + "; shared before the failure, at most: " + text
 	}
 	if r.LeftOut > 0 {
-		text += signs.English.Sprintf("; groups left out by the size limit: %d", r.LeftOut)
+		text += finding.English.Sprintf("; groups left out by the size limit: %d", r.LeftOut)
 	}
-	return text + signs.English.Sprintf("; own customers found in groups: %d, groups: %d", r.Customers, r.Groups)
+	return text + finding.English.Sprintf("; own customers found in groups: %d, groups: %d", r.Customers, r.Groups)
 }
 
 // refusals returns the clause that counts refused messages, "" if there were none.

@@ -15,7 +15,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/config"
@@ -124,7 +124,7 @@ func (a *Appliance) AwaitEpoch(ctx context.Context) error {
 // Found is a case of the newest epoch, and how sure it is.
 type Found struct {
 	*cases.Case
-	signs.Judgement
+	finding.Judgement
 }
 
 // Found returns the cases of the newest epoch, the surest botnet first, then the highest gain.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/botnet"
@@ -44,7 +44,7 @@ type Case struct {
 	Gain   float64 `json:"gain"`
 	// Singles says that its hosts were found one by one, by a rule.
 	Singles bool `json:"singles"`
-	signs.Summary
+	finding.Summary
 }
 
 // View is the part of an ISP's traffic that is sent.

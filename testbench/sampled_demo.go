@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/sampled"
 )
@@ -111,6 +111,6 @@ func (r *SampledDemoResult) judge(n *sampled.Network, a *Appliance) {
 	r.Result = n.JudgeAs(e, a.Detector().Scores(), func(h flow.Host) *sampled.Customer { return truth[h] })
 	r.Found = r.Benign.Infected == 0
 	for _, b := range r.Botnets[:sampled.Busy] {
-		r.Found = r.Found && b.Level != signs.Harmless && 100*b.Found >= 85*b.Customers && 100*b.Found >= 95*(b.Found+b.Others)
+		r.Found = r.Found && b.Level != finding.Harmless && 100*b.Found >= 85*b.Customers && 100*b.Found >= 95*(b.Found+b.Others)
 	}
 }

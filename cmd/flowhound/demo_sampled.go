@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/testbench"
 )
 
@@ -46,7 +46,7 @@ func listSampledDemo(r *testbench.SampledDemoResult) cli.Listing {
 	}
 	var b strings.Builder
 	b.WriteString("\nFOUND counts the bots in the botnet's cases, and OTHERS the other hosts in those cases.\nINFECTED and WATCH count the bots on each list. Bots listed with --known are not counted.\n")
-	b.WriteString(signs.English.Sprintf("Of %d benign customers, %d are on the infected list, and %d on the watch list.\n", r.Benign.Customers, r.Benign.Infected, r.Benign.Watch))
+	b.WriteString(finding.English.Sprintf("Of %d benign customers, %d are on the infected list, and %d on the watch list.\n", r.Benign.Customers, r.Benign.Infected, r.Benign.Watch))
 	seen := "both directions"
 	if r.Outbound {
 		seen = "outbound only"

@@ -16,7 +16,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 )
@@ -123,7 +123,7 @@ func (j *journey) alarmed() bool {
 		return false
 	}
 	level, _ := known.Calls(&known.All()[0])
-	return level == signs.Likely
+	return level == finding.Likely
 }
 
 // pass lets so many hours pass, a slice each. A clock that went by two at once would have

@@ -9,7 +9,8 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -59,7 +60,7 @@ func TestEvidenceOfPeers(t *testing.T) {
 			t.Fatal(err)
 		}
 		groups, _ := e.CaseGroups()
-		if len(groups) != 1 || groups[0].Kind != kind || confirmed != (signs.Judge(e.Facts[0]).Level == signs.Harmless) {
+		if len(groups) != 1 || groups[0].Kind != kind || confirmed != (all.Judge(e.Facts[0]).Level == finding.Harmless) {
 			t.Fatalf("port %d, 1:%d: got %+v, want one group of kind %s", port, sampling, e.Facts, kind)
 		}
 		got, want := map[flow.Host]flow.OwnFlow{}, map[flow.Host]flow.OwnFlow{}

@@ -13,7 +13,6 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -32,9 +31,9 @@ type Cases struct {
 
 // Folded are the open cases that are probably harmless, and raise no alarm. Nobody has to look at each.
 type Folded struct {
-	Cases []uint32      `json:"cases"`      // their numbers, ascending
-	Hosts int           `json:"hosts"`      // of those that are there now
-	Looks []signs.Looks `json:"looks_like"` // what they look like, most of them first
+	Cases []uint32        `json:"cases"`      // their numbers, ascending
+	Hosts int             `json:"hosts"`      // of those that are there now
+	Looks []finding.Looks `json:"looks_like"` // what they look like, most of them first
 }
 
 // ListedCase is a case with what a list can show of its ports and sizes.
@@ -57,7 +56,7 @@ type ListedCase struct {
 
 // Folded reports whether the case is among the [Folded] ones.
 func (c *ListedCase) Folded() bool {
-	return c.State == cases.Open && c.Level == signs.Harmless && !c.Alarm
+	return c.State == cases.Open && c.Level == finding.Harmless && !c.Alarm
 }
 
 // Active reports whether a case is in the newest epoch, and its hosts had contact in the last
@@ -73,7 +72,7 @@ const listedPorts = 3
 // Case is a group of hosts that lasts from epoch to epoch.
 type Case struct {
 	Number uint32 `json:"number"`
-	signs.Summary
+	finding.Summary
 	Feeds []string   `json:"feeds,omitempty"` // the lists that have its known bots
 	Life  cases.Life `json:"life"`            // new, growing, steady, shrinking or gone
 	State string     `json:"state"`           // open, gone, or the verdict
@@ -161,7 +160,7 @@ func (c *Case) Size() string {
 	if breakdown != "" {
 		breakdown = " (" + breakdown + ")"
 	}
-	return signs.English.Sprintf("%s%s, %d of them in a threat feed%s", signs.Plural(c.Hosts, "host"), breakdown, c.Seeds, epoch.ListedBy(c.Feeds))
+	return finding.English.Sprintf("%s%s, %d of them in a threat feed%s", finding.Plural(c.Hosts, "host"), breakdown, c.Seeds, epoch.ListedBy(c.Feeds))
 }
 
 func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {
@@ -198,14 +197,14 @@ func bySigns(all []cases.Case, now flow.Slice) (order []*cases.Case, folded Fold
 	type judged struct {
 		*cases.Case
 		open   bool
-		points signs.Judgement
+		points finding.Judgement
 	}
-	folded.Cases, folded.Looks = []uint32{}, []signs.Looks{}
-	list, looks := make([]judged, len(all)), map[signs.Looks]int{}
+	folded.Cases, folded.Looks = []uint32{}, []finding.Looks{}
+	list, looks := make([]judged, len(all)), map[finding.Looks]int{}
 	for i := range all {
 		x := &all[i]
 		list[i] = judged{x, x.Open(), x.Judge()}
-		if j := list[i]; j.open && j.points.Level == signs.Harmless && !x.Alarm.Raised() {
+		if j := list[i]; j.open && j.points.Level == finding.Harmless && !x.Alarm.Raised() {
 			folded.Cases = append(folded.Cases, x.Number)
 			if x.Seen == now {
 				folded.Hosts += x.Hosts
@@ -214,7 +213,7 @@ func bySigns(all []cases.Case, now flow.Slice) (order []*cases.Case, folded Fold
 		}
 	}
 	folded.Looks = slices.AppendSeq(folded.Looks, maps.Keys(looks))
-	slices.SortFunc(folded.Looks, func(a, b signs.Looks) int {
+	slices.SortFunc(folded.Looks, func(a, b finding.Looks) int {
 		return cmp.Or(cmp.Compare(looks[b], looks[a]), cmp.Compare(a, b))
 	})
 	slices.SortStableFunc(list, func(a, b judged) int {

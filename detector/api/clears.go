@@ -5,8 +5,8 @@ import (
 	"sort"
 
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // clears says what would end a case whose hosts stay as they are: fewer links than
@@ -27,5 +27,5 @@ func clears(x *cases.Case) string {
 		return "The case clears when its listed hosts are removed from their lists."
 	}
 	least := sort.Search(x.Links, func(links int) bool { return surplus(links) > choices })
-	return signs.English.Sprintf("The case has %d links. It clears after an hour with fewer than %d.", x.Links, least)
+	return finding.English.Sprintf("The case has %d links. It clears after an hour with fewer than %d.", x.Links, least)
 }

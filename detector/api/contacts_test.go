@@ -9,7 +9,6 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -59,7 +58,7 @@ func TestContacts(t *testing.T) {
 	x.Kind, x.Period, x.Centre = "star", 300, host(2).Pseudonym
 	star := details(e, new(score.Lists), x, 10)
 	new(API).tellContacts(t.Context(), e, known, x, star.Members)
-	if got, want := star.Members[2].Contact, (Contact{OwnPort: 600, Partners: 1}); star.Members[0].Role != signs.Server || got != want {
+	if got, want := star.Members[2].Contact, (Contact{OwnPort: 600, Partners: 1}); star.Members[0].Role != "server" || got != want {
 		t.Errorf("star: got %+v, want %+v", got, want)
 	}
 

@@ -1,7 +1,7 @@
 package cases
 
 import (
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -9,15 +9,15 @@ import (
 // change from one ranking to the next and back: what two rankings in a row say counts, and
 // something less sure only after a day.
 type Alarm struct {
-	Level signs.Level
+	Level finding.Level
 	Last  flow.Slice // when the case had that level last
 }
 
 // Raised reports whether there is something to call a person to.
-func (a Alarm) Raised() bool { return a.Level != "" && a.Level != signs.Harmless }
+func (a Alarm) Raised() bool { return a.Level != "" && a.Level != finding.Harmless }
 
 // take takes what the newest ranking says, and the one before it.
-func (a *Alarm) take(s, day flow.Slice, now, before signs.Level) {
+func (a *Alarm) take(s, day flow.Slice, now, before finding.Level) {
 	if now.Surer(before) {
 		now = before
 	}
@@ -30,13 +30,13 @@ func (a *Alarm) take(s, day flow.Slice, now, before signs.Level) {
 // nothing to look at, or somebody did. ok is false if nothing is to be said: of a case that
 // never called anybody, that is gone for a day, or that is gone and was not judged. The last
 // one may come back, so that what was said of it holds.
-func (c *Cases) Calls(x *Case) (level signs.Level, ok bool) {
+func (c *Cases) Calls(x *Case) (level finding.Level, ok bool) {
 	unjudged := x.Into == 0 && x.Verdict.Is == Open
 	switch {
-	case x.Surest == signs.Harmless || x.Alarm.Level == "" || x.Life == Gone && unjudged || c.over(x):
-		return signs.Harmless, false
+	case x.Surest == finding.Harmless || x.Alarm.Level == "" || x.Life == Gone && unjudged || c.over(x):
+		return finding.Harmless, false
 	case !x.Open():
-		return signs.Harmless, true
+		return finding.Harmless, true
 	}
 	return x.Alarm.Level, true
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -13,7 +13,7 @@ import (
 // it was less sure for a day.
 func TestCalls(t *testing.T) {
 	c := New(day)
-	f := func(words string, want signs.Level, said bool) {
+	f := func(words string, want finding.Level, said bool) {
 		t.Helper()
 		epoch(c, words)
 		saved := c.Save()
@@ -30,29 +30,29 @@ func TestCalls(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f("abcd", signs.Harmless, true)
-	f("abcd", signs.Unclear, true)
-	f("Abcd", signs.Unclear, true) // a known bot in one ranking
-	f("abcd", signs.Unclear, true)
-	f("Abcd", signs.Unclear, true)
-	f("Abcd", signs.Likely, true)
+	f("abcd", finding.Harmless, true)
+	f("abcd", finding.Unclear, true)
+	f("Abcd", finding.Unclear, true) // a known bot in one ranking
+	f("abcd", finding.Unclear, true)
+	f("Abcd", finding.Unclear, true)
+	f("Abcd", finding.Likely, true)
 	for range day - 1 {
-		f("abcd", signs.Likely, true) // its known bot is none any more
+		f("abcd", finding.Likely, true) // its known bot is none any more
 	}
-	f("abcd", signs.Unclear, true)
+	f("abcd", finding.Unclear, true)
 
 	judge(Harmless, "mistake")
-	f("abcd", signs.Harmless, true)
+	f("abcd", finding.Harmless, true)
 	judge(Open, "")
-	f("abcd", signs.Unclear, true)
-	f("", signs.Harmless, false) // gone, and may come back
-	f("abcd", signs.Unclear, true)
-	f("", signs.Harmless, false)
-	f("abcdefg", signs.Unclear, true)
+	f("abcd", finding.Unclear, true)
+	f("", finding.Harmless, false) // gone, and may come back
+	f("abcd", finding.Unclear, true)
+	f("", finding.Harmless, false)
+	f("abcdefg", finding.Unclear, true)
 	judge(Botnet, "")
-	f("", signs.Harmless, true) // gone, but somebody judged it
+	f("", finding.Harmless, true) // gone, but somebody judged it
 	c.At += day
-	f("", signs.Harmless, false)
+	f("", finding.Harmless, false)
 }
 
 // Who was there when a person confirmed a botnet is not new, and who came back neither.
@@ -80,7 +80,7 @@ func TestJoinedConfirmed(t *testing.T) {
 // A botnet that merges into another case calls a person to that one, unless it is a confirmed
 // botnet itself.
 func TestMergeKeepsAlarm(t *testing.T) {
-	f := func(small, smallIs, swarmIs string, want signs.Level) {
+	f := func(small, smallIs, swarmIs string, want finding.Level) {
 		t.Helper()
 		c := New(day)
 		step := func(swarm string, others ...Group) {
@@ -106,19 +106,19 @@ func TestMergeKeepsAlarm(t *testing.T) {
 		}
 		for range 3 {
 			step("abcdefghxyz")
-			if got, ok := c.Calls(c.Find(1)); got != want || !ok && want != signs.Harmless || c.Find(2).Into != 1 {
+			if got, ok := c.Calls(c.Find(1)); got != want || !ok && want != finding.Harmless || c.Find(2).Into != 1 {
 				t.Errorf("%s, %s, into a swarm that is %s: got %s %v after %s, want %s", small, smallIs, swarmIs, got, ok, history(c.Find(1)), want)
 			}
 		}
 	}
-	f("known bot", Open, Harmless, signs.Likely)
-	f("known bot", Open, Open, signs.Likely)
-	f("no signs", Open, Harmless, signs.Unclear)
-	f("no signs", Botnet, Open, signs.Likely)
-	f("no signs", Botnet, Harmless, signs.Likely)
-	f("known bot", Open, Botnet, signs.Harmless)
-	f("no signs", Harmless, Harmless, signs.Harmless)
-	f("file sharing", Open, Harmless, signs.Harmless)
+	f("known bot", Open, Harmless, finding.Likely)
+	f("known bot", Open, Open, finding.Likely)
+	f("no signs", Open, Harmless, finding.Unclear)
+	f("no signs", Botnet, Open, finding.Likely)
+	f("no signs", Botnet, Harmless, finding.Likely)
+	f("known bot", Open, Botnet, finding.Harmless)
+	f("no signs", Harmless, Harmless, finding.Harmless)
+	f("file sharing", Open, Harmless, finding.Harmless)
 }
 
 // The alert of a case lasts for a day after it went away. As long as that a verdict ends it.
@@ -132,7 +132,7 @@ func TestJudgeGone(t *testing.T) {
 			epoch(c, "")
 		}
 		err := c.Judge(1, wire.Verdict{Case: 1, Is: Harmless, Reason: "mistake"})
-		if level, said := c.Calls(c.Find(1)); fmt.Sprint(err) != want || level != signs.Harmless || said != (err == nil) {
+		if level, said := c.Calls(c.Find(1)); fmt.Sprint(err) != want || level != finding.Harmless || said != (err == nil) {
 			t.Errorf("gone for %d hours: got %v, then %s %v, want %s", gone, err, level, said, want)
 		}
 	}
@@ -146,7 +146,7 @@ func TestHintRaisesNoAlarm(t *testing.T) {
 	c, g := New(day), group("abcdefgh")
 	g.Kind, g.Gain, g.Period, g.Pairs, g.Dead = "star", 100, 300, nil, 7
 	g.Facts.Pairs, g.Callers = 7, 7
-	f := func(level, alarm signs.Level) {
+	f := func(level, alarm finding.Level) {
 		t.Helper()
 		for range 2 {
 			c.Step(c.At+1, []Group{g}, nil)
@@ -156,7 +156,7 @@ func TestHintRaisesNoAlarm(t *testing.T) {
 			t.Errorf("got %s, %s with an alarm of %s, want open, %s and %s", x.State(), x.Judge().Level, got, level, alarm)
 		}
 	}
-	f(signs.Unclear, signs.Harmless)
+	f(finding.Unclear, finding.Harmless)
 	g.Scanners = 7
-	f(signs.Likely, signs.Likely)
+	f(finding.Likely, finding.Likely)
 }

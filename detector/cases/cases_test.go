@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -168,7 +168,7 @@ func TestCheckpointBefore(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := c.Find(1)
-	if x.Judge().Level != signs.Likely || len(x.Judge().Signs) != 1 || x.Role(x.Members[0]) != "" || x.Surest != "" {
+	if x.Judge().Level != finding.Likely || len(x.Judge().Signs) != 1 || x.Role(x.Members[0]) != "" || x.Surest != "" {
 		t.Errorf("only a known bot is known of it, but it is %+v", x.Judge())
 	}
 	epoch(c, "ab")

@@ -7,14 +7,13 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Group is what one epoch found of hosts that belong together.
 type Group struct {
 	// Facts describe it. In groups of the release before there are few until they are seen again.
-	signs.Facts
+	finding.Facts
 	// Members has its hosts in canonical order, or the first ones of very many.
 	Members Members
 	// Pairs are those that are linked, as places in Members, by the later place, then the earlier

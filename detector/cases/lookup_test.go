@@ -3,7 +3,7 @@ package cases
 import (
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -13,7 +13,7 @@ import (
 func TestOfPrefersOwnFindings(t *testing.T) {
 	member := func(i byte) Member { return Member{Host: flow.Host{Pseudonym: flow.Pseudonym{i}}} }
 	of := func(kind, key string, gain float64, centre byte, hosts ...byte) Group {
-		g := Group{Facts: signs.Facts{Group: signs.Group{Kind: kind, Key: key, Gain: gain}}, Centre: member(centre).Host.Pseudonym}
+		g := Group{Facts: finding.Facts{Group: finding.Group{Kind: kind, Key: key, Gain: gain}}, Centre: member(centre).Host.Pseudonym}
 		for _, h := range hosts {
 			g.Members = append(g.Members, member(h))
 		}

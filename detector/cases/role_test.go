@@ -3,7 +3,7 @@ package cases
 import (
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -25,24 +25,24 @@ func TestCentre(t *testing.T) {
 	if c = New(day); c.Restore(saved) != nil {
 		t.Fatalf("a checkpoint that does not load: %s", saved)
 	}
-	f := func(level signs.Level) {
+	f := func(level finding.Level) {
 		t.Helper()
 		x, roles := c.Find(1), 0
 		for _, m := range x.Members {
 			if role := x.Role(m); role != "" {
 				roles++
-				if role != signs.Server || m.Host.Pseudonym != next.Pseudonym {
+				if role != "server" || m.Host.Pseudonym != next.Pseudonym {
 					t.Errorf("got role %q of %v", role, m)
 				}
 			}
 		}
-		if roles != 1 || x.Surest != signs.Likely || x.Judge().Level != level {
+		if roles != 1 || x.Surest != finding.Likely || x.Judge().Level != level {
 			t.Errorf("got %d roles, %s, once %s", roles, x.Judge().Level, x.Surest)
 		}
 	}
-	f(signs.Likely)
+	f(finding.Likely)
 	g.Strangers, g.Centre = 1e6, next.Pseudonym
 	g.Members[2].Host.Pseudonym = next.Pseudonym
 	c.Step(2, []Group{g}, nil)
-	f(signs.Maybe)
+	f(finding.Maybe)
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -161,7 +161,7 @@ func (x *Case) takeIn(s flow.Slice, other *Case) {
 	level, what := other.Alarm.Level, "which had no verdict"
 	switch {
 	case other.Verdict.Is == Botnet:
-		level, what = signs.Likely, "a confirmed botnet"
+		level, what = finding.Likely, "a confirmed botnet"
 	case other.Verdict.Is != Open || !other.Alarm.Raised():
 		return
 	}

@@ -13,14 +13,14 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // Entry is what the chart shows of a group: its summary, under a number and a link.
 type Entry struct {
 	ID   int
 	Link string // where its dot leads
-	signs.Summary
+	finding.Summary
 }
 
 // peerToPeer reports whether partners and data say something of a group. The data of a flood is no
@@ -50,8 +50,8 @@ var source string
 var drawing = template.Must(template.New("chart").Funcs(template.FuncMap{"class": Class}).Parse(source))
 
 // Class returns the class that a level has in the style sheet.
-func Class(l signs.Level) string {
-	return map[signs.Level]string{signs.Likely: "likely", signs.Maybe: "maybe", signs.Unclear: "unclear", signs.Harmless: "harmless"}[l]
+func Class(l finding.Level) string {
+	return map[finding.Level]string{finding.Likely: "likely", finding.Maybe: "maybe", finding.Unclear: "unclear", finding.Harmless: "harmless"}[l]
 }
 
 // Draw returns a figure with the first of all groups, called by a word such as "case", and
@@ -77,8 +77,8 @@ type chart struct {
 	Partners      template.HTML
 	More          bool // groups are left out
 	Columns, Rows []tick
-	Dots          []dot         // the largest first
-	Levels        []signs.Level // of the dots, the surest first
+	Dots          []dot           // the largest first
+	Levels        []finding.Level // of the dots, the surest first
 }
 
 // tick is a line of the scale.
@@ -95,7 +95,7 @@ type dot struct {
 }
 
 // Data says how much two partners exchange.
-func (d dot) Data() string { return signs.Size(d.Bytes) }
+func (d dot) Data() string { return finding.Size(d.Bytes) }
 
 // scale maps numbers to places by their logarithm.
 type scale struct {
@@ -133,7 +133,7 @@ func lay(known []Entry) *chart {
 		r := max(leastRadius, greatestRadius*math.Sqrt(float64(g.Hosts)/float64(hosts)))
 		c.Dots = append(c.Dots, dot{Entry: g, X: x.at(float64(g.Partners)), Y: y.at(float64(g.Bytes)), R: int(r)})
 	}
-	for _, l := range signs.Levels {
+	for _, l := range finding.Levels {
 		if slices.ContainsFunc(known, func(g Entry) bool { return g.Level == l }) {
 			c.Levels = append(c.Levels, l)
 		}
@@ -149,13 +149,13 @@ func (c *chart) label() {
 	const width, height = 20, 16
 	for i := range c.Dots {
 		d := &c.Dots[i]
-		d.Labelled = d.Level != signs.Harmless && !slices.ContainsFunc(c.Dots[:i], func(o dot) bool { return o.Labelled && abs(o.X-d.X) < width && abs(o.Y-d.Y) < height })
+		d.Labelled = d.Level != finding.Harmless && !slices.ContainsFunc(c.Dots[:i], func(o dot) bool { return o.Labelled && abs(o.X-d.X) < width && abs(o.Y-d.Y) < height })
 	}
 }
 
 func abs(x int) int { return max(x, -x) }
 
-func plain(x float64) string { return signs.English.Sprintf("%.0f", x) }
+func plain(x float64) string { return finding.English.Sprintf("%.0f", x) }
 
 // size prints a power of ten of bytes.
 func size(x float64) string {

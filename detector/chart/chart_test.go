@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // A group's place tells its partners and data, by the logarithm; all dots are in the chart,
@@ -46,7 +46,7 @@ func TestPlaces(t *testing.T) {
 func TestDraw(t *testing.T) {
 	const evil = `"><script>`
 	g := Entry{ID: 7, Link: "case?number=7"}
-	g.Level, g.Says, g.Hosts, g.Partners, g.Bytes = signs.Likely, evil, 9, 128, 3100
+	g.Level, g.Says, g.Hosts, g.Partners, g.Bytes = finding.Likely, evil, 9, 128, 3100
 	got := string(Draw("case", "peers", []Entry{g}))
 	for _, want := range []string{`href="case?number=7"`, `<title>case 7, likely a botnet: 128 peers, 3.1 kB; `, `class="likely"`, "All peer-to-peer cases"} {
 		if !strings.Contains(got, want) {

@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
@@ -45,7 +45,7 @@ func someCases(n int) api.Cases {
 		c := api.ListedCase{Hourly: make([]int, 25), Ports: []api.CasePort{{Port: 6881, Proto: 17, Share: r.Float64()}}}
 		c.Number, c.Kind, c.State, c.Life = uint32(i+1), "overlay", cases.Open, lives[i%len(lives)]
 		c.Hosts, c.Gain, c.Since = 10+r.IntN(3000), 1e5/float64(i+1), end.Add(-time.Duration(r.IntN(1e6))*time.Second)
-		c.Level, c.Partners, c.Bytes = signs.Levels[i%3], 1+r.IntN(200), 1000+r.Uint64N(1e6)
+		c.Level, c.Partners, c.Bytes = finding.Levels[i%3], 1+r.IntN(200), 1000+r.Uint64N(1e6)
 		for h := range c.Hourly {
 			c.Hourly[h] = c.Hosts * (10 + h*(i%3-1)) / 34
 		}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -55,11 +55,11 @@ func (c *customers) with(changes ...string) string {
 func (c *customers) Title() string {
 	switch hosts := noun(c.Page.CustomersKnown); c.Page.List {
 	case score.Watch:
-		return signs.Plural(c.Page.Watch, hosts) + " on the watch list"
+		return finding.Plural(c.Page.Watch, hosts) + " on the watch list"
 	case api.Quiet:
-		return signs.Plural(c.Page.Quiet, "quiet "+hosts)
+		return finding.Plural(c.Page.Quiet, "quiet "+hosts)
 	default:
-		return signs.Plural(c.Page.Infected, "infected "+hosts)
+		return finding.Plural(c.Page.Infected, "infected "+hosts)
 	}
 }
 
@@ -85,7 +85,7 @@ func (c *customers) Views() (links []link) {
 		{"Quiet", api.Quiet, "", n.Quiet}, {"Watch list", api.Watch, "", n.Watch},
 	} {
 		here := v.state == c.Asked.Get("state") && v.isNew == c.Asked.Get("new")
-		links = append(links, link{signs.English.Sprintf("%s (%d)", v.title, v.hosts), c.with("state", v.state, "new", v.isNew), here})
+		links = append(links, link{finding.English.Sprintf("%s (%d)", v.title, v.hosts), c.with("state", v.state, "new", v.isNew), here})
 	}
 	return links
 }
@@ -103,7 +103,7 @@ func (c *customers) Filters() []filter {
 	kinds := []choice{{"", "any"}}
 	for _, kind := range score.Kinds() {
 		if n := c.Page.Kinds[kind]; n > 0 || kind == c.Page.Kind {
-			kinds = append(kinds, choice{kind, signs.English.Sprintf("%s (%d)", kindTitle(kind), n)})
+			kinds = append(kinds, choice{kind, finding.English.Sprintf("%s (%d)", kindTitle(kind), n)})
 		}
 	}
 	return []filter{{"kind", "Finding", kinds}, {"sort", "Sort", customerOrders}}
@@ -159,7 +159,7 @@ func (*customers) Hints(h api.ListedHost) (kinds []string) {
 
 // Range says which customers are on the page.
 func (c *customers) Range() string {
-	return signs.English.Sprintf("%d to %d of %d", c.Page.Offset+1, c.Page.Offset+len(c.Page.Hosts), c.Page.Total)
+	return finding.English.Sprintf("%d to %d of %d", c.Page.Offset+1, c.Page.Offset+len(c.Page.Hosts), c.Page.Total)
 }
 
 // Pages returns links to the first, previous, next and last page, as far as these are others.

@@ -11,13 +11,13 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/chart"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // functions are what the templates call.
 var functions = template.FuncMap{
-	"class": chart.Class, "count": func(n int) string { return signs.English.Sprint(n) }, "plural": signs.Plural,
+	"class": chart.Class, "count": func(n int) string { return finding.English.Sprint(n) }, "plural": finding.Plural,
 	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
 	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
 	"filters": func() []filter { return filters },
@@ -47,7 +47,7 @@ type filter struct {
 type choice struct{ Value, Text string }
 
 var filters = []filter{
-	{"level", "Confidence", among(signs.Levels...)},
+	{"level", "Confidence", among(finding.Levels...)},
 	{"kind", "Kind", among(kinds()...)},
 	{"state", "State", slices.Insert(among(cases.Open, cases.Botnet, cases.Harmless, cases.Later, string(cases.Gone)), 2, choice{closed, "triaged or gone"})},
 	{"sort", "Sort", sorts()},

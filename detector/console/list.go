@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/chart"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // perPage is how many cases or customers a page lists: a phone on a bad line has them soon.
@@ -60,9 +60,9 @@ func (l *list) Title() string {
 	case l.Problem != "":
 		return "Nothing to show"
 	case l.Narrow():
-		return signs.English.Sprintf("%d of %s", len(l.found), signs.Plural(l.Total, "case"))
+		return finding.English.Sprintf("%d of %s", len(l.found), finding.Plural(l.Total, "case"))
 	case len(l.found) > 0:
-		return signs.Plural(len(l.found), "case") + " to triage"
+		return finding.Plural(len(l.found), "case") + " to triage"
 	}
 	title := "No open cases"
 	if l.Open > 0 {
@@ -114,7 +114,7 @@ func (l *list) Calm() string {
 		looks = append(looks, string(x))
 	}
 	is := map[bool]string{true: " is", false: " are"}[len(l.calm) == 1]
-	return signs.Plural(len(l.calm), "case") + " with " + signs.Plural(l.Folded.Hosts, "host") + is + " probably harmless: " + strings.Join(looks, ", ")
+	return finding.Plural(len(l.calm), "case") + " with " + finding.Plural(l.Folded.Hosts, "host") + is + " probably harmless: " + strings.Join(looks, ", ")
 }
 
 // CalmVerdicts are the numbers of these cases, each with the place of the verdict that
@@ -159,11 +159,11 @@ func (l *list) Over() string {
 func span(d time.Duration) string {
 	switch {
 	case d < 100*time.Second:
-		return signs.English.Sprintf("%.0f s", d.Seconds())
+		return finding.English.Sprintf("%.0f s", d.Seconds())
 	case d < 100*time.Minute:
-		return signs.English.Sprintf("%.0f min", d.Minutes())
+		return finding.English.Sprintf("%.0f min", d.Minutes())
 	case d < 48*time.Hour:
-		return signs.English.Sprintf("%.0f h", d.Hours())
+		return finding.English.Sprintf("%.0f h", d.Hours())
 	}
-	return signs.English.Sprintf("%.0f days", d.Hours()/24)
+	return finding.English.Sprintf("%.0f days", d.Hours()/24)
 }

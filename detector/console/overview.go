@@ -10,7 +10,6 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // overview is what the first page says.
@@ -65,9 +64,9 @@ func (o *overview) Change() string {
 	period := span(o.Epoch.End.Sub(then.Time))
 	switch more := o.Infected - then.Infected; {
 	case more > 0:
-		return signs.English.Sprintf("net change in %s: +%d", period, more)
+		return finding.English.Sprintf("net change in %s: +%d", period, more)
 	case more < 0:
-		return signs.English.Sprintf("net change in %s: −%d", period, -more)
+		return finding.English.Sprintf("net change in %s: −%d", period, -more)
 	}
 	return "no net change in " + period
 }
@@ -108,7 +107,7 @@ func (o *overview) Steps() (steps []step) {
 	if kind, c := o.urgent(); c != nil {
 		number := strconv.Itoa(int(c.Number))
 		steps = append(steps, step{
-			Title: "Check case " + number + ": " + kind.Title + ", " + signs.Plural(c.Infected, hosts),
+			Title: "Check case " + number + ": " + kind.Title + ", " + finding.Plural(c.Infected, hosts),
 			Text:  kind.Advice + " Then set a verdict.", link: link{Label: "Open case " + number, Address: "case?number=" + number},
 		})
 		more--
@@ -126,18 +125,18 @@ func (o *overview) Steps() (steps []step) {
 	}
 	if more > 0 {
 		what := map[bool]string{true: "more open case", false: "open case"}[more < o.open]
-		steps = append(steps, step{Title: "Triage " + signs.Plural(more, what), link: link{Label: "Cases", Address: "cases"}})
+		steps = append(steps, step{Title: "Triage " + finding.Plural(more, what), link: link{Label: "Cases", Address: "cases"}})
 	}
 	return steps
 }
 
 func (o *overview) notify() step {
 	s := step{
-		Title: "Notify " + signs.Plural(o.Infected, noun(o.CustomersKnown)), link: link{Label: "Show the list", Address: "customers"},
+		Title: "Notify " + finding.Plural(o.Infected, noun(o.CustomersKnown)), link: link{Label: "Show the list", Address: "customers"},
 		Text: "To get their IP addresses, run this on the machine with the pseudonymisation key:", Command: "flowhound reveal --infected --reason TEXT",
 	}
 	if 0 < o.New && o.New < o.Infected {
-		s.Title, s.Address = s.Title+signs.English.Sprintf(", %d of them new", o.New), "customers?sort=first_seen"
+		s.Title, s.Address = s.Title+finding.English.Sprintf(", %d of them new", o.New), "customers?sort=first_seen"
 	}
 	return s
 }

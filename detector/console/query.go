@@ -10,7 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // query is what somebody wants to see of the list, as the address says it: whoever comes
@@ -89,7 +89,7 @@ func text(c *api.ListedCase) string {
 	parts := []string{"case", strconv.Itoa(int(c.Number)), c.Says, string(c.Level), c.Kind, c.State, string(c.Life), c.Family, c.Rule, c.Centre}
 	for _, p := range c.Ports {
 		if p.Share >= leastShare {
-			parts = append(parts, signs.Service{Proto: p.Proto, Port: p.Port}.String())
+			parts = append(parts, finding.Service{Proto: p.Proto, Port: p.Port}.String())
 		}
 	}
 	if v := c.Verdict; v != nil {

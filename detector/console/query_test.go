@@ -11,7 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // The address alone says which cases are listed and in which order: no script has a part in
@@ -21,10 +21,10 @@ func TestQuery(t *testing.T) {
 	list := someCases(6)
 	all := list.Cases
 	for i := range all {
-		all[i].Ports, all[i].Level, all[i].Hosts, all[i].Seeds = []api.CasePort{{Port: 6881, Proto: 17, Share: .01}}, signs.Likely, 100+i, 0
+		all[i].Ports, all[i].Level, all[i].Hosts, all[i].Seeds = []api.CasePort{{Port: 6881, Proto: 17, Share: .01}}, finding.Likely, 100+i, 0
 	}
 	all[1].Kind, all[1].Centre, all[1].Says = "star", server, "1,234 hosts call one server on TCP 8443 every 5 minutes"
-	all[2].Level = signs.Harmless
+	all[2].Level = finding.Harmless
 	all[3].State, all[3].Verdict = cases.Botnet, &api.CaseVerdict{Is: cases.Botnet, By: "anna", Note: "ticket 2026-117"}
 	all[4].State, all[4].Life = string(cases.Gone), cases.Gone
 	all[5].Number, all[5].Seeds, all[5].Ports = 84, 2, []api.CasePort{{Port: 23, Proto: 6, Share: .9}}

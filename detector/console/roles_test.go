@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
@@ -16,7 +16,7 @@ func TestReaderCannotJudge(t *testing.T) {
 	b := peer.Browse(t)
 	list := someCases(6)
 	details := api.CaseDetails{Case: list.Cases[0].Case, Ports: []api.CasePort{}, Sizes: []api.CaseSize{}, History: []api.CaseEvent{}, Members: []api.CaseMember{}, Former: []api.CaseMember{}}
-	details.Evidence, details.Signs = []string{}, []signs.Sign{}
+	details.Evidence, details.Signs = []string{}, []finding.Sign{}
 	links := api.CaseLinks{Hosts: []api.LinkedHost{{}}, Links: [][2]uint32{}}
 	for _, role := range []api.Role{api.Read, api.Triage} {
 		mux := http.NewServeMux()

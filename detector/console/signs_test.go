@@ -11,21 +11,21 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // star is a case of five hosts that call one server.
 func star() api.CaseDetails {
 	c := api.CaseDetails{Clears: "It clears.", Former: []api.CaseMember{}, Ports: []api.CasePort{}, Sizes: []api.CaseSize{}, History: []api.CaseEvent{}}
-	c.Summary = signs.Summary{Level: signs.Likely, Looks: signs.Botnet, Says: "5 hosts call one server on TCP 8443 every 5 minutes: this looks like a botnet",
-		Signs: []signs.Sign{{For: true, Text: "hardly anybody else calls the server"}, {Text: "something explains it"}}}
+	c.Summary = finding.Summary{Level: finding.Likely, Looks: finding.Botnet, Says: "5 hosts call one server on TCP 8443 every 5 minutes: this looks like a botnet",
+		Signs: []finding.Sign{{For: true, Text: "hardly anybody else calls the server"}, {Text: "something explains it"}}}
 	c.Number, c.Kind, c.State, c.Life, c.Hosts, c.Gain, c.PeriodSeconds = 1, "star", cases.Open, cases.Fresh, 6, 94432, 300
 	c.Evidence = []string{"5 hosts call one server every 5.0 min ± 2 %"}
 	for i, name := range strings.Split("sabcde", "") {
 		m := api.CaseMember{Pseudonym: "p1.1." + strings.Repeat(name, 26)}
 		if i == 0 {
-			m.Role = signs.Server
+			m.Role = "server"
 			m.Contact = api.Contact{Partners: 5, FirstContact: time.Unix(0, 0), LastContact: time.Unix(300, 0)}
 		}
 		c.Members = append(c.Members, m)
@@ -49,10 +49,10 @@ func TestSigns(t *testing.T) {
 	list.Cases[0].Case = details.Case
 	for i := range list.Cases[1:] {
 		c := &list.Cases[i+1]
-		c.Level, c.Says = signs.Harmless, "they exchange much data"
+		c.Level, c.Says = finding.Harmless, "they exchange much data"
 		list.Folded.Cases, list.Folded.Hosts = append(list.Folded.Cases, c.Number), list.Folded.Hosts+c.Hosts
 	}
-	list.Folded.Looks = []signs.Looks{signs.Sharing}
+	list.Folded.Looks = []finding.Looks{finding.Sharing}
 	links := api.CaseLinks{}
 	for i, m := range details.Members {
 		links.Hosts = append(links.Hosts, api.LinkedHost{CaseMember: m})

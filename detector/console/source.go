@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // source is the API as whoever sent a request sees it.
@@ -91,14 +91,14 @@ func (s source) blind() (b blind) {
 		b.Lines = append(b.Lines, "No flows received yet. FlowHound cannot find bots until a router exports flows.")
 	}
 	if len(broken) > 0 {
-		b.Lines = append(b.Lines, signs.English.Sprintf("No usable flows from %d of %s: %s", len(broken), signs.Plural(len(routers), "router"), behind(broken)))
+		b.Lines = append(b.Lines, finding.English.Sprintf("No usable flows from %d of %s: %s", len(broken), finding.Plural(len(routers), "router"), behind(broken)))
 	}
 	if len(away) > 0 {
-		b.Lines = append(b.Lines, "No current data from "+signs.Plural(len(away), "collector")+": "+behind(away))
+		b.Lines = append(b.Lines, "No current data from "+finding.Plural(len(away), "collector")+": "+behind(away))
 	}
 	b.Bad = len(b.Lines) > 0
 	if len(weak) > 0 {
-		line := "Check " + signs.Plural(len(weak), "router") + ": " + names(weak) + "."
+		line := "Check " + finding.Plural(len(weak), "router") + ": " + names(weak) + "."
 		if len(weak) == 1 {
 			line += " " + weak[0].Advice
 		}

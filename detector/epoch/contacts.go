@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/round"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/parallel"
 )
@@ -26,7 +26,7 @@ type memberFlow struct {
 
 // reportable reports whether a group may be reported without a verdict. One that is probably harmless is not.
 func (e *Epoch) reportable(i int) bool {
-	return e.Groups[i].Key != "" || signs.Judge(e.Facts[i]).Level != signs.Harmless
+	return e.Groups[i].Key != "" || all.Judge(e.Facts[i]).Level != finding.Harmless
 }
 
 // ownFlows returns the flows of the hosts that this member owns, in the groups of searches. A group

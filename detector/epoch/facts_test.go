@@ -3,9 +3,10 @@ package epoch
 import (
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // With a member of the release before, which tells nothing of hosts and pairs, nobody uses that: all
@@ -33,7 +34,7 @@ func TestNoFacts(t *testing.T) {
 	}
 	f(nil, 9)
 	f(told[1:], 9)
-	if l := signs.Judge(e.Facts[0]).Level; l != signs.Unclear {
+	if l := all.Judge(e.Facts[0]).Level; l != finding.Unclear {
 		t.Errorf("without facts a group is %s", l)
 	}
 	f(told, 5) // which has a known bot

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/finding/joint"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -33,11 +33,11 @@ func TestLeague(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(e.Groups) != 2 || e.Groups[0].Kind != signs.League && e.Groups[1].Kind != signs.League {
+	if len(e.Groups) != 2 || e.Groups[0].Kind != joint.League && e.Groups[1].Kind != joint.League {
 		t.Fatalf("got %d groups, want the botnet and one of the league", len(e.Groups))
 	}
 	i := 0
-	if e.Groups[1].Kind == signs.League {
+	if e.Groups[1].Kind == joint.League {
 		i = 1
 	}
 	g := e.Groups[i]

@@ -7,8 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -36,8 +37,8 @@ func TestListedMembers(t *testing.T) {
 		}
 		var got []string
 		for _, facts := range e.Facts {
-			if j := signs.Judge(facts); facts.Period > 0 {
-				got = append(got, fmt.Sprintf("%s: %s, alert: %t", j.Kind, j.Level, j.Alarm() != signs.Harmless))
+			if j := all.Judge(facts); facts.Period > 0 {
+				got = append(got, fmt.Sprintf("%s: %s, alert: %t", j.Kind, j.Level, j.Alarm() != finding.Harmless))
 			}
 		}
 		if strings.Join(got, "; ") != want {

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -120,7 +120,7 @@ func TestRingIsOne(t *testing.T) {
 		if !strings.Contains(all, "2 operators see this group: 60 hosts") || !strings.Contains(all, "3 operators see this group: 412 hosts") {
 			t.Error("what operators found together is not there")
 		}
-		if !slices.ContainsFunc(whole.Facts, func(f signs.Facts) bool { return f.FileSharing }) || !strings.Contains(all, "is a listed host, listed by api, feodo") {
+		if !slices.ContainsFunc(whole.Facts, func(f finding.Facts) bool { return f.FileSharing }) || !strings.Contains(all, "is a listed host, listed by api, feodo") {
 			t.Error("no group looks like file sharing, or nobody lists a bot")
 		}
 		for nodes := 2; nodes < 5; nodes++ {

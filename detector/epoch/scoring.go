@@ -5,10 +5,10 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/finding/p2p"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/parallel"
 )
 
@@ -41,7 +41,7 @@ func (e *Epoch) ownScoring() *ownScoring {
 	own := &ownScoring{Peerings: make([][]Peering, len(e.Groups))}
 	for i := range e.Groups {
 		if g := &e.Groups[i]; g.Key == "" && g.Centre() == nil {
-			j := signs.Judge(e.Facts[i])
+			j := all.Judge(e.Facts[i])
 			f := &e.Facts[i]
 			own.Peerings[i] = e.peerings(g, j.Has(p2p.SameServers), f.Most(f.Ordinary))
 		}

@@ -3,9 +3,9 @@ package epoch
 import (
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -31,7 +31,7 @@ func TestFileSharing(t *testing.T) {
 			t.Fatal(err)
 		}
 		said := ""
-		for _, s := range signs.Judge(e.Facts[0]).Signs {
+		for _, s := range all.Judge(e.Facts[0]).Signs {
 			said += s.Text
 		}
 		if said != want || e.Facts[0].FileSharing != (want != "") {

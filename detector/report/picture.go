@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // Size of a picture, and its margin.
@@ -50,9 +50,9 @@ func (g Section) Picture() *Picture {
 	}
 	all := "All"
 	if len(g.Drawn) < g.Hosts {
-		all = signs.English.Sprintf("%d of", len(g.Drawn))
+		all = finding.English.Sprintf("%d of", len(g.Drawn))
 	}
-	p.Text = signs.English.Sprintf("%s %d hosts of group %d, with the %d links among them", all, g.Hosts, g.ID, len(g.Pairs))
+	p.Text = finding.English.Sprintf("%s %d hosts of group %d, with the %d links among them", all, g.Hosts, g.ID, len(g.Pairs))
 	return p
 }
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/chart"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // Page is what a reader is told.
@@ -60,7 +60,7 @@ type Thing []Section
 // Section is what the page shows of a group: its summary, its hosts and their picture.
 type Section struct {
 	ID int
-	signs.Summary
+	finding.Summary
 	Clock    string // how often it calls, "" without a clock
 	Services string // that its hosts use among them
 	Members  []Host
@@ -88,9 +88,9 @@ const shownMembers = 5000
 var source string
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"count":  func(n int) string { return signs.English.Sprintf("%d", n) },
-	"plural": signs.Plural,
-	"gain":   func(x float64) string { return signs.English.Sprint(math.Floor(10*x) / 10) }, // not more than it is
+	"count":  func(n int) string { return finding.English.Sprintf("%d", n) },
+	"plural": finding.Plural,
+	"gain":   func(x float64) string { return finding.English.Sprint(math.Floor(10*x) / 10) }, // not more than it is
 	"utc":    func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
 	"class":  chart.Class,
 	"style":  func() template.CSS { return template.CSS(chart.Style) },
@@ -113,7 +113,7 @@ func (p *Page) Chart() template.HTML {
 // Harmless reports whether all of its groups are probably harmless.
 func (t Thing) Harmless() bool {
 	for _, g := range t {
-		if g.Level != signs.Harmless {
+		if g.Level != finding.Harmless {
 			return false
 		}
 	}

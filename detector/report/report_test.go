@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // Whatever a page is told is text in it, and a page about nothing is whole too.
@@ -13,9 +13,9 @@ func TestWrite(t *testing.T) {
 	const evil = `"></title><script>alert(1)</script><img src=x>{{.}}`
 	g := Section{
 		ID: 1, Clock: evil, Services: evil,
-		Summary: signs.Summary{
-			Group: signs.Group{Kind: evil, Hosts: 2, Links: 1, Partners: 1, Bytes: 900, Gain: 0.86},
-			Level: evil, Looks: evil, Says: evil, Signs: []signs.Sign{{Text: evil}},
+		Summary: finding.Summary{
+			Group: finding.Group{Kind: evil, Hosts: 2, Links: 1, Partners: 1, Bytes: 900, Gain: 0.86},
+			Level: evil, Looks: evil, Says: evil, Signs: []finding.Sign{{Text: evil}},
 		},
 		Members: []Host{{Name: evil, Role: evil}, {Name: evil}}, Drawn: []uint32{0, 1}, Pairs: [][2]uint32{{0, 1}},
 	}
@@ -50,7 +50,7 @@ func TestLayout(t *testing.T) {
 
 // The server of a star is named before anybody unfolds the list of hosts.
 func TestServerIsNamed(t *testing.T) {
-	p := Page{Things: []Thing{{{ID: 1, Members: []Host{{Name: "203.0.113.7", Role: signs.Server}, {Name: "10.0.9.1"}}}}}}
+	p := Page{Things: []Thing{{{ID: 1, Members: []Host{{Name: "203.0.113.7", Role: "server"}, {Name: "10.0.9.1"}}}}}}
 	var b strings.Builder
 	err := p.Write(&b)
 	if open, _, _ := strings.Cut(b.String(), "<details"); err != nil || !strings.Contains(open, "Its server</dt><dd>203.0.113.7") {

@@ -10,9 +10,10 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -221,7 +222,7 @@ func (row *Row) judge(e *epoch.Epoch, names *pseudonym.Permuter, n *traffic.Netw
 		if scan && 2*explained < len(hosts) {
 			row.VictimCases++
 		}
-		if signs.Judge(e.Facts[i]).Level == signs.Harmless {
+		if all.Judge(e.Facts[i]).Level == finding.Harmless {
 			continue
 		}
 		for _, a := range hosts {

@@ -3,7 +3,7 @@ package field
 import (
 	"net/netip"
 
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // Result compares what was found in a network with the truth. A case is true if most of
@@ -53,7 +53,7 @@ type found struct {
 }
 
 // dismissed is the level of what nobody has to look at.
-const dismissed = string(signs.Harmless)
+const dismissed = string(finding.Harmless)
 
 // judge compares the cases of a network, in their order, with the truth.
 func (n *network) judge(cases []found, watched []netip.Addr) Result {

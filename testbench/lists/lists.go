@@ -14,8 +14,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/subscriber"
@@ -118,7 +118,7 @@ func judgeWindow(r replay.Result) (map[netip.Addr]Host, []alert, error) {
 
 func alerts(e *epoch.Epoch) (all []alert) {
 	for i, g := range e.Groups {
-		if s := e.Group(i + 1).Summary; s.Alarm() != signs.Harmless {
+		if s := e.Group(i + 1).Summary; s.Alarm() != finding.Harmless {
 			a := alert{says: s.Says}
 			for _, m := range g.Members {
 				a.hosts = append(a.hosts, replay.Addr(m.Host).NetIP())

@@ -10,9 +10,9 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/roc"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -62,10 +62,10 @@ type Botnet struct {
 	Name string `json:"name"`
 	Is   string `json:"is"`
 	Outcome
-	Found  int         `json:"found"`  // its customers in its cases
-	Others int         `json:"others"` // other customers in them
-	Level  signs.Level `json:"level"`  // of the case with most of its customers
-	Kind   string      `json:"kind"`   // of that case
+	Found  int           `json:"found"`  // its customers in its cases
+	Others int           `json:"others"` // other customers in them
+	Level  finding.Level `json:"level"`  // of the case with most of its customers
+	Kind   string        `json:"kind"`   // of that case
 	// ByScore is the share of its customers whose bot score is above that of 99.9 % of the benign ones.
 	ByScore float64 `json:"by_score"`
 }
@@ -73,12 +73,12 @@ type Botnet struct {
 // Case is a group with the truth about its customers.
 type Case struct {
 	Kind   string         `json:"kind"`
-	Level  signs.Level    `json:"level"`
+	Level  finding.Level  `json:"level"`
 	Alerts bool           `json:"alerts"`
 	Hosts  int            `json:"hosts"`
 	Makeup map[string]int `json:"makeup"`           // customers by [Customer.Label]
 	Botnet string         `json:"botnet,omitempty"` // whose case it is
-	Signs  []signs.Sign   `json:"signs"`
+	Signs  []finding.Sign `json:"signs"`
 
 	customers []*Customer
 }
@@ -180,7 +180,7 @@ func (r *Result) outcome(botnet string) *Outcome {
 func caseOf(e *epoch.Epoch, i int, of func(flow.Host) *Customer) Case {
 	summary, members := e.Group(i+1).Summary, e.Groups[i].Members
 	c := Case{
-		Kind: summary.Kind, Level: summary.Level, Alerts: summary.Alarm() != signs.Harmless,
+		Kind: summary.Kind, Level: summary.Level, Alerts: summary.Alarm() != finding.Harmless,
 		Hosts: len(members), Makeup: map[string]int{}, Signs: summary.Signs,
 	}
 	bots, infected := map[string]int{}, 0

@@ -9,8 +9,8 @@ import (
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -50,7 +50,7 @@ func (x *detectedGroup) applyAllowlist(known *cases.Cases) {
 		return
 	}
 	x.Rule = c.Rule
-	x.Level = signs.Harmless
+	x.Level = finding.Harmless
 	x.Says += " (benign by the allowlist rule " + c.Rule + ")"
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // shownMembers is how many members of a group the table shows.
@@ -50,14 +50,14 @@ func listGroups(g *loadedGraph, e *epoch.Epoch, top int) cli.Listing {
 // sayGroups says what each group looks like; those that are probably harmless share a line.
 func sayGroups(found []detectedGroup) string {
 	var b strings.Builder
-	var looks []signs.Looks
+	var looks []finding.Looks
 	harmless, hosts := 0, 0
 	for _, x := range found {
 		if x.Rule != "" {
 			b.WriteString(cli.Wrap(fmt.Sprintf("group %d: %s", x.ID, x.Says), 0, 2) + "\n")
 			continue
 		}
-		if x.Level == signs.Harmless {
+		if x.Level == finding.Harmless {
 			harmless, hosts = harmless+1, hosts+x.Hosts
 			if !slices.Contains(looks, x.Looks) {
 				looks = append(looks, x.Looks)

@@ -16,7 +16,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/collector/pseudonym"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/cover"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -60,7 +60,7 @@ and the networks of transit customers look like your own.`,
 		case p.Links == 0 && len(paths) == 0:
 			return errors.New("customers: " + strings.TrimSpace(query.NoFlows))
 		case len(p.Prefixes) == 0:
-			return cmp.Or(damaged, fmt.Errorf("customers: no prefix stands out in %s: a proposal needs answered connections to many networks", signs.Plural(p.Links, "link")))
+			return cmp.Or(damaged, fmt.Errorf("customers: no prefix stands out in %s: a proposal needs answered connections to many networks", finding.Plural(p.Links, "link")))
 		case *output == cli.JSON:
 			return errors.Join(damaged, cli.PrintJSON(cmd.OutOrStdout(), p))
 		}
@@ -130,7 +130,7 @@ func (all generations) address(name string) (netip.Addr, error) {
 // printProposal prints YAML, with everything but the prefixes in comments.
 func printProposal(w io.Writer, p cover.Proposal) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Proposed from %s: %.1f %% have a customer at one end, %.1f %% have none.\n", signs.Plural(p.Links, "link"), 100*p.Covered, 100*p.NoCustomer)
+	fmt.Fprintf(&b, "# Proposed from %s: %.1f %% have a customer at one end, %.1f %% have none.\n", finding.Plural(p.Links, "link"), 100*p.Covered, 100*p.NoCustomer)
 	if p.NoCustomer >= query.ManyWithoutCustomer {
 		b.WriteString("# Many links have no customer: prefixes are missing, or the routers export transit traffic.\n")
 	}

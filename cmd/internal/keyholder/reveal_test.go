@@ -13,7 +13,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -247,10 +248,10 @@ func TestInnocentServers(t *testing.T) {
 	c.Number, c.Kind, c.State, c.PeriodSeconds = 7, "fan", "botnet", 300
 	fan := revealing(t, c, func(i int, m *api.CaseMember) {
 		if m.Flow = sent(9, 4000); i == 0 {
-			m.Role = signs.Caller
+			m.Role = "caller"
 		}
 	}, 4)
-	c.Summary = signs.Judge(signs.Facts{Group: signs.Group{Kind: signs.Overlay, Hosts: 7}, Pairs: 12, Ordinary: 12, Clients: 3, Servers: 4}).Summary
+	c.Summary = all.Judge(finding.Facts{Group: finding.Group{Kind: "overlay", Hosts: 7}, Pairs: 12, Ordinary: 12, Clients: 3, Servers: 4}).Summary
 	overlay := revealing(t, c, func(i int, m *api.CaseMember) {
 		if m.Partners, m.Flow = 3, sent(9, 4000); i > 0 {
 			m.OwnPort = 443

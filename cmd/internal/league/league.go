@@ -13,7 +13,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/internal/escape"
 	"github.com/flowhound/flowhound/league"
@@ -132,7 +132,7 @@ func dryRun(cmd *cobra.Command, m *memberFlags, dir string, output cli.Format) e
 			searcher = c.Name
 		}
 	}
-	text := signs.English.Sprintf("a round would share at most the following. Each partner would get blinded values for %d outside hosts, and %s would get the tokens (shared pseudonyms) of these hosts and %d links of %d customers. Customers are numbered for that round only. Nothing was sent.",
+	text := finding.English.Sprintf("a round would share at most the following. Each partner would get blinded values for %d outside hosts, and %s would get the tokens (shared pseudonyms) of these hosts and %d links of %d customers. Customers are numbered for that round only. Nothing was sent.",
 		told.Names, searcher, told.Links, told.Customers)
 	if told.Names == 0 {
 		text += " No customer has enough outside peers. Check that your peer record lists your networks and that the detector receives flows."

@@ -15,7 +15,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/escape"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -79,7 +79,7 @@ func troubledRouters(ctx context.Context, c *Client) string {
 	if len(troubled) == 0 {
 		return ""
 	}
-	return "problems with " + signs.Plural(len(troubled), "router") + ", so bots may be missed: see flowhound exporters\n"
+	return "problems with " + finding.Plural(len(troubled), "router") + ", so bots may be missed: see flowhound exporters\n"
 }
 
 // NoFlows is what lists say of an epoch without hosts.
@@ -92,14 +92,14 @@ func listSuspects(l *api.Suspects) cli.Listing {
 		list.Rows = append(list.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.Evidence[0], s.BotScore})
 		short.Rows = append(short.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.BotScore, s.Evidence[0]})
 	}
-	window := signs.English.Sprintf("among %d hosts, window ending %s", l.Epoch.Hosts, cli.Minute(l.Epoch.End))
+	window := finding.English.Sprintf("among %d hosts, window ending %s", l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	switch {
 	case l.Epoch.Hosts == 0:
 		short.Outro = NoFlows
 	case l.Total == 0:
 		short.Outro = "no suspects " + window + "\n"
 	default:
-		short.Outro = signs.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total, window)
+		short.Outro = finding.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total, window)
 	}
 	list.Short = &short
 	return list

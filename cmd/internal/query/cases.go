@@ -13,8 +13,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/internal/escape"
 )
 
@@ -61,9 +61,9 @@ func ListCases(l *api.Cases) cli.Listing {
 		}
 	}
 	short.Outro = "\n" + lookFirst(l) + confirmed(l) + probablyHarmless(l)
-	short.Outro += signs.English.Sprintf("%d open of %d cases among %d hosts, window ending %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
+	short.Outro += finding.English.Sprintf("%d open of %d cases among %d hosts, window ending %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	if l.LeftOut > 0 {
-		short.Outro += signs.English.Sprintf("%d more groups have no case, because the case limit is reached. They are weaker than those listed.\n", l.LeftOut)
+		short.Outro += finding.English.Sprintf("%d more groups have no case, because the case limit is reached. They are weaker than those listed.\n", l.LeftOut)
 	}
 	if l.Total == 0 && l.Epoch.Hosts == 0 {
 		short.Outro = NoFlows
@@ -104,12 +104,12 @@ func probablyHarmless(l *api.Cases) string {
 	text := words.Folded(len(f.Cases), "case", f.Hosts, f.Looks) + "\n"
 	if i := slices.IndexFunc(l.Cases, func(c api.ListedCase) bool { return c.Folded() }); i >= 0 {
 		c := l.Cases[i]
-		if k := slices.IndexFunc(c.Signs, func(s signs.Sign) bool { return !s.For }); k >= 0 {
+		if k := slices.IndexFunc(c.Signs, func(s finding.Sign) bool { return !s.For }); k >= 0 {
 			text += cli.Wrap(fmt.Sprintf("  for example, case %d: %s", c.Number, c.Signs[k].Text), 4, 4) + "\n"
 		}
 	}
 	reason := "REASON" // a verdict keeps its reason: only the true one is offered
-	if slices.Equal(f.Looks, []signs.Looks{signs.Sharing}) {
+	if slices.Equal(f.Looks, []finding.Looks{finding.Sharing}) {
 		reason = "file-sharing"
 	}
 	return text + fmt.Sprintf("  flowhound judge %s harmless --reason %s    # if you agree; undo with judge N open\n\n", ranges(f.Cases), reason)
@@ -124,7 +124,7 @@ func confirmed(l *api.Cases) (text string) {
 			active = "active now"
 		}
 		text += fmt.Sprintf("case %d is a confirmed botnet: %s, ", c.Number, active) +
-			signs.English.Sprintf("%s, %d new since yesterday\n", cmp.Or(c.Breakdown(), signs.English.Sprintf("%d hosts", c.Hosts)), c.JoinedLately)
+			finding.English.Sprintf("%s, %d new since yesterday\n", cmp.Or(c.Breakdown(), finding.English.Sprintf("%d hosts", c.Hosts)), c.JoinedLately)
 	}
 	if text != "" {
 		text += "\n"
@@ -209,7 +209,7 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		fmt.Fprintf(&b, "  %s  %s\n", cli.Minute(e.Time), escape.Line(what))
 	}
 	fmt.Fprintf(&b, "\nsize: %s\n", sizes(c.Sizes))
-	signs.English.Fprintf(&b, "\n%d of %d hosts, newest first", len(c.Members), c.Hosts)
+	finding.English.Fprintf(&b, "\n%d of %d hosts, newest first", len(c.Members), c.Hosts)
 	if len(c.Former) > 0 {
 		fmt.Fprintf(&b, ", and %d that left in the last week", len(c.Former))
 	}
@@ -298,11 +298,11 @@ do not identify a subscriber by them. Use the FLOW column of flowhound reveal in
 // sizes prints the last few sizes, oldest first.
 func sizes(all []api.CaseSize) string {
 	if len(all) == 1 {
-		return signs.Plural(all[0].Hosts, "host")
+		return finding.Plural(all[0].Hosts, "host")
 	}
 	var texts []string
 	for _, s := range all[max(0, len(all)-8):] {
-		texts = append(texts, signs.English.Sprint(s.Hosts))
+		texts = append(texts, finding.English.Sprint(s.Hosts))
 	}
 	return strings.Join(texts, " → ") + " hosts"
 }

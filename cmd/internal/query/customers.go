@@ -2,7 +2,7 @@ package query
 
 import (
 	"github.com/flowhound/flowhound/cmd/internal/words"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // ManyWithoutCustomer is the share of traffic with no customer at either end from which the
@@ -29,7 +29,7 @@ shortens the window. Cases cannot distinguish customers from outside hosts.
 Run flowhound customers (needs the key file) to propose prefixes from the traffic.
 `
 	}
-	text := signs.English.Sprintf("\ncustomer prefixes: %d; probes dropped: %d; records with no customer at either end: %s %%\n", *s.Prefixes, s.Probes, words.Percent(s.NoCustomer))
+	text := finding.English.Sprintf("\ncustomer prefixes: %d; probes dropped: %d; records with no customer at either end: %s %%\n", *s.Prefixes, s.Probes, words.Percent(s.NoCustomer))
 	if s.NoCustomer >= ManyWithoutCustomer {
 		text += `That share is high: collector.customers is wrong or incomplete, or the routers export
 transit traffic. Compare it with the output of flowhound customers (needs the key file).

@@ -12,8 +12,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 )
 
 // NewExplainCommand returns flowhound explain.
@@ -65,11 +65,11 @@ func listHost(h *api.Host) cli.Listing {
 	}
 	fmt.Fprintf(&b, "\nin the graph of hosts (for information, not part of the bot score):\n")
 	if h.Score > 0 {
-		signs.English.Fprintf(&b, "significance %.0f (of its strongest group)\n", h.Score)
+		finding.English.Fprintf(&b, "significance %.0f (of its strongest group)\n", h.Score)
 	}
 	fmt.Fprintf(&b, "client rank  %.2f × the average PageRank (%s %% of hosts have at least this)\n", h.ClientRank, words.Percent(h.ClientShare))
 	fmt.Fprintf(&b, "server rank  %.2f × the average PageRank (%s %% of hosts have at least this)\n", h.ServerRank, words.Percent(h.ServerShare))
-	signs.English.Fprintf(&b, "links        %d out, %d in\n", h.Out, h.In)
+	finding.English.Fprintf(&b, "links        %d out, %d in\n", h.Out, h.In)
 	if len(h.Beats) > 0 {
 		fmt.Fprintf(&b, "\nbeacons (many benign programs beacon too):\n")
 	}
@@ -77,7 +77,7 @@ func listHost(h *api.Host) cli.Listing {
 		call := map[bool]string{true: "beacons to ", false: "receives beacons from "}[x.Calls]
 		fmt.Fprintf(&b, "  - %s%s, %s, %s\n", call, x.Peer, words.Service(x.Proto, x.Port), x.Says)
 	}
-	signs.English.Fprintf(&b, "\n%d of %d peers:\n", len(h.Peers), h.PeersTotal)
+	finding.English.Fprintf(&b, "\n%d of %d peers:\n", len(h.Peers), h.PeersTotal)
 	list.Intro = b.String()
 	for _, p := range h.Peers {
 		links := map[[2]bool]string{{true, true}: "both", {true, false}: "out", {false, true}: "in"}[[2]bool{p.Out, p.In}]

@@ -15,8 +15,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -133,17 +133,17 @@ func infectedOutro(l *api.Infected) string {
 	var b strings.Builder
 	b.WriteByte('\n')
 	if next := l.Offset + len(l.Hosts); len(l.Hosts) > 0 && next < l.Total {
-		fmt.Fprintf(&b, "%s; next page: --offset %d\n", signs.English.Sprintf("hosts %d to %d of %d", l.Offset+1, next, l.Total), next)
+		fmt.Fprintf(&b, "%s; next page: --offset %d\n", finding.English.Sprintf("hosts %d to %d of %d", l.Offset+1, next, l.Total), next)
 	} else if len(l.Hosts) == 0 && (l.Kind != "" || l.Offset > 0 || l.Infected > 0 && l.List == score.Infected) {
-		signs.English.Fprintf(&b, "no hosts on this page; %d match in total\n", l.Total)
+		finding.English.Fprintf(&b, "no hosts on this page; %d match in total\n", l.Total)
 	}
-	signs.English.Fprintf(&b, "%d infected and %d on the watch list among %d hosts, window ending %s\n", l.Infected, l.Watch, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
+	finding.English.Fprintf(&b, "%d infected and %d on the watch list among %d hosts, window ending %s\n", l.Infected, l.Watch, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	if l.Quiet > 0 {
-		signs.English.Fprintf(&b, "%d quiet again: see --state quiet\n", l.Quiet)
+		finding.English.Fprintf(&b, "%d quiet again: see --state quiet\n", l.Quiet)
 	}
 	var kinds []string
 	for _, kind := range slices.Sorted(maps.Keys(l.Kinds)) {
-		kinds = append(kinds, signs.English.Sprintf("%s %d", kind, l.Kinds[kind]))
+		kinds = append(kinds, finding.English.Sprintf("%s %d", kind, l.Kinds[kind]))
 	}
 	if len(kinds) > 0 {
 		fmt.Fprintln(&b, cli.Wrap("hosts per --kind: "+strings.Join(kinds, ", "), 2, 2))

@@ -12,7 +12,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 func TestRanges(t *testing.T) {
@@ -37,18 +37,18 @@ func TestRanges(t *testing.T) {
 
 // What is probably harmless is one line for people, and whole for programs.
 func TestListCases(t *testing.T) {
-	list := api.Cases{Open: 4, Total: 5, Folded: api.Folded{Cases: []uint32{2, 3, 5}, Hosts: 1234, Looks: []signs.Looks{signs.Sharing}}}
-	add := func(number uint32, state string, level signs.Level) {
+	list := api.Cases{Open: 4, Total: 5, Folded: api.Folded{Cases: []uint32{2, 3, 5}, Hosts: 1234, Looks: []finding.Looks{finding.Sharing}}}
+	add := func(number uint32, state string, level finding.Level) {
 		var c api.ListedCase
 		c.Number, c.State, c.Level, c.Says = number, state, level, "they do something"
-		c.Signs = []signs.Sign{{For: true, Text: fmt.Sprint("odd about ", number)}, {Text: fmt.Sprint("usual about ", number)}}
+		c.Signs = []finding.Sign{{For: true, Text: fmt.Sprint("odd about ", number)}, {Text: fmt.Sprint("usual about ", number)}}
 		list.Cases = append(list.Cases, c)
 	}
-	add(7, cases.Open, signs.Likely)
+	add(7, cases.Open, finding.Likely)
 	for _, n := range list.Folded.Cases {
-		add(n, cases.Open, signs.Harmless)
+		add(n, cases.Open, finding.Harmless)
 	}
-	add(1, cases.Harmless, signs.Harmless)
+	add(1, cases.Harmless, finding.Harmless)
 	var people, programs bytes.Buffer
 	if err := ListCases(&list).Print(&people, cli.Table); err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestListCases(t *testing.T) {
 			t.Errorf("people see\n%s\nwant %q in it", text, want)
 		}
 	}
-	list.Folded.Looks = append(list.Folded.Looks, signs.Ordinary)
+	list.Folded.Looks = append(list.Folded.Looks, finding.Ordinary)
 	if text := ListCases(&list).Short.Outro; strings.Contains(text, "file-sharing") {
 		t.Errorf("ordinary use is to be judged as file sharing:\n%s", text)
 	}

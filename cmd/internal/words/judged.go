@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
-	"github.com/flowhound/flowhound/detector/signs"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // Say writes how sure it is that a group is a botnet: first the sentence, then the signs.
-func Say(b *strings.Builder, what string, s signs.Summary) {
+func Say(b *strings.Builder, what string, s finding.Summary) {
 	if breakdown := s.Breakdown(); breakdown != "" {
 		what += " (" + breakdown + ")"
 	}
@@ -17,7 +17,7 @@ func Say(b *strings.Builder, what string, s signs.Summary) {
 }
 
 // SayLevel is say without the numbers of customers and outside hosts.
-func SayLevel(b *strings.Builder, what string, s signs.Summary) {
+func SayLevel(b *strings.Builder, what string, s finding.Summary) {
 	fmt.Fprintf(b, "%s: %s\n%s\n", what, s.Level, cli.Wrap("  "+s.Says, 2, 2))
 	for _, sign := range s.Signs {
 		fmt.Fprintln(b, cli.Wrap("  "+Signed(sign), 4, 4))
@@ -25,7 +25,7 @@ func SayLevel(b *strings.Builder, what string, s signs.Summary) {
 }
 
 // Signed puts + before what speaks for a botnet, and - before what speaks against it.
-func Signed(s signs.Sign) string {
+func Signed(s finding.Sign) string {
 	if s.For {
 		return "+ " + s.Text
 	}
@@ -34,7 +34,7 @@ func Signed(s signs.Sign) string {
 
 // Folded says in one line which groups are probably harmless: "9 groups with 3,057 hosts
 // are probably harmless: file sharing".
-func Folded(groups int, what string, hosts int, looks []signs.Looks) string {
+func Folded(groups int, what string, hosts int, looks []finding.Looks) string {
 	if groups != 1 {
 		what += "s"
 	}
@@ -42,6 +42,6 @@ func Folded(groups int, what string, hosts int, looks []signs.Looks) string {
 	for i, l := range looks {
 		names[i] = string(l)
 	}
-	return signs.English.Sprintf("%d %s with %d hosts %s probably harmless: %s",
+	return finding.English.Sprintf("%d %s with %d hosts %s probably harmless: %s",
 		groups, what, hosts, map[bool]string{true: "is", false: "are"}[groups == 1], strings.Join(names, ", "))
 }

@@ -11,9 +11,9 @@ import (
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -157,7 +157,7 @@ func (e *edge) want(t *testing.T, convicted int, cases ...string) *score.Lists {
 		if g.Key != "" {
 			continue
 		}
-		j, users := signs.Judge(result.Facts[i]), 0
+		j, users := all.Judge(result.Facts[i]), 0
 		for _, m := range g.Members {
 			if binary.BigEndian.Uint32(m.Pseudonym[:]) < customers {
 				users++

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/detector/signs"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -170,7 +170,7 @@ func TestServerPools(t *testing.T) {
 	e.run(program{first: 2500, users: 200, pool: 5000, peers: 100, packets: 200})
 	result := e.compute(1)[0]
 	for _, f := range result.Facts {
-		if j := signs.Judge(f); j.Alarm() != finding.Harmless {
+		if j := all.Judge(f); j.Alarm() != finding.Harmless {
 			t.Errorf("alerts: %s, %+v", j.Says, j.Signs)
 		}
 	}
