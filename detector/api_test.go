@@ -297,7 +297,7 @@ func TestAPICases(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := d.newest.Load()
-	if c.Hosts != len(e.Groups[0].Hosts) || len(c.Members) != c.Hosts || len(c.Ports) != 1 || c.Ports[0].Port != 4672 || !c.Seen.Equal(e.End(e.Slice)) {
+	if c.Hosts != len(e.Groups[0].Members) || len(c.Members) != c.Hosts || len(c.Ports) != 1 || c.Ports[0].Port != 4672 || !c.Seen.Equal(e.End(e.Slice)) {
 		t.Errorf("got %s", body)
 	}
 	var part api.CaseLinks

@@ -34,7 +34,7 @@ func (m *members) run(ctx context.Context, weight uint64, ranked func() flow.Sli
 	defer tick.Stop()
 	for ctx.Err() == nil {
 		err := m.log.Greet(wire.Greeting{
-			Member: m.self, Weight: weight, Reaches: m.reach(ctx), Release: ring.Release, Shards: flow.Shards,
+			Member: m.self, Weight: weight, Reaches: m.reach(ctx), Release: m.release, Shards: flow.Shards,
 			Ranked: ranked(), Leaves: m.leaves.Load(), AtMS: time.Now().UnixMilli(),
 		})
 		if err != nil {

@@ -80,12 +80,6 @@ func (h *history) load(ctx context.Context) error {
 // first, it goes on from that one's cases. An epoch that the cases have had changes
 // nothing. After an error of the store, the cases are ahead of it until the next epoch.
 func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest.Verdict, renamed map[wire.Name]wire.Name) error {
-	groups, seeds := e.CaseGroups()
-	defer func() {
-		c := h.Cases.Copy() // another detector's may not know the names
-		c.Rename(renamed)
-		e.TellSuspects(groups, c)
-	}()
 	for e.Slice > h.Cases.At {
 		next := h.Cases.Copy()
 		for _, v := range verdicts {
@@ -94,8 +88,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest
 			}
 		}
 		next.Rename(renamed)
-		next.Learn(e.Slice, e.Centres)
-		next.Step(e.Slice, groups, seeds)
+		next.Advance(&e.Result)
 		next.Roster = h.nextRoster(e, next)
 		saved := next.Save()
 		seq, err := h.log.Save(ctx, casesCheckpoint, h.seq, saved)
@@ -118,7 +111,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest
 func (h *history) nextRoster(e *epoch.Epoch, known *cases.Cases) roster.Roster {
 	ruled := known.Copy()
 	ruled.Rule(e.Rules)
-	return known.Roster.Step(roster.At(e.End(e.Slice)), h.window, score.Compute(e, ruled).Records(ruled, e.End))
+	return known.Roster.Step(roster.At(e.End(e.Slice)), h.window, score.Compute(&e.Result, ruled).Records(ruled, e.End))
 }
 
 // judged returns the cases as they are with the verdicts and new names that the next epoch gives them.

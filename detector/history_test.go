@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/ingest"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -23,16 +24,16 @@ import (
 func epochOf(now flow.Slice, hosts int, groups ...[2]int) *epoch.Epoch {
 	v := graph.FromLinks(hosts, nil, nil)
 	e := &epoch.Epoch{Window: epoch.Window{Slice: now, View: v, End: func(flow.Slice) time.Time { return time.Time{} }}}
+	e.At, e.EndOf = e.Slice, e.End
 	for _, r := range groups {
-		g := group.Group{Kind: "overlay", Gain: 1}
+		g := result.Group{Facts: finding.Facts{Group: finding.Group{Kind: "overlay", Gain: 1}}}
 		for x := r[0]; x < r[1]; x++ {
 			if n := uint32(len(g.Members)); n > 0 {
 				g.Pairs = append(g.Pairs, group.Pair{Members: [2]uint32{n - 1, n}})
 			}
-			g.Members = append(g.Members, group.Member{Host: v.Host(graph.Vertex(x))})
+			g.Members = append(g.Members, result.Member{Host: v.Host(graph.Vertex(x))})
 		}
 		e.Groups = append(e.Groups, g)
-		e.Facts = append(e.Facts, finding.Facts{Group: finding.Group{Kind: g.Kind, Gain: g.Gain}})
 	}
 	return e
 }

@@ -24,7 +24,7 @@ func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg ep
 	defer meeting.Close()
 	worker.begin("ranking", longStep)
 	round := rounds(meeting, self, len(c.Members))
-	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Seeds: w.Ring.Seeds}
+	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Release: m.release, Seeds: w.Ring.Seeds}
 	w.Ring.Round = func(out [][]byte) ([][]byte, error) {
 		worker.idle()
 		defer worker.begin("ranking", longStep)

@@ -25,6 +25,7 @@ type members struct {
 	exchange *exchange.Exchange
 	log      Log
 	logger   *slog.Logger
+	release  uint16        // [ring.Release], unless a test plays another one
 	strange  atomic.Uint64 // refused greetings
 	leaves   atomic.Bool   // it is to be stopped
 
@@ -38,7 +39,7 @@ type members struct {
 // newMembers returns the members as a detector knows them before it listens.
 func newMembers(cfg Config, deps Deps, answer answer) *members {
 	return &members{
-		cfg: cfg, log: deps.Log, logger: deps.Logger,
+		cfg: cfg, log: deps.Log, logger: deps.Logger, release: ring.Release,
 		exchange: exchange.New(exchange.Config{Identity: deps.Identity, Answer: answer.orHello}),
 		machine:  ring.New(wire.Member{}, cfg.Patience, time.Now()),
 	}

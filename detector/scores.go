@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
 )
 
@@ -22,7 +23,7 @@ func (d *Detector) Scores() *score.Lists {
 	if version := d.Version(); version != d.scores.version {
 		lists := new(score.Lists)
 		if e := d.newest.Load(); e != nil {
-			lists = score.Compute(e.Epoch, d.Cases())
+			lists = score.Compute(&e.Result, d.Cases())
 		}
 		d.scores.version, d.scores.lists = version, lists
 	}
@@ -37,9 +38,9 @@ func (m *metrics) collectScores(out emitter, e *epoch.Epoch, lists *score.Lists)
 		out.gauge(descFindings, float64(lists.Count(score.Infected, kind)), score.Infected, kind)
 		out.gauge(descFindings, float64(lists.Count(score.Watch, kind)), score.Watch, kind)
 	}
-	var first []epoch.Suspect
+	var first []result.Suspect
 	for _, h := range lists.Infected[:min(m.bots.near(), len(lists.Infected))] {
-		first = append(first, epoch.Suspect{Pseudonym: h.Pseudonym(), BotScore: h.Score})
+		first = append(first, result.Suspect{Pseudonym: h.Pseudonym(), BotScore: h.Score})
 	}
 	for _, s := range m.bots.choose(e, first) {
 		out.gauge(descBotScore, float64(s.BotScore), s.Pseudonym)

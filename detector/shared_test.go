@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -105,7 +106,8 @@ func (fullDisk) Save(context.Context, string, uint64, []byte) (uint64, error) {
 func TestCasesNotSaved(t *testing.T) {
 	d := boot(t, fullDisk{scenario(6)}, t.TempDir(), testConfig())
 	settled(t, d)
-	if e := d.newest.Load(); d.Cases().CountOpen() != 1 || e.Suspects[0].Case != 1 || d.writeErrors.Load() != 1 {
-		t.Errorf("got %d open cases, suspects of case %d, %d errors", d.Cases().CountOpen(), e.Suspects[0].Case, d.writeErrors.Load())
+	first := getJSON[api.Suspects](t, d, "/api/v1/suspects").Suspects[0]
+	if d.Cases().CountOpen() != 1 || first.Case != 1 || d.writeErrors.Load() != 1 {
+		t.Errorf("got %d open cases, suspects of case %d, %d errors", d.Cases().CountOpen(), first.Case, d.writeErrors.Load())
 	}
 }

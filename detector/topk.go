@@ -8,6 +8,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 )
 
 // topK chooses which suspects become metric labels. A suspect that is shown
@@ -25,11 +26,11 @@ type topK struct {
 func (t *topK) near() int { return t.k + t.k/2 }
 
 // choose returns which of an epoch's suspects to show, at most k of those that come first.
-func (t *topK) choose(e *epoch.Epoch, suspects []epoch.Suspect) []epoch.Suspect {
+func (t *topK) choose(e *epoch.Epoch, suspects []result.Suspect) []result.Suspect {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	near := suspects[:min(t.near(), len(suspects))]
-	var chosen []epoch.Suspect
+	var chosen []result.Suspect
 	for _, again := range []bool{true, false} { // those that are shown come first
 		for _, s := range near {
 			if t.shown[s.Pseudonym] == again && len(chosen) < t.k {
@@ -48,7 +49,7 @@ func (t *topK) choose(e *epoch.Epoch, suspects []epoch.Suspect) []epoch.Suspect 
 
 // called returns the suspects of an epoch to whose cases a person is called, those of the
 // surest botnet first, then those with the most partners in it. The hosts of a rule's case have none.
-func called(e *epoch.Epoch, c *cases.Cases) (suspects []epoch.Suspect) {
+func called(e *epoch.Epoch, c *cases.Cases) (suspects []result.Suspect) {
 	levels := map[uint32]int{}
 	for i := range c.All() {
 		x := &c.All()[i]
@@ -56,12 +57,12 @@ func called(e *epoch.Epoch, c *cases.Cases) (suspects []epoch.Suspect) {
 			levels[x.Number] = slices.Index(finding.Levels, level)
 		}
 	}
-	for _, s := range e.Suspects {
+	for _, s := range c.Annotate(&e.Result, e.Suspects...) {
 		if _, ok := levels[s.Case]; ok {
 			suspects = append(suspects, s)
 		}
 	}
-	slices.SortStableFunc(suspects, func(a, b epoch.Suspect) int {
+	slices.SortStableFunc(suspects, func(a, b result.Suspect) int {
 		return cmp.Or(cmp.Compare(levels[a.Case], levels[b.Case]), cmp.Compare(b.Partners, a.Partners))
 	})
 	return suspects

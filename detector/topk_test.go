@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -34,9 +36,9 @@ func TestTopKHysteresis(t *testing.T) {
 		}
 		e := &epoch.Epoch{Window: epoch.Window{Close: seq + 1}}
 		for i, score := range noisy {
-			e.Suspects = append(e.Suspects, epoch.Suspect{Pseudonym: strconv.Itoa(i), Score: score})
+			e.Suspects = append(e.Suspects, result.Suspect{Pseudonym: strconv.Itoa(i), Score: score})
 		}
-		slices.SortFunc(e.Suspects, func(a, b epoch.Suspect) int { return cmp.Compare(b.Score, a.Score) })
+		slices.SortFunc(e.Suspects, func(a, b result.Suspect) int { return cmp.Compare(b.Score, a.Score) })
 		chosen := top.choose(e, e.Suspects)
 		if again := top.choose(e, e.Suspects); fmt.Sprint(again) != fmt.Sprint(chosen) {
 			t.Fatalf("epoch %d: two scrapes differ: %v and %v", seq, chosen, again)
@@ -71,20 +73,20 @@ func TestTopKHysteresis(t *testing.T) {
 // harmless, or judged, calls nobody.
 func TestCalled(t *testing.T) {
 	c := cases.New(24)
-	var groups []cases.Group
-	e := &epoch.Epoch{}
+	e := &epoch.Epoch{Result: result.Result{EndOf: func(flow.Slice) time.Time { return time.Time{} }}}
 	for i, f := range []finding.Facts{{Pairs: 10, Flow: 1e6}, {Pairs: 10, Flow: 1e6, Bulk: 1}, {Pairs: 10, Flow: 100, Main: 9, Service: finding.Service{Proto: 6, Port: 7999}}, {Pairs: 10, Flow: 1e6}} {
-		g := cases.Group{Facts: f}
+		g := result.Group{Facts: f}
 		g.Kind, g.Gain, g.Hosts = "overlay", 100, 3
 		for j := range 3 {
 			h := flow.Host{Shard: flow.Shard(10*i + j)}
-			g.Members = append(g.Members, cases.Member{Host: h})
-			e.Suspects = append(e.Suspects, epoch.Suspect{Pseudonym: fmt.Sprint(i, j), Host: h, Case: uint32(i + 1), Partners: j})
+			g.Members = append(g.Members, result.Member{Host: h})
+			e.Suspects = append(e.Suspects, result.Suspect{Pseudonym: fmt.Sprint(i, j), Host: h, Group: i + 1, Observed: result.Observed{Partners: j}})
 		}
-		groups = append(groups, g)
+		e.Groups = append(e.Groups, g)
 	}
-	c.Step(1, groups, nil)
-	c.Step(2, groups, nil)
+	for e.At = 1; e.At <= 2; e.At++ {
+		c.Advance(&e.Result)
+	}
 	if err := c.Judge(1, wire.Verdict{Case: 4, Is: cases.Botnet}); err != nil {
 		t.Fatal(err)
 	}

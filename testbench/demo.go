@@ -15,7 +15,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/botnet"
@@ -25,7 +25,7 @@ import (
 
 // Suspect is a suspect of the appliance beside the truth, which that does not know.
 type Suspect struct {
-	epoch.Suspect
+	result.Suspect
 	Bot bool `json:"bot"`
 }
 
@@ -264,15 +264,15 @@ func (r *DemoResult) judge(n *traffic.Network, singles map[netip.Addr]string, a 
 	r.Clusters = make([]Cluster, len(e.Groups))
 	for i, g := range e.Groups {
 		r.Clusters[i].Group = e.Group(i + 1)
-		for _, x := range g.Hosts {
-			if _, bot := bots[e.Pseudonym(x)]; bot {
+		for _, m := range g.Members {
+			if _, bot := bots[m.Pseudonym.Text(m.Generation)]; bot {
 				r.Clusters[i].Bots++
 			}
 		}
 	}
 	found, wrong := 0, 0
 	r.Suspects = make([]Suspect, len(e.Suspects))
-	for i, s := range e.Suspects {
+	for i, s := range a.Detector().Cases().Annotate(&e.Result, e.Suspects...) {
 		wanted, bot := bots[s.Pseudonym]
 		r.Suspects[i] = Suspect{Suspect: s, Bot: bot}
 		if wanted {
@@ -285,7 +285,7 @@ func (r *DemoResult) judge(n *traffic.Network, singles map[netip.Addr]string, a 
 	r.Cases = judgeCases(a.Found(), bots)
 	r.TPR = float64(found) / float64(max(1, r.Bots))
 	r.FPR = float64(wrong) / float64(max(1, r.Hosts-len(n.Bots)))
-	first := slices.IndexFunc(e.Groups, func(g group.Group) bool { return g.Key == "" })
+	first := slices.IndexFunc(e.Groups, func(g result.Group) bool { return g.Key == "" })
 	r.Found = r.TPR >= .9 && first >= 0 && float64(r.Clusters[first].Bots) >= .95*float64(r.Clusters[first].Hosts)
 }
 

@@ -59,9 +59,9 @@ func TestEvidenceOfPeers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		groups, _ := e.CaseGroups()
-		if len(groups) != 1 || groups[0].Kind != kind || confirmed != (all.Judge(e.Facts[0]).Level == finding.Harmless) {
-			t.Fatalf("port %d, 1:%d: got %+v, want one group of kind %s", port, sampling, e.Facts, kind)
+		groups := e.Groups
+		if len(groups) != 1 || groups[0].Kind != kind || confirmed != (all.Judge(e.Groups[0].Facts).Level == finding.Harmless) {
+			t.Fatalf("port %d, 1:%d: got %+v, want one group of kind %s", port, sampling, groups, kind)
 		}
 		got, want := map[flow.Host]flow.OwnFlow{}, map[flow.Host]flow.OwnFlow{}
 		for _, m := range groups[0].Members {

@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/beacon"
 	"github.com/flowhound/flowhound/detector/graph"
 )
@@ -50,7 +51,7 @@ func beats(e *epoch.Epoch, x graph.Vertex) []HostBeat {
 		}
 		found = append(found, HostBeat{
 			Peer: e.Pseudonym(peer), Calls: b.Client == x, Port: b.Port, Proto: b.Proto,
-			PeriodSeconds: b.Pause, Jitter: b.Jitter, Score: b.Score, Says: epoch.Every(b.Pause, b.Jitter),
+			PeriodSeconds: b.Pause, Jitter: b.Jitter, Score: b.Score, Says: finding.Every(b.Pause, b.Jitter),
 		})
 	}
 	return found

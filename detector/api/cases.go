@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -160,7 +161,7 @@ func (c *Case) Size() string {
 	if breakdown != "" {
 		breakdown = " (" + breakdown + ")"
 	}
-	return finding.English.Sprintf("%s%s, %d of them in a threat feed%s", finding.Plural(c.Hosts, "host"), breakdown, c.Seeds, epoch.ListedBy(c.Feeds))
+	return finding.English.Sprintf("%s%s, %d of them in a threat feed%s", finding.Plural(c.Hosts, "host"), breakdown, c.Seeds, result.ListedBy(c.Feeds))
 }
 
 func (a *API) getCases(w http.ResponseWriter, r *http.Request) error {

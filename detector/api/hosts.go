@@ -167,7 +167,7 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 		h.SeededClientRank, h.SeededServerRank = &client, &server
 	}
 	if i, ok := e.Place(x); ok {
-		s := e.Suspects[i]
+		s := a.detector.Cases().Annotate(&e.Result, e.Suspects[i])[0]
 		h.Suspect = &SuspectHost{Place: i + 1, Since: s.Since, Group: e.Group(s.Group), Evidence: s.Evidence}
 	}
 	h.Customer, h.Beats, h.Services = e.View.Has(x, graph.Customer), beats(e, x), services(e, x)

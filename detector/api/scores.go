@@ -6,7 +6,6 @@ import (
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/rank"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -21,17 +20,6 @@ func writeScores(w io.Writer, e *epoch.Epoch, lists *score.Lists, s flow.Shard) 
 		}
 	}
 	return nil
-}
-
-// scoresOnly returns what appendScore needs of an epoch.
-func scoresOnly(e *epoch.Epoch) *epoch.Epoch {
-	scores := e.Result
-	scores.Groups = nil
-	return &epoch.Epoch{
-		Window: epoch.Window{View: e.View.Hosts(), Close: e.Close, Ring: e.Ring}, Hosts: e.Hosts,
-		Ranks:  rank.Result{Client: e.Ranks.Client, Server: e.Ranks.Server},
-		Result: scores,
-	}
 }
 
 // appendScore appends the line of one host, numbers with all their digits.

@@ -34,7 +34,7 @@ type stream struct {
 }
 
 var streams = []stream{
-	{"scores", scoresOnly, writeScores},
+	{"scores", (*epoch.Epoch).RanksOnly, writeScores},
 	{"links", linksOnly, writeLinks},
 }
 

@@ -121,7 +121,10 @@ func (c *Cases) NumberOf(g *Group) uint32 {
 	first, alike := c.names.host(g.Members[0].Host), uint32(0)
 	for i := range c.Known {
 		x := &c.Known[i]
-		if _, in := find(x.Members, first); in && x.Seen == c.At && x.Kind == g.Kind {
+		if x.Seen != c.At || x.Kind != g.Kind {
+			continue
+		}
+		if _, in := find(x.Members, first); in {
 			if x.Gain == g.Gain {
 				return x.Number
 			}

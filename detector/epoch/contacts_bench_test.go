@@ -7,6 +7,8 @@ import (
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/rank"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -26,13 +28,15 @@ func BenchmarkContacts(b *testing.B) {
 			g.Apply(1, []flow.Contact{c, c.Flip()})
 		}
 	}
-	e := &Epoch{Window: Window{Slice: 2, View: g.Freeze()}}
-	all := group.Group{}
+	e := &computation{Epoch: &Epoch{Window: Window{Slice: 2, View: g.Freeze()}}}
+	all := &group.Group{}
 	for x := range e.View.OwnedVertices() {
 		all.Hosts, all.Members = append(all.Hosts, x), append(all.Members, group.Member{Host: e.View.Host(x)})
 	}
+	e.Ranks = rank.Result{Client: make([]float64, bots), Server: make([]float64, bots)}
+	observed := &observedGroup{draft: &draft{Group: all}, result: new(result.Group), needsEvidence: true}
 	for b.Loop() {
-		if newest := e.contacts(&all, make([]flow.OwnFlow, bots)); newest[0] != 1 {
+		if members := e.ownMembers(observed); members[0].LastSent != 1 {
 			b.Fatal("no contact")
 		}
 	}

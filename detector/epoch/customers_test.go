@@ -1,9 +1,6 @@
 package epoch
 
 import (
-	"bytes"
-	"encoding/gob"
-	"errors"
 	"testing"
 	"time"
 
@@ -37,9 +34,9 @@ func TestCustomers(t *testing.T) {
 		}
 		for _, nodes := range []int{1, 3} {
 			for _, e := range computeRing(t, nodes, contacts) {
-				groups, _ := e.CaseGroups()
+				groups := e.Groups
 				if len(groups) == 0 || groups[0].Hosts != 30 {
-					t.Fatalf("member %d of %d: got %v, want a group of 30 hosts", e.Ring.Self, nodes, e.Facts)
+					t.Fatalf("member %d of %d: got %v, want a group of 30 hosts", e.Ring.Self, nodes, groups)
 				}
 				if got := groups[0].Breakdown(); got != want {
 					t.Errorf("member %d of %d: got %q, want %q", e.Ring.Self, nodes, got, want)
@@ -82,39 +79,4 @@ func computeRing(t *testing.T, nodes int, contacts []flow.Contact) []*Epoch {
 		}
 	}
 	return epochs
-}
-
-// A member of the previous release reads the new payload. With its own payload, nothing is counted.
-func TestCustomersWithOlderMember(t *testing.T) {
-	type older struct {
-		Suspects      []Suspect
-		LeftOut, Most int
-	}
-	send := func(from, to any) {
-		t.Helper()
-		var b bytes.Buffer
-		if err := errors.Join(gob.NewEncoder(&b).Encode(from), gob.NewDecoder(&b).Decode(to)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	now := named{LeftOut: 2, Most: 5, Customers: &ownCustomers{Any: true, ByGroup: []placeSet{{1}}}}
-	var fromNow older
-	var fromOlder named
-	send(now, &fromNow)
-	send(older{LeftOut: 3, Most: 5}, &fromOlder)
-	if fromNow.LeftOut != 2 || fromNow.Most != 5 || fromOlder.LeftOut != 3 {
-		t.Errorf("got %+v and %+v", fromNow, fromOlder)
-	}
-	e, err := Compute(Window{View: network()}, DefaultConfig(), time.Now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := func(want string, all ...named) {
-		t.Helper()
-		if e.countCustomers(all); e.Facts[0].Breakdown() != want {
-			t.Errorf("%d members: got %q, want %q", len(all), e.Facts[0].Breakdown(), want)
-		}
-	}
-	f("", now, fromOlder)
-	f("1 customer, 29 outside hosts", now)
 }

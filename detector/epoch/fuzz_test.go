@@ -20,6 +20,7 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/rank"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/fill"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -125,7 +126,7 @@ func sharedPeers() (contacts []flow.Contact) {
 // messageTypes are what members gather. Gob goes by the names of fields, so that a twin stands for
 // a type that another package does not export.
 var messageTypes = []any{
-	chain.Paces{}, []group.Group{}, []uint64{}, map[string][]wire.Seed{}, part{}, []int{}, named{}, [][2]int{}, [][]flow.Slice{},
+	chain.Paces{}, []group.Group{}, []uint64{}, []int{}, opening{}, part{}, factsMessage{}, membersMessage{},
 	[]group.Pair{}, []struct{ Asked, Scan, Mail int }{},
 	[]struct {
 		Rule        int
@@ -221,20 +222,21 @@ func corrupt(rng *rand.Rand, message []byte) []byte {
 	return message
 }
 
-// use does with an epoch what a detector does.
+// use does with an epoch what a detector does. None of it may change the result.
 func use(e *Epoch) error {
+	_, before := told(e)
 	c := cases.New(288)
-	groups, seeds := e.CaseGroups()
-	c.Learn(e.Slice, e.Centres)
-	c.Step(e.Slice, groups, seeds)
-	e.TellSuspects(groups, c)
-	shown := []any{e.Suspects, e.Summary(time.Time{})}
+	c.Advance(&e.Result)
+	shown := []any{c.Annotate(&e.Result, e.Suspects...), score.Compute(e, c).Infected, e.Summary(time.Time{})}
 	for _, s := range e.Suspects {
 		shown = append(shown, e.Group(s.Group))
 	}
 	for _, x := range c.All() {
 		x.Part(100)
 		shown = append(shown, x.Judge())
+	}
+	if _, after := told(e); after != before {
+		return errors.New("a reader changed the result")
 	}
 	_, err := json.Marshal(shown)
 	return errors.Join(err, cases.New(288).Restore(c.Save()))

@@ -49,10 +49,10 @@ func TestLeague(t *testing.T) {
 			}
 		}
 	}
-	if len(g.Members) != 12 || len(g.Hosts) != 12 || g.Links != links || len(g.Pairs) != links || g.Seeds != 1 || g.League.Customers != 2 {
+	if len(g.Members) != 12 || len(e.Vertices(&g)) != 12 || g.Links != links || len(g.Pairs) != links || g.Seeds != 1 || g.Yours != 2 {
 		t.Errorf("got %+v, want 12 hosts with %d links", g, links)
 	}
-	said := strings.Join(e.Facts[i].Evidence, "; ")
+	said := strings.Join(e.Groups[i].Facts.Evidence, "; ")
 	want := "3 operators see this group: 412 hosts have 2,904 links to each other, against 61 expected by chance; " +
 		"the group links 2 hosts of yours with 10 outside hosts; " +
 		"the group is still found without isp-b's data, and without isp-c's data; the group is not found without isp-d's data; " +

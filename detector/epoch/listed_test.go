@@ -36,8 +36,8 @@ func TestListedMembers(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, facts := range e.Facts {
-			if j := all.Judge(facts); facts.Period > 0 {
+		for _, g := range e.Groups {
+			if j := all.Judge(g.Facts); g.Period > 0 {
 				got = append(got, fmt.Sprintf("%s: %s, alert: %t", j.Kind, j.Level, j.Alarm() != finding.Harmless))
 			}
 		}

@@ -81,13 +81,13 @@ func (n infected) judge(t *testing.T, seeds []graph.Vertex) *Epoch {
 func (n infected) best(e *Epoch) (found, others float64) {
 	for _, g := range e.Groups {
 		bots := 0
-		for _, x := range g.Hosts {
+		for _, x := range e.Vertices(&g) {
 			if _, bot := slices.BinarySearch(n.bots, x); bot {
 				bots++
 			}
 		}
 		if share := float64(bots) / float64(len(n.bots)); share > found {
-			found, others = share, 1-float64(bots)/float64(len(g.Hosts))
+			found, others = share, 1-float64(bots)/float64(len(g.Members))
 		}
 	}
 	return found, others

@@ -1,9 +1,6 @@
 package epoch
 
 import (
-	"bytes"
-	"encoding/gob"
-	"errors"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -119,28 +116,6 @@ func TestSweepIsNoFan(t *testing.T) {
 	f("dead C2 servers", 30, flow.BitOut, 1)
 	f("a sweep", 300, flow.BitOut, 0)
 	f("an outside host at customers' open ports", 30, flow.BitOut|flow.BitIn|flow.BitAnswered|flow.BitRemoteCustomer, 0)
-}
-
-// A member without probers says so. One of the release before says nothing, and then nobody leaves
-// probes out.
-func TestProbersOfNeighbours(t *testing.T) {
-	f := func(sent any, want bool) {
-		t.Helper()
-		var b bytes.Buffer
-		var heard part
-		if err := errors.Join(gob.NewEncoder(&b).Encode(sent), gob.NewDecoder(&b).Decode(&heard)); err != nil {
-			t.Fatal(err)
-		}
-		g := graph.New(graph.DefaultConfig())
-		g.Apply(1, scannedEdge())
-		e := &Epoch{Window: Window{View: g.Freeze()}}
-		e.takeProbers([]part{{Probers: e.findProbers()}, heard})
-		if got := e.in.Probing != nil && e.View.WithoutProbes(e.in.Probing).Links() < e.View.Links(); got != want {
-			t.Errorf("%+v: probes left out: got %v, want %v", sent, got, want)
-		}
-	}
-	f(part{Hosts: 1, Probers: &probers{}}, true)
-	f(struct{ Hosts, Links int }{1, 1}, false)
 }
 
 // Behind the collector's filter nothing is left of a scanner that it did not recognise but the logins

@@ -23,7 +23,7 @@ type seeded struct {
 
 // rank computes the ranks with the weight W uniform. A ring makes those from the known bots at the
 // same time, for all members have to take part; a detector alone waits until somebody asks.
-func (e *Epoch) rank(damping float64) error {
+func (e *computation) rank(damping float64) error {
 	p := rank.DefaultParams()
 	p.Damping, p.Weights, p.Tolerance = damping, []rank.Weight{{}}, fiveDigits
 	fromBots := rank.Weight{Seeds: e.Seeds, Lambda: 1}

@@ -1,19 +1,16 @@
 package epoch
 
 import (
-	"bytes"
-	"encoding/gob"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -60,9 +57,10 @@ func told(e *Epoch) (own map[flow.Host]string, all string) {
 		all += fmt.Sprintln(s)
 	}
 	for _, g := range e.Groups {
-		all += fmt.Sprintln(g.Kind, g.Members, g.Links, g.Pairs, g.Expected, g.Seeds, g.Gain, g.League)
+		facts, _ := json.Marshal(g.Facts) // it has pointers
+		all += fmt.Sprintln(string(facts), g.Members, g.Pairs, g.Centre)
 	}
-	return own, all + fmt.Sprintln(e.Facts) + fmt.Sprintln(e.Scoring)
+	return own, all + fmt.Sprintln(e.Listed, e.Centres, e.CustomersKnown)
 }
 
 // Members that rank a window together say the same of it as one that has all of it,
@@ -120,7 +118,7 @@ func TestRingIsOne(t *testing.T) {
 		if !strings.Contains(all, "2 operators see this group: 60 hosts") || !strings.Contains(all, "3 operators see this group: 412 hosts") {
 			t.Error("what operators found together is not there")
 		}
-		if !slices.ContainsFunc(whole.Facts, func(f finding.Facts) bool { return f.FileSharing }) || !strings.Contains(all, "is a listed host, listed by api, feodo") {
+		if !slices.ContainsFunc(whole.Groups, func(g result.Group) bool { return g.FileSharing }) || !strings.Contains(all, "is a listed host, listed by api, feodo") {
 			t.Error("no group looks like file sharing, or nobody lists a bot")
 		}
 		for nodes := 2; nodes < 5; nodes++ {
@@ -161,23 +159,24 @@ func TestRingIsOne(t *testing.T) {
 	}
 }
 
-// Seeds mean the same to members of the release before, which knew no feeds.
-func TestSeedsOfNeighbours(t *testing.T) {
-	h := flow.Host{Pseudonym: flow.Pseudonym{1, 2}, Shard: 3}
-	now := map[string][]wire.Seed{"pop-1": {{Host: h, Generation: 4, Feed: "feodo"}}}
-	before := map[string][]wire.Host{"pop-1": {{Host: h, Generation: 4}}}
-	f := func(from, to any) {
-		t.Helper()
-		var b bytes.Buffer
-		if err := errors.Join(gob.NewEncoder(&b).Encode(from), gob.NewDecoder(&b).Decode(to)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	var fromNow map[string][]wire.Host
-	var fromBefore map[string][]wire.Seed
-	f(now, &fromNow)
-	f(before, &fromBefore)
-	if !reflect.DeepEqual(fromNow, before) || fromBefore["pop-1"][0] != (wire.Seed{Host: h, Generation: 4}) {
-		t.Errorf("got %+v and %+v", fromNow, fromBefore)
+// A node refuses one with another release or other rules, before the two exchange any finding.
+func TestOtherRelease(t *testing.T) {
+	for name, other := range map[string]opening{
+		"release": {Release: 8, Rules: ruleNames()},
+		"rules":   {Release: 10, Rules: ruleNames()[1:]},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := Ring{Members: make([]wire.Member, 2), Owners: make([]byte, flow.Shards), Release: 10}
+			r.Round = func(out [][]byte) ([][]byte, error) {
+				if _, isOpening := decodeAny(out[1]).(*opening); isOpening {
+					return [][]byte{nil, encodeGob(other)}, nil
+				}
+				return out, nil // the other node has no chains either
+			}
+			_, err := Compute(Window{View: network(), Ring: r}, DefaultConfig(), time.Now)
+			if err == nil || !strings.Contains(err.Error(), "member 1: it runs another release") {
+				t.Errorf("got %v, want the other node to be refused", err)
+			}
+		})
 	}
 }

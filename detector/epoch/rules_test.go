@@ -13,7 +13,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -90,10 +90,9 @@ func TestRuleCases(t *testing.T) {
 	f := func(contacts []flow.Contact, want ...string) {
 		t.Helper()
 		e := epochOf(t, c.At+1, contacts, flow.AllShards(), Ring{})
-		groups, seeds := e.CaseGroups()
-		c.Step(e.Slice, groups, seeds)
+		c.Advance(&e.Result)
 		c.Rule(nil)
-		e.TellSuspects(groups, c)
+		suspects := c.Annotate(&e.Result, e.Suspects...)
 		var got []string
 		for _, x := range c.All() {
 			roles := map[finding.Role]int{}
@@ -108,7 +107,7 @@ func TestRuleCases(t *testing.T) {
 		if err := cases.New(288).Restore(c.Save()); err != nil {
 			t.Error(err)
 		}
-		if len(e.Suspects) == 0 || slices.ContainsFunc(e.Suspects, func(s Suspect) bool { return s.Case == 0 || s.Host == clockHost(victim) }) {
+		if len(suspects) == 0 || slices.ContainsFunc(suspects, func(s result.Suspect) bool { return s.Case == 0 || s.Host == clockHost(victim) }) {
 			t.Error("there is no suspect, or one has no case or is a victim")
 		}
 	}
@@ -146,20 +145,6 @@ func TestRulesOfRing(t *testing.T) {
 			})
 		}
 		members.Wait()
-	}
-}
-
-// A rule waits until all members have it. With none in common no round is taken, as an older
-// release expects.
-func TestRulesOfOlderMember(t *testing.T) {
-	withRules(t)
-	own := part{Rules: ruleNames()}
-	if got := commonRules([]part{own, {Rules: []string{"later", "test-sweep"}}}); len(got) != 1 || got[0].Name != "test-sweep" {
-		t.Errorf("got %+v, want test-sweep", got)
-	}
-	w := finding.Window{Ring: &round.Ring{Members: 2, Exchange: func([][]byte) ([][]byte, error) { return nil, fmt.Errorf("a round was taken") }}}
-	if _, err := finding.Apply(commonRules([]part{own, {}}), &w); err != nil {
-		t.Error(err)
 	}
 }
 

@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
@@ -52,7 +51,7 @@ func newFeeds(at time.Time, heard ...map[string][]wire.Seed) feeds {
 
 // takeFeeds notes what the feeds say of the listed hosts, which are in Seeds. It leaves only the known
 // bots there: a host that all its entries doubt speaks against no group, and starts no PageRank.
-func (e *Epoch) takeFeeds(heard ...map[string][]wire.Seed) {
+func (e *computation) takeFeeds(heard ...map[string][]wire.Seed) {
 	var end time.Time
 	if e.End != nil {
 		end = e.End(e.Slice)
@@ -71,13 +70,4 @@ func (e *Epoch) Feeds(h flow.Host) (names []string) {
 		names = append(names, entry.Feed)
 	}
 	return slices.Compact(names)
-}
-
-// ListedBy says who lists known bots: ", listed by feodo, honeypot", "" if that is not
-// known.
-func ListedBy(feeds []string) string {
-	if len(feeds) == 0 {
-		return ""
-	}
-	return ", listed by " + strings.Join(feeds, ", ")
 }

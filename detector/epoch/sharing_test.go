@@ -3,9 +3,9 @@ package epoch
 import (
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/rank"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -24,17 +24,19 @@ func TestFileSharing(t *testing.T) {
 		}
 		g := graph.New(graph.DefaultConfig())
 		g.Apply(1, cs)
-		e := &Epoch{Window: Window{View: g.Freeze()}, Hosts: 110}
+		e := &computation{Epoch: &Epoch{Window: Window{View: g.Freeze()}, Hosts: 110}}
+		e.Ranks = rank.Result{Client: make([]float64, 110), Server: make([]float64, 110)}
 		e.in.View = e.View
-		e.Groups = []group.Group{{Kind: group.Overlay, Hosts: []graph.Vertex{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, Members: make([]group.Member, 10)}}
-		if err := e.gatherFacts(); err != nil {
+		groups := []group.Group{{Kind: group.Overlay, Hosts: []graph.Vertex{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, Members: make([]group.Member, 10)}}
+		drafts, err := e.gatherFacts(groups)
+		if err != nil {
 			t.Fatal(err)
 		}
 		said := ""
-		for _, s := range all.Judge(e.Facts[0]).Signs {
+		for _, s := range drafts[0].judgement.Signs {
 			said += s.Text
 		}
-		if said != want || e.Facts[0].FileSharing != (want != "") {
+		if said != want || drafts[0].facts.FileSharing != (want != "") {
 			t.Errorf("%d of 10 members, %d of 100 others: got %q, want %q", members, others, said, want)
 		}
 	}

@@ -34,11 +34,8 @@ type Applied struct {
 }
 
 // Apply applies rules to all customers. The nodes of a ring must pass the same rules. They take three
-// rounds and those of [Rule.Prepare], or none if there is no rule.
+// rounds and those of [Rule.Prepare].
 func Apply(rules []Rule, w *Window) (Applied, error) {
-	if len(rules) == 0 {
-		return Applied{}, nil
-	}
 	if w.Activity == nil {
 		w.Activity = new(graph.Activity)
 	}
@@ -46,10 +43,8 @@ func Apply(rules []Rule, w *Window) (Applied, error) {
 		return Applied{}, err
 	}
 	w.Activity = w.Activity.Settled(w.View, w.isVisit)
-	if w.Outages {
-		if err := w.findOutages(); err != nil {
-			return Applied{}, err
-		}
+	if err := w.findOutages(); err != nil {
+		return Applied{}, err
 	}
 	rules, err := w.prepare(rules)
 	if err != nil {

@@ -49,18 +49,16 @@ type Window struct {
 	Hosts   int             // on all nodes
 	Seeds   []graph.Vertex  // the known bots in View, ascending
 	Bots    []flow.Host     // the known bots on all nodes
-	Probing []graph.Probing // by vertex; nil if an older node does not send it
+	Probing []graph.Probing // by vertex; nil if it is not known
 	League  wire.League     // what operators found together
 	// ListedHosts are the hosts in View that a feed lists, ascending: the known bots, and those whose
 	// entries give only hints.
 	ListedHosts []graph.Vertex
 	// Feeds has what the feeds say of each listed host, ordered by the feed's name.
 	Feeds map[flow.Pseudonym][]wire.Seed
-	Roles bool // all nodes heed the roles in Feeds; an older one does not
-	// SharedPeers says that all nodes search for shared peers, and allow for sampling in signs.
-	SharedPeers bool
-	// Outages says that all nodes take the round that finds outages.
-	Outages bool
+
+	// Deprecated: Roles and SharedPeers have no effect, because all nodes of a ring run the same release.
+	Roles, SharedPeers bool
 
 	network // what the nodes tell each other before they apply rules
 }

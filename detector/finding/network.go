@@ -15,7 +15,7 @@ import (
 // network is what a rule knows beyond a host's own links.
 type network struct {
 	totals
-	servers []server // by vertex; nil if an older node sends none
+	servers []server // by vertex
 	outages map[flow.Slice]bool
 }
 

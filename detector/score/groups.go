@@ -2,10 +2,10 @@ package score
 
 import (
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/result"
 )
 
 // groupWeight is the weight of being a bot in a group that convicts.
@@ -16,71 +16,67 @@ var hintWeights = map[finding.Level]int{finding.Likely: 35, finding.Maybe: 20, f
 
 // searched is a group of a search.
 type searched struct {
-	*cases.Group
-	kind     *finding.Kind
-	known    *cases.Case     // nil if it has none
-	peerings []epoch.Peering // by place; nil if it has a centre, or if they are not known
-	ranks    []group.Rank    // by place; nil without known bots
+	*result.Group
+	kind  *finding.Kind
+	known *cases.Case // nil if it has none
 }
 
 // addGroups adds a part for each bot of the searches' groups. The groups of rules add nothing to
 // the findings that they are made of.
 func (s *scorer) addGroups() {
-	groups, _ := s.CaseGroups()
-	for i := range groups {
-		g := searched{Group: &groups[i], kind: all.KindOf(groups[i].Kind), ranks: s.Groups[i].Ranks}
+	for i := range s.Groups {
+		g := &searched{Group: &s.Groups[i], kind: all.KindOf(s.Groups[i].Kind)}
 		if g.Key != "" || g.kind.BotDoes == nil {
 			continue
 		}
-		g.known = s.known.OfGroup(g.Group)
-		if i < len(s.Scoring.Peerings) {
-			g.peerings = s.Scoring.Peerings[i]
-		}
+		g.known = s.known.For(g.Group)
 		switch {
 		case isHarmless(g.known):
-			s.clear(&g)
-		case g.confirmed() || all.Judge(g.Facts).Level != finding.Harmless && (g.kind.Watches == nil || g.kind.Watches(&g.Facts)):
-			s.addBots(&g)
+			s.clear(g)
+		case g.confirmed() || g.isWatched():
+			s.addBots(g)
 		}
 	}
 }
 
 func (g *searched) confirmed() bool { return g.known != nil && g.known.Verdict.Is == cases.Botnet }
 
+// isWatched reports whether the bots of a group are listed without a verdict.
+func (g *searched) isWatched() bool {
+	if all.Judge(g.Facts).Level == finding.Harmless {
+		return false
+	}
+	return g.kind.Watches == nil || g.kind.Watches(&g.Facts)
+}
+
+// mayBeCustomer reports whether a member is a customer, or nobody knows who is one.
+func (g *searched) mayBeCustomer(m *result.Member) bool { return m.Customer || g.Customers == nil }
+
+// peering returns how a host takes part. Around a centre all do fully.
+func (g *searched) peering(m *result.Member) result.Peering {
+	if g.kind.Centre.Role != "" {
+		return result.ManyPartners
+	}
+	return m.Peering
+}
+
 // clear notes that the traffic of a group's hosts with each other is harmless.
 func (s *scorer) clear(g *searched) {
-	for _, m := range g.Members {
-		if m.Customer || g.Customers == nil {
+	for i := range g.Members {
+		if m := &g.Members[i]; g.mayBeCustomer(m) {
 			ev := s.of(m.Host, m.Generation)
 			ev.harmless = append(ev.harmless, g.known)
 		}
 	}
 }
 
-// bots returns the places of a group's bots: of those that are customers, if customers are known.
-func (s *scorer) bots(g *searched) (places []int) {
-	for place, m := range g.Members {
-		role := g.kind.Others
-		if g.kind.Centre.Role != "" && m.Host.Pseudonym == g.Centre {
-			role = g.kind.Centre.Role
-		}
-		serves := g.peering(place) == epoch.Serving || g.known != nil && g.known.WasServer(s.known.Name(m))
-		if role == finding.Bot && !serves && (m.Customer || g.Customers == nil) {
-			places = append(places, place)
-		}
+// isBot reports whether a member is a bot if its group is a botnet.
+func (s *scorer) isBot(g *searched, m *result.Member) bool {
+	if m.Role != finding.Bot || m.Peering == result.Serving {
+		return false
 	}
-	return places
-}
-
-// peering returns how a host takes part. Around a centre all do fully.
-func (g *searched) peering(place int) epoch.Peering {
-	switch {
-	case g.kind.Centre.Role != "":
-		return epoch.ManyPartners
-	case place < len(g.peerings):
-		return g.peerings[place]
-	}
-	return 0
+	wasServer := g.known != nil && g.known.WasServer(s.known.Name(cases.Member{Host: m.Host}))
+	return !wasServer
 }
 
 func (s *scorer) addBots(g *searched) {
@@ -88,33 +84,45 @@ func (s *scorer) addBots(g *searched) {
 	unlisted.Seeds = 0
 	if g.Shared != nil {
 		shared := *g.Shared
-		shared.Seeds, unlisted.Shared = 0, &shared
+		shared.Seeds = 0
+		unlisted.Shared = &shared
 	}
 	convicts := g.kind.Convicts != nil && g.kind.Convicts(g.kind, g.Facts)
 	hint := Part{Kind: g.Kind, Text: g.kind.BotDoes(&g.Facts), Weight: hintWeights[all.Judge(unlisted).Level], Count: uint64(g.Hosts)}
 	if g.known != nil {
 		hint.Case = g.known.Number
 	}
-	for _, place := range s.bots(g) {
-		m, p := g.Members[place], hint
-		ev := s.of(m.Host, m.Generation)
-		if p.Flow = m.Flow.Evidence(); p.Flow != nil {
-			p.Time = p.Flow.Time
-		} else if m.Contact > 0 && s.End != nil {
-			p.Time = s.End(m.Contact).UTC()
+	for i := range g.Members {
+		if m := &g.Members[i]; g.mayBeCustomer(m) && s.isBot(g, m) {
+			s.addBot(g, m, hint, convicts)
 		}
-		ranked := g.ranks != nil && g.ranks[place].Surprise > 0
-		if ranked {
-			ev.add(sourced{Part: rankPart(g.ranks[place], p), inGroup: true, name: m.Host.Pseudonym})
-		}
-		switch peering := g.peering(place); {
-		case g.confirmed() && peering >= epoch.OnePartner:
-			p.setCase(g.known)
-		case peering == epoch.ManyPartners && convicts && (ranked || g.Shared == nil):
-			p.Weight = groupWeight
-		}
-		ev.add(sourced{Part: p, inGroup: true, name: m.Host.Pseudonym})
 	}
+}
+
+// addBot adds the parts of one bot. p is the hint that every bot of the group gets, and groupConvicts
+// says that the group needs no verdict to convict its bots.
+func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts bool) {
+	p.Flow = m.Flow.Evidence()
+	if p.Flow != nil {
+		p.Time = p.Flow.Time
+	} else if m.LastSent > 0 && s.EndOf != nil {
+		p.Time = s.EndOf(m.LastSent).UTC()
+	}
+	ev := s.of(m.Host, m.Generation)
+	isRanked := m.Rank.Surprise > 0
+	if isRanked {
+		ev.add(sourced{Part: rankPart(m.Rank, p), inGroup: true, name: m.Pseudonym})
+	}
+	// Shared peers alone convict nobody: the rank from the known bots must name the host, too.
+	lacksRank := g.Shared != nil && !isRanked
+	peering := g.peering(m)
+	switch {
+	case g.confirmed() && peering >= result.OnePartner:
+		p.setCase(g.known)
+	case groupConvicts && peering == result.ManyPartners && !lacksRank:
+		p.Weight = groupWeight
+	}
+	ev.add(sourced{Part: p, inGroup: true, name: m.Pseudonym})
 }
 
 // rankPart returns the part of a bot's rank, with the case and time of its membership. It is a hint: its

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -75,10 +75,10 @@ func TestListedClient(t *testing.T) {
 func TestMembers(t *testing.T) {
 	w := newWorld(t)
 	g := w.group(overlay(func(f *finding.Facts) { f.SetCustomers(4) }), 1, 10)
-	for i := range 4 {
+	for i, peering := range []result.Peering{result.ManyPartners, result.OnePartner, 0, result.Serving} {
 		g.Members[i].Customer = true
+		g.Members[i].Peering = peering
 	}
-	copy(w.Scoring.Peerings[0], []epoch.Peering{epoch.ManyPartners, epoch.OnePartner, 0, epoch.Serving})
 	w.step()
 	for i, want := range []string{"70 overlay", "35 overlay", "35 overlay", "0", "0"} {
 		w.want(i+1, want)
@@ -135,7 +135,7 @@ func TestHarmlessStar(t *testing.T) {
 	later := newWorld(t)
 	later.known = w.known
 	later.around(star(nil), 1, 12)
-	later.Facts[0].Gain++
+	later.Groups[0].Facts.Gain++
 	for range 2 {
 		w.want(2, "0")
 		w.want(3, "25 odd-port")

@@ -114,7 +114,7 @@ func (s *scorer) lists() *Lists {
 		}
 	}
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Score, a.Score), a.Host.Compare(b.Host)) })
-	l := &Lists{CustomersKnown: s.Scoring.CustomersKnown, entries: make(map[flow.Pseudonym]*Entry, len(entries)), kinds: map[[2]string]int{}}
+	l := &Lists{CustomersKnown: s.CustomersKnown, entries: make(map[flow.Pseudonym]*Entry, len(entries)), kinds: map[[2]string]int{}}
 	l.feeds = map[string]int{}
 	infected, former := 0, s.known.Former()
 	for i := range entries {

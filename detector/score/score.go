@@ -7,7 +7,7 @@
 // so a score from 50 on and being on the infected list mean the same. The weights are judgement:
 // a score orders hosts by their evidence, and is not a probability.
 //
-// Lists are a function of the epoch and of the cases with their verdicts, and so are the same on
+// Lists are a function of the result and of the cases with their verdicts, and so are the same on
 // every detector of a ring.
 package score
 
@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -52,13 +52,14 @@ func (p Part) Malware() string { return cmp.Or(p.Family, p.FeedFamily) }
 // Convicts reports whether the part alone justifies a notice.
 func (p Part) Convicts() bool { return p.Weight >= finding.Convicts }
 
-// Compute scores the hosts of an epoch. known are its cases with the verdicts and rules in force,
-// nil for files.
-func Compute(e *epoch.Epoch, known *cases.Cases) *Lists {
+// Compute scores the hosts of a result. It takes a *[result.Result], or an epoch, which embeds one. known
+// are the cases with the verdicts and rules in force, nil for files.
+func Compute(from interface{ Self() *result.Result }, known *cases.Cases) *Lists {
 	if known == nil {
 		known = cases.New(1)
 	}
-	s := &scorer{Epoch: e, known: known, hosts: make(map[flow.Pseudonym]*evidence, len(e.Subjects))}
+	r := from.Self()
+	s := &scorer{Result: r, known: known, hosts: make(map[flow.Pseudonym]*evidence, len(r.Subjects))}
 	s.addFindings()
 	s.addGroups()
 	return s.lists()
@@ -66,7 +67,7 @@ func Compute(e *epoch.Epoch, known *cases.Cases) *Lists {
 
 // scorer gathers the evidence of one epoch.
 type scorer struct {
-	*epoch.Epoch
+	*result.Result
 	known *cases.Cases
 	hosts map[flow.Pseudonym]*evidence // by the newest name
 }

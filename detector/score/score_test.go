@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -22,16 +23,16 @@ func host(i int) flow.Host {
 	return flow.Host{Pseudonym: flow.Pseudonym{1, byte(i >> 16), byte(i >> 8), byte(i)}}
 }
 
-// world is an epoch that a test writes by hand, and its cases.
+// world is a result that a test writes by hand, and its cases.
 type world struct {
-	epoch.Epoch
+	result.Result
 	t     testing.TB
 	known *cases.Cases
 }
 
 func newWorld(t testing.TB) *world {
 	w := &world{t: t, known: cases.New(288)}
-	w.End = func(s flow.Slice) time.Time { return time.Unix(300*int64(s), 0) }
+	w.EndOf = func(s flow.Slice) time.Time { return time.Unix(300*int64(s), 0) }
 	return w
 }
 
@@ -43,29 +44,29 @@ func (w *world) find(first, last int, findings ...finding.Finding) {
 }
 
 // group adds a group of the hosts from first to last, each with many partners.
-func (w *world) group(f finding.Facts, first, last int) *group.Group {
-	g := group.Group{Kind: f.Kind, Key: f.Key}
+func (w *world) group(f finding.Facts, first, last int) *result.Group {
+	g := result.Group{Facts: f}
 	for i := first; i <= last; i++ {
-		g.Members = append(g.Members, group.Member{Host: host(i)})
+		g.Members = append(g.Members, result.Member{Host: host(i), Role: all.KindOf(f.Kind).Others, Observed: result.Observed{Peering: result.ManyPartners}})
 	}
-	if f.Hosts = len(g.Members); f.Key == "" {
-		f.Gain = 100
+	if g.Hosts = len(g.Members); g.Key == "" {
+		g.Gain = 100
 	}
-	w.Groups, w.Facts = append(w.Groups, g), append(w.Facts, f)
-	w.Scoring.Peerings = append(w.Scoring.Peerings, slices.Repeat([]epoch.Peering{epoch.ManyPartners}, f.Hosts))
+	w.Groups = append(w.Groups, g)
 	return &w.Groups[len(w.Groups)-1]
 }
 
 // around adds a group whose centre is its first host.
 func (w *world) around(f finding.Facts, first, last int) {
 	g := w.group(f, first, last)
-	g.Target = &g.Members[0]
+	g.Centre = g.Members[0].Pseudonym
+	g.Members[0].Role = all.KindOf(f.Kind).Centre.Role
 }
 
 // step gives the groups to the cases, as the next epoch.
 func (w *world) step() {
-	groups, seeds := w.CaseGroups()
-	w.known.Step(w.known.At+1, groups, seeds)
+	w.At = w.known.At + 1
+	w.known.Advance(&w.Result)
 }
 
 func (w *world) judge(v wire.Verdict) {
@@ -81,7 +82,7 @@ func (w *world) judge(v wire.Verdict) {
 // want checks the score and the kinds of the parts of a host: "86 scan rank".
 func (w *world) want(i int, want string) Entry {
 	w.t.Helper()
-	e := Compute(&w.Epoch, w.known).Of(host(i).Pseudonym)
+	e := Compute(&w.Result, w.known).Of(host(i).Pseudonym)
 	got := fmt.Sprint(e.Score)
 	for _, p := range e.Parts {
 		got += " " + p.Kind
@@ -157,7 +158,7 @@ func TestFolded(t *testing.T) {
 	w.group(keyed("scan", "TCP 23"), 1, 1)
 	w.step()
 	w.judge(wire.Verdict{Case: 1, Is: cases.Harmless})
-	w.Groups, w.Facts = nil, nil
+	w.Groups = nil
 	w.find(1, 1, finding.Finding{Kind: "scan", Key: "TCP 23", Weight: 85, Folded: true})
 	w.find(2, 2, finding.Finding{Kind: "scan", Key: "TCP 81", Weight: 85, Folded: true})
 	w.group(keyed("scan", finding.Others), 1, 2)
@@ -190,7 +191,7 @@ func TestRotation(t *testing.T) {
 			t.Errorf("host %d: got %+v, want the later flood in case 1, under the new name", i, e)
 		}
 	}
-	if l := Compute(&w.Epoch, w.known); len(l.Infected) != 1 || len(l.Watch) != 0 {
+	if l := Compute(&w.Result, w.known); len(l.Infected) != 1 || len(l.Watch) != 0 {
 		t.Errorf("got %d and %d hosts, want 1 and 0", len(l.Infected), len(l.Watch))
 	}
 	w.judge(wire.Verdict{Case: 1, Is: cases.Harmless})
@@ -203,7 +204,7 @@ func TestLists(t *testing.T) {
 	w.find(1, 1, dead)
 	w.find(2, 3, telnet)
 	w.find(4, 4, telnet, dead)
-	l := Compute(&w.Epoch, nil)
+	l := Compute(&w.Result, nil)
 	var got []string
 	for _, e := range slices.Concat(l.Infected, l.Watch) {
 		got = append(got, fmt.Sprint(e.Host.Pseudonym[3], " ", e.List()))
@@ -224,7 +225,7 @@ func BenchmarkCompute(b *testing.B) {
 	w.step()
 	b.ReportAllocs()
 	for b.Loop() {
-		Compute(&w.Epoch, w.known)
+		Compute(&w.Result, w.known)
 	}
 	b.ReportMetric(float64(b.N)*hosts/b.Elapsed().Seconds(), "hosts/s")
 }

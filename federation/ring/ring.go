@@ -21,7 +21,7 @@ import (
 
 // Release counts the forms that the messages between detectors have had.
 // Neighbouring ones work together: a form that the one before cannot read takes two numbers.
-const Release = 8
+const Release = 10
 
 // Event is what happened: a greeting was heard, one's own included, or a Close
 // was read.

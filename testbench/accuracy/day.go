@@ -8,7 +8,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -47,6 +47,6 @@ func judge(w epoch.Window, usual func(server flow.Host) bool) *epoch.Epoch {
 func always(flow.Host) bool { return true }
 
 // onClocks returns the stars and fans of an epoch.
-func onClocks(e *epoch.Epoch) []group.Group {
-	return slices.DeleteFunc(slices.Clone(e.Groups), func(g group.Group) bool { return g.Clock == nil })
+func onClocks(e *epoch.Epoch) []result.Group {
+	return slices.DeleteFunc(slices.Clone(e.Groups), func(g result.Group) bool { return g.Period == 0 })
 }

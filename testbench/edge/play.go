@@ -222,7 +222,7 @@ func (row *Row) judge(e *epoch.Epoch, names *pseudonym.Permuter, n *traffic.Netw
 		if scan && 2*explained < len(hosts) {
 			row.VictimCases++
 		}
-		if all.Judge(e.Facts[i]).Level == finding.Harmless {
+		if all.Judge(e.Groups[i].Facts).Level == finding.Harmless {
 			continue
 		}
 		for _, a := range hosts {

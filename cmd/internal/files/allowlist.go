@@ -26,8 +26,7 @@ func allowlisted(e *epoch.Epoch, harmless seeds.Harmless) *cases.Cases {
 		own.Insert(seeds.Cut(p.Prefix, replay.HostBits))
 	}
 	rules := wire.Rules{Ports: harmless.Ports, FileSharing: harmless.FileSharing}
-	groups, listed := e.CaseGroups()
-	for _, g := range groups {
+	for _, g := range e.Groups {
 		for _, m := range g.Members {
 			if own.Contains(replay.Addr(m.Host).NetIP()) {
 				rules.Infrastructure = append(rules.Infrastructure, wire.Host{Host: m.Host})
@@ -35,7 +34,9 @@ func allowlisted(e *epoch.Epoch, harmless seeds.Harmless) *cases.Cases {
 		}
 	}
 	known := cases.New(1)
-	known.Step(1, groups, listed)
+	r := e.Result
+	r.At = 1 // the cases ignore slice 0, which an edge list has
+	known.Advance(&r)
 	known.Rule(map[string]wire.Rules{"config": rules})
 	return known
 }

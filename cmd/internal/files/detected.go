@@ -93,11 +93,11 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 
 // groups returns the groups of an epoch, best first, with the names of their hosts.
 func groups(g *loadedGraph, e *epoch.Epoch) []detectedGroup {
-	kept, _ := e.CaseGroups()
-	all := make([]detectedGroup, len(kept))
-	for i := range kept {
-		found := e.Groups[i].Hosts
-		x := detectedGroup{Group: e.Group(i + 1), Ports: api.Ports(&kept[i]), hosts: slices.Clone(found), kept: &kept[i]}
+	all := make([]detectedGroup, len(e.Groups))
+	for i := range e.Groups {
+		kept := cases.NewGroup(&e.Result, &e.Groups[i])
+		found := e.Vertices(&e.Groups[i])
+		x := detectedGroup{Group: e.Group(i + 1), Ports: api.Ports(&kept), hosts: slices.Clone(found), kept: &kept}
 		for place, m := range x.kept.Members {
 			if role := x.kept.Role(m); role != "" {
 				x.Role, x.hosts[0] = role, found[place]

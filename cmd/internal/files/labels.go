@@ -8,6 +8,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/roc"
 	"github.com/flowhound/flowhound/detector/score"
 )
@@ -56,7 +57,7 @@ func newLabelReport(g *loadedGraph, e *epoch.Epoch) *labelReport {
 	}
 	curve := roc.New(place, truth)
 	r := &labelReport{
-		Bots: len(bots), Hosts: len(order), Match: roc.BestMatch(e.Groups, isBot, bots),
+		Bots: len(bots), Hosts: len(order), Match: roc.BestMatch(byVertices(e), isBot, bots),
 		Precision: curve.PrecisionAt(len(bots)), AUC: curve.AUC(),
 	}
 	for _, x := range bots {
@@ -107,4 +108,13 @@ func (r *labelReport) String() string {
 // tenths returns a share in percent: nearly all is not all.
 func tenths(share float64) string {
 	return strconv.FormatFloat(math.Floor(1000*share+1e-9)/10, 'f', -1, 64)
+}
+
+// byVertices returns the groups of an epoch with nothing but their vertices.
+func byVertices(e *epoch.Epoch) []group.Group {
+	groups := make([]group.Group, len(e.Groups))
+	for i := range groups {
+		groups[i].Hosts = e.Vertices(&e.Groups[i])
+	}
+	return groups
 }

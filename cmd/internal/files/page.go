@@ -10,9 +10,12 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/report"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // html is a page for a colleague, in one file.
@@ -40,7 +43,7 @@ func printPage(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int) error {
 		p.Things = append(p.Things, pieces)
 	}
 	for _, b := range loneBeats(g, e) {
-		p.Beats = append(p.Beats, report.Beat{Client: fmt.Sprint(b.Client), Server: fmt.Sprint(b.Server), Service: words.Service(b.Proto, b.Port), Clock: epoch.Every(b.PeriodSeconds, b.Jitter)})
+		p.Beats = append(p.Beats, report.Beat{Client: fmt.Sprint(b.Client), Server: fmt.Sprint(b.Server), Service: words.Service(b.Proto, b.Port), Clock: finding.Every(b.PeriodSeconds, b.Jitter)})
 	}
 	if labels := newLabelReport(g, e); labels != nil {
 		p.Notes = append(p.Notes, strings.TrimSpace(labels.String()))
@@ -74,37 +77,31 @@ func pageGroup(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) report.Section 
 		r.Services = services(x.Ports)
 	}
 	if x.PeriodSeconds > 0 {
-		r.Clock = epoch.Every(x.PeriodSeconds, x.Jitter)
+		r.Clock = finding.Every(x.PeriodSeconds, x.Jitter)
 	}
 	place := make(map[graph.Vertex]uint32, len(x.hosts)) // in the list, where one with a role comes first
 	for i, v := range x.hosts {
 		place[v] = uint32(i)
 	}
 	r.Drawn, r.Pairs = x.kept.Part(drawnHosts)
+	vertices := e.Vertices(&e.Groups[x.ID-1])
 	for i, at := range r.Drawn {
-		r.Drawn[i] = place[e.Groups[x.ID-1].Hosts[at]]
+		r.Drawn[i] = place[vertices[at]]
 	}
 	return r
 }
 
-// pageMembers returns the members of a group with their roles and partners.
+// pageMembers returns the members of a group with their roles and partners. A member with a role
+// comes first.
 func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Host {
+	members := e.Groups[x.ID-1].Members
 	list := make([]report.Host, len(x.hosts))
 	for i, v := range x.hosts {
-		list[i] = report.Host{Name: fmt.Sprint(g.name(v)), Partners: partners(e, x.ID, v), Bot: e.IsSeed(v)}
+		at, _ := slices.BinarySearchFunc(members, g.view.Host(v), func(m result.Member, h flow.Host) int { return m.Compare(h) })
+		list[i] = report.Host{Name: fmt.Sprint(g.name(v)), Partners: members[at].Partners, Bot: members[at].Listed}
 	}
 	list[0].Role = x.Role
 	return list
-}
-
-// partners returns how many members of a group a host is linked with.
-func partners(e *epoch.Epoch, number int, v graph.Vertex) (n int) {
-	for _, p := range e.View.Of(v) {
-		if _, in := slices.BinarySearch(e.Groups[number-1].Hosts, p.Vertex()); in {
-			n++
-		}
-	}
-	return n
 }
 
 // listGroupMembers lists all members of the first groups, a row each, for programs.

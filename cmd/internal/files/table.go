@@ -84,7 +84,7 @@ func clockOf(period, jitter float64) any {
 	if period == 0 {
 		return nil
 	}
-	return epoch.Every(period, jitter)
+	return finding.Every(period, jitter)
 }
 
 // firstOf names the first few of some hosts, and how many more there are.

@@ -11,8 +11,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
 )
 
@@ -56,7 +56,7 @@ func listHost(h *api.Host) cli.Listing {
 		}
 	}
 	if h.Seed && h.Suspect == nil {
-		fmt.Fprintf(&b, "  - is a listed host%s\n", epoch.ListedBy(h.Feeds))
+		fmt.Fprintf(&b, "  - is a listed host%s\n", result.ListedBy(h.Feeds))
 	}
 	list := cli.Listing{Columns: []string{"pseudonym", "score", "links", "flows", "bytes", "service", "seen"}}
 	if h.Out+h.In == 0 {

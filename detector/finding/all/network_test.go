@@ -110,7 +110,7 @@ func (n *network) apply(t *testing.T) finding.Applied {
 		g.Apply(1, bySlice[s])
 		g.Expire(0)
 	}
-	w := finding.Window{Ring: &round.Ring{}, Outages: true, Feeds: n.feeds, Exempt: n.exempt, Verdicts: n.verdicts, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
+	w := finding.Window{Ring: &round.Ring{}, Feeds: n.feeds, Exempt: n.exempt, Verdicts: n.verdicts, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
 	w.View, _, w.Activity = g.FreezeActivity(func(v *graph.View) []graph.Vertex {
 		for _, entries := range n.feeds {
 			if x, ok := v.Find(entries[0].Host); ok {

@@ -18,13 +18,11 @@ import (
 type company struct {
 	Asked, Scan, Mail int // clients, and those that do so
 
-	// Of a fan. An older node sends none of these, and then all nodes ignore them.
-	Sent    bool
+	// Of a fan.
 	List    bool // see walksList
-	Sharer  bool // always false: it keeps the form of the message
 	Popular int  // servers
 
-	// Swept counts the clients whose beacon is part of their sweep. It is used if all nodes heed roles.
+	// Swept counts the clients whose beacon is part of their sweep.
 	Swept int
 }
 
@@ -32,7 +30,6 @@ type company struct {
 func (c *company) add(o company) {
 	c.Asked, c.Scan, c.Mail, c.Popular = c.Asked+o.Asked, c.Scan+o.Scan, c.Mail+o.Mail, c.Popular+o.Popular
 	c.Swept += o.Swept
-	c.Sent = c.Sent && o.Sent
 	c.List = c.List || o.List
 }
 
@@ -44,14 +41,14 @@ func (c company) bad() bool {
 // counts reports whether a star or fan is worth a case.
 func (s *Search) counts(g *group.Group, c company, l listing) bool {
 	switch {
-	case s.Roles && 2*c.Swept > c.Asked: // the servers are victims
+	case 2*c.Swept > c.Asked: // the servers are victims
 		return false
 	case c.bad() || finding.Infected(l.reasons, len(g.Members)):
 		return true
 	case g.Kind == Star:
 		return s.Usual == nil || g.Clock.New
 	}
-	return c.Sent && c.List && 2*c.Popular < g.Links
+	return c.List && 2*c.Popular < g.Links
 }
 
 // Read implements [finding.Reader].
@@ -77,7 +74,7 @@ func (s *Search) Find(w *finding.Window, found *finding.Result) error {
 	}
 	var counting []group.Group
 	for i, g := range s.clocks {
-		c := company{Sent: true}
+		var c company
 		for _, told := range all {
 			c.add(told[i])
 		}
@@ -108,7 +105,7 @@ func (s *Search) Find(w *finding.Window, found *finding.Result) error {
 
 // companyOf returns what this node knows of a star or fan.
 func (s *Search) companyOf(g *group.Group) company {
-	c := company{Sent: true}
+	var c company
 	for _, m := range g.Members {
 		x, ok := s.View.Find(m.Host)
 		switch centre := m.Host == g.Clock.Centre.Host; {

@@ -23,9 +23,6 @@ type listing struct {
 
 // listingOf returns the listing of a group whose seeds are marked.
 func (s *Search) listingOf(g *group.Group) (l listing) {
-	if !s.Roles {
-		return listing{g.Seeds, g.Seeds}
-	}
 	for place, m := range g.Members {
 		if !m.Seed {
 			continue

@@ -157,7 +157,7 @@ func (e *edge) want(t *testing.T, convicted int, cases ...string) *score.Lists {
 		if g.Key != "" {
 			continue
 		}
-		j, users := all.Judge(result.Facts[i]), 0
+		j, users := all.Judge(result.Groups[i].Facts), 0
 		for _, m := range g.Members {
 			if binary.BigEndian.Uint32(m.Pseudonym[:]) < customers {
 				users++

@@ -54,8 +54,9 @@ func (l *timeline) step(t *testing.T) *score.Lists {
 	if err != nil {
 		t.Fatal(err)
 	}
-	groups, seeds := e.CaseGroups()
-	l.cases.Step(l.now, groups, seeds)
+	r := e.Result
+	r.At = l.now
+	l.cases.Advance(&r)
 	return score.Compute(e, l.cases)
 }
 

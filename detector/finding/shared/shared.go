@@ -20,7 +20,7 @@ const Name = "shared-peers"
 
 // Search implements [finding.Search] and [finding.Reader].
 type Search struct {
-	*network // nil if an older node cannot take part
+	*network // from Read until Find
 }
 
 // Kinds implements [finding.Search].
@@ -36,9 +36,6 @@ func (*Search) Kinds() []finding.Kind {
 
 // Read implements [finding.Reader].
 func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
-	if !w.SharedPeers {
-		return nil
-	}
 	known := newSeeds(w, subjects)
 	near, err := known.near(w)
 	if err != nil {
@@ -50,7 +47,7 @@ func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
 
 // Find implements [finding.Search].
 func (s *Search) Find(w *finding.Window, found *finding.Result) error {
-	if s.network != nil && len(s.clients) > 0 {
+	if len(s.clients) > 0 {
 		found.Result = s.merge(w, found.Groups)
 	}
 	s.network = nil

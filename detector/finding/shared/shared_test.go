@@ -151,11 +151,11 @@ func TestRing(t *testing.T) {
 		alone := e.compute(1)[0]
 		want := score.Compute(alone, nil)
 		if want.Count(score.Infected, score.Rank)+want.Count(score.Watch, score.Rank) < 40 {
-			t.Fatalf("1:%d: few ranks among %+v", rate, alone.Facts)
+			t.Fatalf("1:%d: few ranks among %+v", rate, alone.Groups)
 		}
 		for node, got := range e.compute(3) {
-			if !reflect.DeepEqual(got.Facts, alone.Facts) || !reflect.DeepEqual(score.Compute(got, nil), want) {
-				t.Errorf("1:%d, node %d: got %+v, want %+v", rate, node, got.Facts, alone.Facts)
+			if !reflect.DeepEqual(got.Groups, alone.Groups) || !reflect.DeepEqual(score.Compute(got, nil), want) {
+				t.Errorf("1:%d, node %d: got %+v, want %+v", rate, node, got.Groups, alone.Groups)
 			}
 		}
 	}
@@ -169,8 +169,8 @@ func TestServerPools(t *testing.T) {
 	e.run(program{first: 2000, users: 300, pool: 100, peers: 6, port: 23456, packets: 200})
 	e.run(program{first: 2500, users: 200, pool: 5000, peers: 100, packets: 200})
 	result := e.compute(1)[0]
-	for _, f := range result.Facts {
-		if j := all.Judge(f); j.Alarm() != finding.Harmless {
+	for _, g := range result.Groups {
+		if j := all.Judge(g.Facts); j.Alarm() != finding.Harmless {
 			t.Errorf("alerts: %s, %+v", j.Says, j.Signs)
 		}
 	}

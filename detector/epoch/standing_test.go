@@ -17,7 +17,7 @@ func TestShares(t *testing.T) {
 	}
 	e := &Epoch{Window: Window{View: graph.FromLinks(hosts, nil, nil)}, Hosts: hosts, Owned: []int{hosts}}
 	e.Ranks.Client, e.Ranks.Server = ranks, ranks
-	e.standings = e.newStandings()
+	e.standings = []standings{e.newStandings()}
 	for range 50 {
 		x, n := rng.IntN(hosts), 0
 		for _, r := range ranks {

@@ -1,0 +1,108 @@
+package epoch
+
+import (
+	"runtime/debug"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/profile"
+)
+
+// computation is an epoch while [Compute] works on it. It holds what the steps hand to each other, and
+// what is freed when the last step is done.
+//
+// The nodes of a ring trust each other's findings, but a node with a bug or bad memory must not crash
+// the others, nor leave cases that cannot be saved. So each step checks the sizes, indexes and floats in
+// a message before it uses them, and a bad message ends the epoch. FuzzRingMessages finds missing checks.
+type computation struct {
+	*Epoch
+	cfg   Config // with the smallest MaxSuspects of all nodes, once they have counted the graph
+	ring  round.Ring
+	in    finding.Window // what the detections read
+	flows *graph.Flows   // of the Activity, which is freed before the groups are known
+}
+
+// Compute ranks a window, together with the other members of a ring. It reads the
+// clock only to measure its stages.
+func Compute(w Window, cfg Config, clock func() time.Time) (*Epoch, error) {
+	defer w.hold()()
+	e := &Epoch{Window: w, Took: map[string]time.Duration{}}
+	c := &computation{Epoch: e, cfg: cfg, ring: w.Ring.round(), flows: w.Activity.Flows()}
+	if err := c.run(clock); err != nil {
+		return nil, err
+	}
+	e.Ring.Round = nil
+	e.Ring.Seeds = nil
+	e.Usual = nil
+	debug.FreeOSMemory() // of the search, before the next window takes its own
+	return e, nil
+}
+
+// run takes the steps of an epoch.
+func (e *computation) run(clock func() time.Time) error {
+	profile.Stage("rank")
+	begin := clock()
+	finish := func(stage string) {
+		now := clock()
+		e.Took[stage] = now.Sub(begin)
+		begin = now
+	}
+	searches, err := e.prepare()
+	if err != nil {
+		return err
+	}
+	finish("chain")
+	if err := e.agree(); err != nil {
+		return err
+	}
+	if err := e.count(); err != nil {
+		return err
+	}
+	ruled, err := e.applyRules(searches)
+	if err != nil {
+		return err
+	}
+	finish("rules")
+	if err := e.rank(e.cfg.Damping); err != nil {
+		return err
+	}
+	// The ranking's memory goes back to the system: what comes next has arrays of
+	// other sizes, which do not fit into what is left free between others.
+	debug.FreeOSMemory()
+	finish("rank")
+	profile.Stage("group")
+	found, err := e.find(searches, ruled)
+	if err != nil {
+		return err
+	}
+	drafts, err := e.gatherFacts(found)
+	if err != nil {
+		return err
+	}
+	if err := e.gatherMembers(drafts); err != nil {
+		return err
+	}
+	e.indexSuspects()
+	finish("group")
+	return nil
+}
+
+// indexSuspects sets Suspects, and what [Epoch.Place] needs.
+func (e *computation) indexSuspects() {
+	e.Suspects, e.LeftOut = e.TopSuspects(e.cfg.MaxSuspects)
+	e.places = make(map[graph.Vertex]int, len(e.Suspects))
+	for i, s := range e.Suspects {
+		if x, ok := e.View.Find(s.Host); ok {
+			e.places[x] = i
+		}
+	}
+}
+
+// owner returns the index of the node that owns a host.
+func (e *computation) owner(h flow.Host) int { return e.ring.Owner[h.Shard] }
+
+// isOwn reports whether this node owns a host.
+func (e *computation) isOwn(h flow.Host) bool { return e.owner(h) == e.ring.Self }

@@ -1,0 +1,215 @@
+package epoch
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/detector/finding/p2p"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/result"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/parallel"
+)
+
+// observeHost returns the facts of an own host that do not depend on a group.
+func (e *computation) observeHost(x graph.Vertex) (o result.Observed) {
+	o.ClientRank, o.ServerRank = e.Multiples(x)
+	o.ClientShare, o.ServerShare = shares(e.standings, o.ClientRank, o.ServerRank, e.Hosts)
+	o.Customer = e.View.Has(x, graph.Customer)
+	return o
+}
+
+// observeMember returns the facts of an own host in a group. Several goroutines call it at once.
+func (e *computation) observeMember(g *observedGroup, x graph.Vertex) result.Observed {
+	o := e.observeHost(x)
+	o.Partners = e.partners(g.draft, x)
+	o.ListedPeers = e.listedPeers(x)
+	o.Peering = e.peering(g, x)
+	if g.needsEvidence {
+		o.Flow, o.LastSent = e.evidence(g, x)
+	}
+	return o
+}
+
+// partners counts the members of a group that a host is linked with.
+func (e *computation) partners(g *draft, x graph.Vertex) (n int) {
+	for _, p := range e.View.Of(x) {
+		if g.has(p.Vertex()) {
+			n++
+		}
+	}
+	return n
+}
+
+// listedPeers counts the listed hosts that a host is linked with.
+func (e *computation) listedPeers(x graph.Vertex) (n int) {
+	for _, p := range e.View.Of(x) {
+		if e.IsSeed(p.Vertex()) {
+			n++
+		}
+	}
+	return n
+}
+
+func (e *computation) peering(g *observedGroup, x graph.Vertex) (found result.Peering) {
+	if g.Key != "" || g.Centre() != nil {
+		return 0
+	}
+	for _, p := range e.View.Of(x) {
+		if !g.has(p.Vertex()) {
+			continue
+		}
+		if g.hasServers {
+			if l, calls := e.in.Link(x, p.Vertex()); !calls && l.Port != 0 {
+				return result.Serving
+			}
+		}
+		// Bots browse too, so a group can take in some of their web servers, and other visitors of these.
+		onlyVisits := p.Layer().Everyday() && !g.isOrdinary
+		if p.Has(graph.Out) && !onlyVisits { // bots keep sending to an address that a clean host has by now
+			found = min(found+1, result.ManyPartners)
+		}
+		if found == result.ManyPartners && !g.hasServers {
+			break
+		}
+	}
+	return found
+}
+
+// observedGroup is a draft with what the observation of each of its members needs to know.
+type observedGroup struct {
+	*draft
+	result        *result.Group // that the draft becomes
+	hasServers    bool          // its clients connect to nearly the same servers
+	isOrdinary    bool          // most of its links use common services
+	needsEvidence bool          // it may be reported
+}
+
+// membersMessage is what a node sends in the second round, of the hosts that it owns.
+type membersMessage struct {
+	Groups [][]result.Observed // by group, then in the order of the group
+	Listed []result.Member
+}
+
+// gatherMembers takes the second round, and completes the result.
+func (e *computation) gatherMembers(drafts []draft) error {
+	e.At = e.Slice
+	e.EndOf = e.End
+	e.CustomersKnown = e.in.Customers() > 0
+	e.Groups = make([]result.Group, len(drafts))
+	own := membersMessage{Groups: make([][]result.Observed, len(drafts)), Listed: e.ownListed()}
+	confirmed := e.confirmedBots()
+	for i := range drafts {
+		g := &drafts[i]
+		e.Groups[i] = newGroup(g)
+		own.Groups[i] = e.ownMembers(&observedGroup{
+			draft:         g,
+			result:        &e.Groups[i],
+			hasServers:    g.judgement.Has(p2p.SameServers),
+			isOrdinary:    g.facts.Most(g.facts.Ordinary),
+			needsEvidence: mayBeReported(g, confirmed),
+		})
+	}
+	messages, err := round.Gather(&e.ring, own)
+	if err != nil {
+		return err
+	}
+	if err := round.CheckOthers(&e.ring, messages, e.checkMembers); err != nil {
+		return err
+	}
+	for i := range e.Groups {
+		sent := column(messages, func(m membersMessage) []result.Observed { return m.Groups[i] })
+		if err := e.takeMembers(&e.Groups[i], sent); err != nil {
+			return fmt.Errorf("members of group %d: %w", i+1, err)
+		}
+	}
+	for _, m := range messages {
+		for _, host := range m.Listed {
+			e.Listed = append(e.Listed, result.Listed{Member: host, Feeds: e.Feeds(host.Host)})
+		}
+	}
+	slices.SortFunc(e.Listed, func(a, b result.Listed) int { return a.Compare(b.Host) })
+	return nil
+}
+
+// newGroup returns a group of the result, with what every node knows of its members.
+func newGroup(g *draft) result.Group {
+	r := result.Group{Facts: g.facts, Members: make([]result.Member, len(g.Members)), Pairs: g.Pairs}
+	kind := all.KindOf(g.Kind)
+	centre := g.Centre()
+	if centre != nil {
+		r.Centre = centre.Pseudonym
+	}
+	for i, m := range g.Members {
+		r.Members[i] = result.Member{Host: m.Host, Generation: m.Generation, Listed: m.Seed, Role: kind.Others}
+		if centre != nil && m.Host == centre.Host {
+			r.Members[i].Role = kind.Centre.Role
+		}
+		if g.Ranks != nil {
+			r.Members[i].Rank = g.Ranks[i]
+		}
+	}
+	return r
+}
+
+// ownMembers observes the members of a group that this node owns.
+func (e *computation) ownMembers(g *observedGroup) []result.Observed {
+	own := slices.DeleteFunc(slices.Clone(g.Members), func(m group.Member) bool { return !e.isOwn(m.Host) })
+	observed := make([]result.Observed, len(own))
+	parallel.For(len(own), runtime.GOMAXPROCS(0), func(_, i int) {
+		if x, ok := e.View.Find(own[i].Host); ok {
+			observed[i] = e.observeMember(g, x)
+		}
+	})
+	return observed
+}
+
+// ownListed observes the listed hosts that this node owns.
+func (e *computation) ownListed() (own []result.Member) {
+	for _, x := range e.Seeds {
+		if e.owns(x) {
+			own = append(own, result.Member{Host: e.View.Host(x), Generation: e.View.Generation(x), Listed: true, Observed: e.observeHost(x)})
+		}
+	}
+	return own
+}
+
+// takeMembers sets what each node observed of a group's members, and counts the customers.
+func (e *computation) takeMembers(g *result.Group, sent [][]result.Observed) error {
+	customers := 0
+	owner := func(i int) int { return e.owner(g.Members[i].Host) }
+	err := merge(sent, len(g.Members), owner, func(i int, o result.Observed) {
+		g.Members[i].Observed = o
+		if o.Customer {
+			customers++
+		}
+	})
+	if e.CustomersKnown {
+		g.SetCustomers(customers)
+		g.AllCustomers = e.in.Customers()
+	}
+	return err
+}
+
+func (e *computation) checkMembers(m membersMessage) error {
+	if len(m.Groups) != len(e.Groups) {
+		return fmt.Errorf("members of %d groups, want %d", len(m.Groups), len(e.Groups))
+	}
+	isInvalid := func(o result.Observed) bool {
+		hasRanks := round.InBounds(o.ClientRank, o.ServerRank, o.ClientShare, o.ServerShare)
+		return !hasRanks || o.Peering > result.Serving || o.LastSent > e.Slice
+	}
+	for i, members := range m.Groups {
+		if slices.ContainsFunc(members, isInvalid) {
+			return fmt.Errorf("a member of group %d is out of bounds", i+1)
+		}
+	}
+	if slices.ContainsFunc(m.Listed, func(l result.Member) bool { return isInvalid(l.Observed) }) {
+		return errors.New("a listed host is out of bounds")
+	}
+	return nil
+}

@@ -1,0 +1,58 @@
+package result
+
+import (
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Member is a host of a group. Every node knows its first fields from the search or the rule that
+// found the group. The rest is observed by the node that owns the host.
+type Member struct {
+	flow.Host
+	Generation flow.Generation
+	Listed     bool         // it is among [Result.Listed]
+	Role       finding.Role // its part if the group is a botnet
+	// Rank is its rank from the known bots of the group. It is zero if the group has too few.
+	Rank group.Rank
+	Observed
+}
+
+// Observed is what only the node that owns a host can know of it, because only that node has all links
+// of the host. Package epoch sets the fields in members.go, and sends them to the other nodes.
+//
+// A [Suspect] embeds the facts of its best group. So a field with a JSON name appears in
+// /api/v1/suspects, and needs an entry under Suspect in docs/openapi.yaml.
+type Observed struct {
+	// ClientRank and ServerRank are multiples of the average host's rank.
+	ClientRank float64 `json:"client_rank"`
+	ServerRank float64 `json:"server_rank"`
+	// ClientShare and ServerShare are the parts of all hosts that have a rank at least as high.
+	ClientShare float64 `json:"-"`
+	ServerShare float64 `json:"-"`
+	// Customer says that it is within the customer prefixes. It is false if none are known.
+	Customer bool `json:"-"`
+
+	// Partners counts the members that it is linked with.
+	Partners int `json:"partners"`
+	// ListedPeers counts the listed hosts that it is linked with, in the group or not.
+	ListedPeers int `json:"-"`
+	// Peering is zero in the group of a rule, and in a group with a centre.
+	Peering Peering `json:"-"`
+
+	// Flow is the newest known flow that it sent in the group, and LastSent is the last slice in which it
+	// sent there. Both are zero if the group is probably harmless and has no confirmed bot.
+	Flow     flow.OwnFlow `json:"-"`
+	LastSent flow.Slice   `json:"-"`
+}
+
+// Peering says how a host takes part in a group without a centre. The zero value means that it sent
+// to none of the others.
+type Peering uint8
+
+// The other values of a Peering.
+const (
+	OnePartner   Peering = iota + 1 // it sent to one other host of the group
+	ManyPartners                    // to two or more
+	Serving                         // it is one of the servers that the group's clients share
+)

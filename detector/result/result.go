@@ -1,0 +1,84 @@
+// Package result holds what one epoch found. Package epoch writes a [Result] once. The cases, the
+// bot score, the API and the commands for files only read it.
+//
+// A result names hosts by their pseudonyms, and refers to no graph. It is therefore the same on every
+// node of a ring, and stays valid after the window has moved on.
+package result
+
+import (
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Result is what one epoch found. Neither it nor anything that it refers to changes after the epoch,
+// so it is safe for concurrent use. A reader that wants to change a part must copy the part first.
+type Result struct {
+	// At is the last slice of the window. EndOf returns the time at which a slice ended; it is nil if
+	// the window has no times, as with an edge list.
+	At    flow.Slice
+	EndOf func(flow.Slice) time.Time
+	// CustomersKnown says that the window has a host within the customer prefixes.
+	CustomersKnown bool
+	// Groups have the surest botnet first, then the highest gain.
+	Groups []Group
+	// Subjects are the customers with findings of rules, in canonical order.
+	Subjects []finding.Subject
+	// Listed are the listed hosts in the window, in a group or not, in canonical order.
+	Listed []Listed
+	// Centres are the servers that many hosts beacon to, in a group or not. The baseline learns them.
+	Centres []group.Member
+}
+
+// Group is a set of hosts that a search or a rule put together.
+type Group struct {
+	finding.Facts
+	// Members are all its hosts, in canonical order.
+	Members []Member
+	// Pairs are the first [group.MaxPairs] pairs of members that have a link.
+	Pairs []group.Pair
+	// Centre is the member that all others are linked with. It is zero if the kind has none.
+	Centre flow.Pseudonym
+}
+
+// Listed is a host that a threat feed or a honeypot lists without a doubt.
+type Listed struct {
+	// Member has the facts that hold for the host in any group.
+	Member
+	// Feeds are the names of the lists that have the host, ascending. An edge list names none.
+	Feeds []string
+}
+
+// FeedsOf returns the names of the lists that have a host, ascending.
+func (r *Result) FeedsOf(h flow.Host) []string {
+	i, found := slices.BinarySearchFunc(r.Listed, h, func(l Listed, h flow.Host) int { return l.Compare(h) })
+	if !found {
+		return nil
+	}
+	return r.Listed[i].Feeds
+}
+
+// FindingOf returns the finding that puts a member into the group of a rule. It returns false for
+// the centre of the group, and in the group of a search.
+func (r *Result) FindingOf(g *Group, h flow.Host) (finding.Finding, bool) {
+	if g.Key == "" || h.Pseudonym == g.Centre {
+		return finding.Finding{}, false
+	}
+	i, found := slices.BinarySearchFunc(r.Subjects, h, func(s finding.Subject, h flow.Host) int { return s.Compare(h) })
+	if !found {
+		return finding.Finding{}, false
+	}
+	for _, f := range r.Subjects[i].Findings {
+		if f.Kind == g.Kind {
+			return f, true
+		}
+	}
+	return finding.Finding{}, false
+}
+
+// Self returns r. A type that embeds a Result has this method too, and can so be passed to a package
+// that does not import it.
+func (r *Result) Self() *Result { return r }

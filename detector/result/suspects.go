@@ -1,0 +1,126 @@
+package result
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Suspect is a host that stands out, and why, as people read it in the API and in tables. It is a
+// member of a group, but no victim, or it is a listed host.
+//
+// BotScore, Case and Since depend on the cases and their verdicts, which come after the result. They
+// are zero here, and the API sets them in its own copy.
+type Suspect struct {
+	Pseudonym string  `json:"pseudonym"`
+	Score     float64 `json:"score"` // the highest gain of its groups
+	BotScore  int     `json:"bot_score"`
+	// Observed is what was observed of the host in its best group.
+	Observed
+	Group    int       `json:"cluster"`        // the number of its best group, from 1; 0 for none
+	Case     uint32    `json:"case"`           // the group's, 0 for none
+	Seed     bool      `json:"seed"`           // it is a listed host
+	Since    time.Time `json:"since,omitzero"` // when it joined the case
+	Evidence []string  `json:"evidence"`
+
+	Host flow.Host `json:"-"`
+}
+
+// candidate is a suspect before it is put into words.
+type candidate struct {
+	*Member
+	group int // as [Suspect.Group]
+	score float64
+}
+
+// TopSuspects returns the first suspects, at most limit, and how many it left out. The highest score
+// comes first, then the highest sum of client rank and server rank.
+func (r *Result) TopSuspects(limit int) (suspects []Suspect, leftOut int) {
+	all := r.candidates()
+	slices.SortFunc(all, func(a, b candidate) int {
+		if a.score != b.score {
+			return cmp.Compare(b.score, a.score)
+		}
+		if order := cmp.Compare(b.ClientRank+b.ServerRank, a.ClientRank+a.ServerRank); order != 0 {
+			return order
+		}
+		return a.Compare(b.Host)
+	})
+	for _, c := range all[:min(limit, len(all))] {
+		suspects = append(suspects, Suspect{
+			Pseudonym: c.Pseudonym.Text(c.Generation), Host: c.Host, Seed: c.Listed,
+			Score: c.score, Group: c.group, Observed: c.Observed, Evidence: r.evidence(c),
+		})
+	}
+	return suspects, len(all) - len(suspects)
+}
+
+// candidates returns each suspect once, as a member of the first group that has it.
+func (r *Result) candidates() (all []candidate) {
+	index := map[flow.Host]int{}
+	add := func(c candidate) {
+		if i, isKnown := index[c.Host]; isKnown {
+			all[i].score = max(all[i].score, c.score)
+			return
+		}
+		index[c.Host] = len(all)
+		all = append(all, c)
+	}
+	for i := range r.Groups {
+		g := &r.Groups[i]
+		for j := range g.Members {
+			if m := &g.Members[j]; m.Role != finding.Victim {
+				add(candidate{Member: m, group: i + 1, score: g.Gain})
+			}
+		}
+	}
+	for i := range r.Listed {
+		add(candidate{Member: &r.Listed[i].Member})
+	}
+	return all
+}
+
+// evidence returns the sentences that say why a host is a suspect.
+func (r *Result) evidence(c candidate) (sentences []string) {
+	if c.Listed {
+		sentences = append(sentences, "is a listed host"+ListedBy(r.FeedsOf(c.Host)))
+	}
+	if c.group > 0 {
+		sentences = append(sentences, r.membership(&r.Groups[c.group-1], c.Member)...)
+	}
+	const rank = "%s rank %s × the average (top %s)"
+	return append(sentences,
+		fmt.Sprintf(rank, "client", finding.Short(c.ClientRank), finding.Percent(c.ClientShare)),
+		fmt.Sprintf(rank, "server", finding.Short(c.ServerRank), finding.Percent(c.ServerShare)))
+}
+
+// membership returns the sentences that say why a host is in a group.
+func (r *Result) membership(g *Group, m *Member) []string {
+	if f, found := r.FindingOf(g, m.Host); found {
+		return []string{f.Text}
+	}
+	var part string
+	if g.Key != "" {
+		part = "is the server of " + finding.Plural(g.Links, "bot")
+	} else {
+		part = finding.English.Sprintf("linked to %d of the %d hosts in its group", m.Partners, len(g.Members))
+		if m.ListedPeers > 0 {
+			part += " and to " + finding.Plural(m.ListedPeers, "listed host")
+		}
+	}
+	return append([]string{part}, g.Evidence...)
+}
+
+// ListedBy says who lists known bots: ", listed by feodo, honeypot", "" if that is not
+// known.
+func ListedBy(feeds []string) string {
+	if len(feeds) == 0 {
+		return ""
+	}
+	return ", listed by " + strings.Join(feeds, ", ")
+}
