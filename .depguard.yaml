@@ -45,6 +45,15 @@ league:
 steps:
   files: ["**/collector/*/**", "**/detector/*/**"]
   deny: {github.com/flowhound/flowhound/federation/log$: a step takes the log as an interface}
+# An epoch ends in a result, which the later steps only read.
+epoch:
+  files: ["**/detector/epoch/*.go", "**/detector/result/*.go"]
+  deny:
+    github.com/flowhound/flowhound/detector/cases: the cases come after the result
+    github.com/flowhound/flowhound/detector/score: the score comes after the result
+readers:
+  files: ["**/detector/result/*.go", "**/detector/cases/*.go", "**/detector/score/*.go", "**/detector/roster/*.go"]
+  deny: {github.com/flowhound/flowhound/detector/epoch: later steps read only the result}
 appliance:
   files: ["**/cmd/flowhound/*/*.go"]
   deny: {github.com/flowhound/flowhound/testbench: the testbench is a higher layer}
