@@ -15,17 +15,22 @@ import (
 	"github.com/flowhound/flowhound/internal/config"
 )
 
-// Exempt has, by the kind of a finding, the hosts that it never accuses.
+// Exempt has, by the kind of a finding, the hosts that it never accuses. The collector passes any
+// kind on to the detector, because only the detector's rules define the kinds. The program that
+// reads the configuration must reject unknown kinds.
 type Exempt map[string][]config.Prefix
 
-// ExemptKinds are the findings that a host can be exempt from, ascending. They are names of the
-// detector's rules.
+// ExemptKinds are the findings that a host could be exempt from in release 0.4.0, ascending.
+//
+// Deprecated: use Exemptions of package detector/finding/all.
 var ExemptKinds = []string{"brute-force", "c2", "flood", "scan", "spam"}
 
 // maxExempt leaves room for two pseudonyms of each host.
 const maxExempt = wire.MaxSeeds / 2
 
-// CheckKind returns an error unless a host can be exempt from a kind of finding.
+// CheckKind returns an error unless a kind is one of [ExemptKinds].
+//
+// Deprecated: use CheckExemption of package detector/finding/all.
 func CheckKind(kind string) error {
 	if !slices.Contains(ExemptKinds, kind) {
 		return fmt.Errorf("kind %q: want one of %s", kind, strings.Join(ExemptKinds, ", "))
@@ -33,7 +38,9 @@ func CheckKind(kind string) error {
 	return nil
 }
 
-// Validate reports an unknown kind. Prefixes of any size are valid, whatever the length of an IPv6 host.
+// Validate reports a kind that is not one of [ExemptKinds].
+//
+// Deprecated: use CheckExemption of package detector/finding/all.
 func (e Exempt) Validate(_ int) error {
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
 		if err := CheckKind(kind); err != nil {

@@ -24,9 +24,9 @@ type Harmless struct {
 	// FileSharing treats groups that look like file sharing as benign. This also hides a botnet
 	// whose bots share files. Default: false.
 	FileSharing bool `yaml:"file_sharing"`
-	// Exempt lists addresses and prefixes that are never flagged for a given kind of finding:
-	// brute-force, c2, flood, scan or spam. For example, {spam: [192.0.2.25]} prevents a false
-	// positive for a mail relay. A prefix can have any size. Default: empty.
+	// Exempt lists addresses and prefixes that are never flagged for a given kind of finding, such
+	// as scan, spam or c2. For example, {spam: [192.0.2.25]} prevents a false positive for a mail
+	// relay. A prefix can have any size. Default: empty.
 	Exempt Exempt `yaml:"exempt"`
 }
 
@@ -41,9 +41,6 @@ func (h Harmless) Validate(ipv6Prefix int) error {
 	}
 	if len(h.Ports) > wire.MaxPorts {
 		return fmt.Errorf("ports: %d, want at most %d", len(h.Ports), wire.MaxPorts)
-	}
-	if err := h.Exempt.Validate(ipv6Prefix); err != nil {
-		return fmt.Errorf("exempt: %w", err)
 	}
 	return nil
 }

@@ -79,7 +79,6 @@ func TestHarmlessBounds(t *testing.T) {
 	f(Harmless{Ports: make([]wire.Port, wire.MaxPorts+1)}, "ports: 1025")
 	f(Harmless{Exempt: Exempt{"scan": prefixes(t, "10.0.0.0/17")}}, "")
 	f(Harmless{Exempt: Exempt{"scan": prefixes(t, "10.0.0.0/17"), "spam": prefixes(t, "2001:db8::/32")}}, "")
-	f(Harmless{Exempt: Exempt{"mail": nil}}, `exempt: kind "mail": want one of brute-force, c2, flood, scan, spam`)
 }
 
 func TestExempt(t *testing.T) {

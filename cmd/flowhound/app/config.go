@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/report"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/internal/config"
 )
@@ -193,6 +196,11 @@ func (c Config) Validate() error {
 	}
 	if err := c.Collector.Validate(); err != nil {
 		return err
+	}
+	for _, kind := range slices.Sorted(maps.Keys(c.Collector.Harmless.Exempt)) {
+		if err := all.CheckExemption(kind); err != nil {
+			return fmt.Errorf("collector.harmless.exempt: %w", err)
+		}
 	}
 	if err := c.log().Validate(); err != nil {
 		return err

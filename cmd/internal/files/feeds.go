@@ -12,6 +12,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/config"
 )
@@ -59,7 +60,7 @@ func (f *graphFlags) setExempt(values []string) error {
 		if !ok {
 			return fmt.Errorf("--exempt %q: want KIND=PREFIX[,PREFIX]", value)
 		}
-		if err := seeds.CheckKind(kind); err != nil {
+		if err := all.CheckExemption(kind); err != nil {
 			return fmt.Errorf("--exempt: %w", err)
 		}
 		for text := range strings.SplitSeq(list, ",") {

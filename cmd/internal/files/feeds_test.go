@@ -68,7 +68,7 @@ func TestDetectC2(t *testing.T) {
 	f(`^10.0.0.4 listed by own\n$`, "--c2", first, "--c2", second, "--exempt", "c2=10.0.0.0/30,192.0.2.1", "--exempt", "scan=10.0.0.4")
 	f(`^$`, "--c2", writeFile(t, "unseen.txt", "198.51.100.1\n"))
 	f(`no such file`, "--c2", first+".missing")
-	f(`--exempt: kind "mail": want one of brute-force, c2, `, "--exempt", "mail=10.0.0.1")
+	f(`--exempt: kind "mail": want one of .*brute-force, `, "--exempt", "mail=10.0.0.1")
 	f(`want KIND=PREFIX`, "--exempt", "10.0.0.1")
 	f(`--exempt spam: `, "--exempt", "spam=")
 }

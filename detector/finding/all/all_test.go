@@ -56,6 +56,15 @@ func TestKinds(t *testing.T) {
 	}
 }
 
+// Configurations rely on the kinds of exemptions: each that was released stays.
+func TestReleasedExemptions(t *testing.T) {
+	for _, kind := range []string{"brute-force", "c2", "flood", "scan", "spam"} {
+		if err := CheckExemption(kind); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 // A case that a later release left is shown, and accuses nobody.
 func TestUnknownKind(t *testing.T) {
 	j := Judge(finding.Facts{Group: finding.Group{Kind: "later", Hosts: 3}})

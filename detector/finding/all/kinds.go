@@ -1,7 +1,10 @@
 package all
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/joint"
@@ -44,6 +47,25 @@ func KindOf(name string) *finding.Kind {
 		Name: name, Title: name, Clears: "The case clears after an hour, because this release does not detect its kind.",
 		Says: sayUnknown, Signs: []finding.Indicator{finding.KnownBots},
 	}
+}
+
+// Exemptions returns the kinds of findings that a host can be exempt from, in ascending order.
+func Exemptions() []string {
+	var kinds []string
+	for _, r := range Rules {
+		kinds = append(kinds, cmp.Or(r.Exemption, r.Name))
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// CheckExemption returns an error unless a host can be exempt from a kind of finding.
+func CheckExemption(kind string) error {
+	kinds := Exemptions()
+	if !slices.Contains(kinds, kind) {
+		return fmt.Errorf("kind %q: want one of %s", kind, strings.Join(kinds, ", "))
+	}
+	return nil
 }
 
 func sayUnknown(f *finding.Facts) (does, always string) {
