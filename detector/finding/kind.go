@@ -63,13 +63,22 @@ type Centre struct {
 	Is   string // to be read after "This is"
 }
 
-// Report says how the bots of a kind are reported in XARF.
+// Report says how the bots of a kind are classified in abuse reports and notices.
 type Report struct {
+	// Category and Type are those of XARF.
 	Category, Type string
+	// Class is that of IntelMQ. The zero value stands for an infected system.
+	Class Class
 	// Protocol is the C2 protocol: [Transport], one of XARF's names, or "" if there is none.
 	Protocol string
 	// Says is what holds for each bot beside the signs, "" if nothing does.
 	Says string
+}
+
+// Class is an entry of the Reference Security Incident Taxonomy, spelled as in IntelMQ's fields
+// classification.taxonomy and classification.type. IntelMQ refuses an event of an unknown type.
+type Class struct {
+	Taxonomy, Type string
 }
 
 // Transport as a [Report]'s protocol stands for the IP protocol that the bot used.

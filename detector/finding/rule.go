@@ -22,7 +22,7 @@ type Rule struct {
 	// Target is the role of the host that a hit points at, [Server] or [Victim]; "" if hits point
 	// at none.
 	Target Role
-	Report Report // by default a [BotnetReport]
+	Report Report // without a Category, the XARF report is a [BotnetReport]
 	// Hearsay says that its findings rest on a third party's word, not on the host's own traffic.
 	Hearsay bool
 	// Exemption is the kind of exemption that covers the rule. It is Name by default.
@@ -85,15 +85,25 @@ func (r *Rule) Kind() Kind {
 			}
 			return []string{"each bot's own traffic shows that it is " + r.Does + " " + g.Key}
 		},
-		Report: cmp.Or(r.Report, BotnetReport("", "")),
+		Report: r.report(),
 	}
 	if r.Target != "" {
 		k.Centre = Centre{Role: r.Target, Name: string(r.Target), Is: "the " + string(r.Target)}
 	}
-	if r.Target == Server && r.Report == (Report{}) {
-		k.Report.Protocol = Transport
-	}
 	return k
+}
+
+// report returns the rule's Report, with the defaults for XARF if the rule names no category.
+func (r *Rule) report() Report {
+	if r.Report.Category != "" {
+		return r.Report
+	}
+	report := BotnetReport("", r.Report.Says)
+	report.Class = r.Report.Class
+	if r.Target == Server {
+		report.Protocol = Transport
+	}
+	return report
 }
 
 func (r *Rule) says(f *Facts) (does, always string) {

@@ -43,6 +43,9 @@ func TestKinds(t *testing.T) {
 		if k.Is == "" || k.Says == nil || k.Evidence == nil || k.Others == "" || k.Report.Category == "" || k.Report.Type == "" {
 			t.Errorf("kind %s lacks Is, Says, Evidence, Others or a Report", k.Name)
 		}
+		if class := k.Report.Class; (class.Taxonomy == "") != (class.Type == "") {
+			t.Errorf("kind %s: class %+v: want both a Taxonomy and a Type, or neither", k.Name, class)
+		}
 		for _, s := range k.Signs {
 			if !name.MatchString(s.ID) || s.Always == "" {
 				t.Errorf("kind %s: sign %q needs an ID in lower case with hyphens, and Always", k.Name, s.ID)

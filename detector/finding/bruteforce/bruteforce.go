@@ -16,7 +16,7 @@ var Rule = finding.Rule{
 	Title: "Brute force", Advice: "Rule out monitoring and deployment tools.",
 	Name: "brute-force", Is: "hosts that open many brief connections to login services", Does: "brute-forcing logins on",
 	Level: finding.Likely, Check: check,
-	Report: finding.Report{Category: "connection", Type: "login_attack"},
+	Report: finding.Report{Category: "connection", Type: "login_attack", Class: finding.Class{Taxonomy: "intrusion-attempts", Type: "brute-force"}},
 }
 
 // Bytes of an attempt, in both directions or in one. It has [flow.BriefBytes] at most.

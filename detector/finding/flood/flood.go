@@ -15,7 +15,7 @@ var Rule = finding.Rule{
 	Title: "DDoS flood", Advice: "Filter the traffic to the victim if the flood continues.",
 	Name: "flood", Is: "hosts that flood one address with packets", Does: "flooding",
 	Level: finding.Likely, Target: finding.Victim, Check: check,
-	Report: finding.Report{Category: "connection", Type: "ddos"},
+	Report: finding.Report{Category: "connection", Type: "ddos", Class: finding.Class{Taxonomy: "availability", Type: "ddos"}},
 }
 
 const weight, hintWeight = 85, 30

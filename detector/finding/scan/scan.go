@@ -16,7 +16,7 @@ var Rule = finding.Rule{
 	Title: "Port scan", Advice: "Rule out security scanners that you know of.",
 	Name: "scan", Is: "hosts that probe many addresses on one port, with no reply", Does: "scanning",
 	Level: finding.Likely, Check: check,
-	Report: finding.Report{Category: "connection", Type: "port_scan"},
+	Report: finding.Report{Category: "connection", Type: "port_scan", Class: finding.Class{Taxonomy: "information-gathering", Type: "scanner"}},
 }
 
 // Numbers of dead addresses. The third step is [finding.LongestList].

@@ -15,7 +15,7 @@ var Rule = finding.Rule{
 	Title: "Spam", Advice: "Rule out mail servers, and consider blocking outbound TCP 25.",
 	Name: "spam", Is: "hosts that send mail to many servers, and receive almost none", Does: "sending spam to",
 	Level: finding.Likely, Check: check,
-	Report: finding.Report{Category: "messaging", Type: "spam"},
+	Report: finding.Report{Category: "messaging", Type: "spam", Class: finding.Class{Taxonomy: "abusive-content", Type: "spam"}},
 }
 
 const (

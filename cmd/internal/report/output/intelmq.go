@@ -9,6 +9,8 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/all"
 )
 
 // intelMQEvent has the flat keys of IntelMQ's data format, as its harmonization.conf defines them.
@@ -40,16 +42,8 @@ type intelMQEvent struct {
 	Pseudonym  string       `json:"extra.pseudonym"`
 }
 
-// class is a type of the Reference Security Incident Taxonomy.
-type class struct{ taxonomy, name string }
-
-// classes has the kinds of findings that say more than that a system is infected.
-var classes = map[string]class{
-	"scan":        {"information-gathering", "scanner"},
-	"spam":        {"abusive-content", "spam"},
-	"brute-force": {"intrusion-attempts", "brute-force"},
-	"flood":       {"availability", "ddos"},
-}
+// infectedSystem is the class of the kinds that name no other.
+var infectedSystem = finding.Class{Taxonomy: "malicious-code", Type: "infected-system"}
 
 // malwareName is what IntelMQ accepts as one: it refuses the whole event otherwise.
 var malwareName = regexp.MustCompile(`^[ -~]+$`)
@@ -58,12 +52,14 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 	const layout = "2006-01-02T15:04:05-07:00" // IntelMQ writes UTC as +00:00
 	utc := func(t time.Time) string { return t.UTC().Format(layout) }
 	p, f := e.Findings[0], e.Flow()
-	c, status := cmp.Or(classes[p.Kind], class{"malicious-code", "infected-system"}), "online"
+	class := cmp.Or(all.KindOf(p.Kind).Report.Class, infectedSystem)
+	status := "online"
 	if !e.Type.Accuses() { // a pipeline that goes by the type must not notify the customer again
-		c, status = class{"other", "other"}, "offline"
+		class = finding.Class{Taxonomy: "other", Type: "other"}
+		status = "offline"
 	}
 	m := intelMQEvent{
-		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: c.taxonomy, Type: c.name, Identifier: p.Kind, Status: status,
+		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
 		ID: e.ID, Incident: e.Incident, Event: e.Type, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
 	}
