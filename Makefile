@@ -89,8 +89,8 @@ $(TOOLS) &: $(wildcard internal/tools/go.* internal/tools/*/*.go)
 	$(GO) -C internal/tools build $(COMPILE) -o $(CURDIR)/bin/ tool
 	@touch $(TOOLS)
 
-generate: ## write docs/configuration.md, docs/metrics.md and docs/glossary.md from the source
-	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words)Document$$' ./cmd/flowhound/app ./detector/console -update
+generate: ## write docs/configuration.md, docs/metrics.md, docs/glossary.md and the kinds in docs/openapi.yaml from the source
+	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words|OpenAPI)Document$$' ./cmd/flowhound/app ./detector/console -update
 
 check-generated: generate ## fail if the generated documents were not current
 	git diff --exit-code -- docs cmd/flowhound/app

@@ -1,5 +1,6 @@
 # Edit this file together with the API. To compare the two, run:
 #   go test -run OpenAPI ./cmd/flowhound ./cmd/flowhound/app
+# `make generate` writes the lists that are marked as generated, and a first description of a new kind.
 openapi: 3.0.3
 info:
   title: FlowHound API
@@ -855,8 +856,14 @@ components:
 
     FindingKind:
       description: |
-        The kind of a finding or a case. The last four kinds are hints and never form a case.
+        The kind of a finding or a case. The kinds that `Group.kind` lacks are hints and never form a case.
 
+        - `overlay`: P2P group
+        - `seeded`: group around listed hosts
+        - `shared-peers`: customers that share outside peers or one unusual port
+        - `star`: shared beacon (many hosts beacon to one server)
+        - `fan`: fan-out beacon (one host beacons to many)
+        - `league`: group that several operators found together
         - `scan`: port scan
         - `spam`: mail to many servers
         - `brute-force`: password guessing
@@ -864,19 +871,13 @@ components:
         - `c2`: connection to a listed C2 server
         - `popular-server`: connection to a listed C2 server that looks legitimate (a hint, with a case to review)
         - `listed`: a threat feed lists the host itself
-        - `overlay`: P2P group
-        - `seeded`: group around listed hosts
-        - `shared-peers`: customers that share outside peers or one unusual port
-        - `star`: shared beacon (many hosts beacon to one server)
-        - `fan`: fan-out beacon (one host beacons to many)
-        - `league`: group that several operators found together
         - `dead-server`: repeated connections to servers that never reply
         - `odd-port`: repeated small connections to a rare server on an unusual port
-        - `reflector`: an open UDP service that is abused for a reflection attack
         - `family`: traffic that resembles a confirmed malware family
+        - `reflector`: an open UDP service that is abused for a reflection attack
         - `rank`: high PageRank from known bots (hosts that are listed, confirmed or have a finding)
       type: string
-      enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, dead-server, odd-port, reflector, family, rank]
+      enum: [overlay, seeded, shared-peers, star, fan, league, scan, spam, brute-force, flood, c2, popular-server, listed, dead-server, odd-port, family, reflector, rank] # generated: kinds of findings
 
     CustomerState:
       description: |
@@ -1532,9 +1533,9 @@ components:
         kind:
           description: The kind of group, as explained in `FindingKind`. Empty only in the cluster with `id` 0.
           type: string
-          enum: [scan, spam, brute-force, flood, c2, popular-server, listed, overlay, seeded, shared-peers, star, fan, league, ""]
+          enum: [overlay, seeded, shared-peers, star, fan, league, scan, spam, brute-force, flood, c2, popular-server, listed, ""] # generated: kinds of groups
         key:
-          description: What the members have in common, such as "TCP 23". Only the kinds `scan`, `spam`, `brute-force`, `flood`, `c2`, `popular-server` and `listed` have a key.
+          description: What the members have in common, such as "TCP 23". Only groups of hosts with the same finding, such as `scan` or `c2`, have a key.
           type: string
         hosts:
           description: The number of members.
@@ -1609,7 +1610,7 @@ components:
         id:
           description: The stable name of the indicator.
           type: string
-          enum: [known-bots, clients-scan, clients-spam, client-scans, unanswered, little-data, unusual-port, closed-group, same-servers, rare-server, same-interval, most-share-files, some-share-files, client-shares-files, file-sharing-ports, bulk-transfers, known-program, server-pool, common-use, local-discovery, full-mesh, ordinary-use, brute-force-target, may-be-chance, scan, spam, brute-force, flood, c2, popular-server, listed]
+          enum: [known-bots, clients-scan, clients-spam, little-data, unusual-port, closed-group, same-servers, most-share-files, some-share-files, file-sharing-ports, may-be-chance, common-use, local-discovery, server-pool, full-mesh, ordinary-use, bulk-transfers, known-program, unanswered, rare-server, brute-force-target, client-scans, same-interval, client-shares-files, scan, spam, brute-force, flood, c2, popular-server, listed] # generated: indicators
         for:
           description: True if the indicator suggests a botnet.
           type: boolean

@@ -16,8 +16,6 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/all"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -102,6 +100,7 @@ func jsonFields(typ reflect.Type) (fields []reflect.StructField) {
 }
 
 // Where the program has a list of its enumerated values, the document has the same values.
+// TestOpenAPIDocument of package app checks the generated lists.
 func TestOpenAPIEnums(t *testing.T) {
 	schemas := loadOpenAPI(t).Components.Schemas
 	f := func(path string, want []string) {
@@ -120,20 +119,11 @@ func TestOpenAPIEnums(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", path, got, want)
 		}
 	}
-	kinds, levels, indicators := []string{""}, []string{""}, []string{} // cluster 0 has no kind and no level
-	for _, k := range all.Kinds() {
-		kinds = append(kinds, k.Name)
-		for _, i := range k.Signs {
-			indicators = append(indicators, i.ID)
-		}
-	}
+	levels := []string{""} // cluster 0 has no level
 	for _, l := range finding.Levels {
 		levels = append(levels, string(l))
 	}
-	f("Group.kind", kinds)
 	f("Group.level", levels)
-	f("Indicator.id", indicators)
-	f("FindingKind", score.Kinds())
 	f("CustomerState", api.States)
 	f("Verdict.is", slices.Collect(maps.Keys(cases.Reasons)))
 	f("Reason", slices.Concat(slices.Collect(maps.Values(cases.Reasons))...))
