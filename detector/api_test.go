@@ -4,13 +4,11 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -27,30 +25,6 @@ import (
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
-
-// shape lists the paths and types of a JSON document, one a line; of an array
-// only its first element, of what is a map by name "*".
-func shape(path string, v any, out map[string]bool) {
-	switch v := v.(type) {
-	case map[string]any:
-		for _, k := range slices.Sorted(maps.Keys(v)) {
-			shape(path+"."+k, v[k], out)
-		}
-		if len(v) == 0 {
-			out[path+" {}"] = true
-		}
-	case []any:
-		if len(v) == 0 {
-			out[path+" []"] = true
-			return
-		}
-		shape(path+"[]", v[0], out)
-	case nil:
-		out[path+" null"] = true
-	default:
-		out[fmt.Sprintf("%s %T", path, v)] = true
-	}
-}
 
 func golden(t *testing.T, name, got string) {
 	t.Helper()
@@ -72,42 +46,27 @@ func golden(t *testing.T, name, got string) {
 	}
 }
 
-// The API's answers keep their shape, before the first epoch and after.
-func TestAPIShape(t *testing.T) {
-	full := scenario(6)
-	var b strings.Builder
-	get := func(d *Detector, path string) {
-		t.Helper()
-		code, body := ask(d, http.MethodGet, path, "")
-		name, _, _ := strings.Cut(path, "p1.")
-		fmt.Fprintf(&b, "GET %s %d\n", name, code)
-		for line := range strings.Lines(body) {
-			var v any
-			if err := json.Unmarshal([]byte(line), &v); err != nil {
-				t.Fatalf("%s: %v in %q", path, err, line)
+// Before the first epoch, the routes of results are unavailable. The other routes have empty lists,
+// which are not null.
+func TestAPIBeforeFirstEpoch(t *testing.T) {
+	d := boot(t, newMemLog(), t.TempDir(), testConfig())
+	wait(t, "the start", func() bool { return d.Ready() == nil })
+	f := func(route string, wantCode int, wantTexts ...string) {
+		t.Run(route, func(t *testing.T) {
+			code, body := ask(d, http.MethodGet, "/api/v1/"+route, "")
+			for _, want := range wantTexts {
+				if code != wantCode || !strings.Contains(body, want) {
+					t.Errorf("got %d %s, want %d with %s", code, body, wantCode, want)
+				}
 			}
-			out := map[string]bool{}
-			shape("", v, out)
-			fmt.Fprintf(&b, "  %s\n", strings.Join(slices.Sorted(maps.Keys(out)), "\n  "))
-			break
-		}
+		})
 	}
-	paths := []string{"status", "epochs", "cases", "cases/1", "cases/1/links", "overview", "infected", "suspects?top=3", "scores", "links", "seeds", "nonsense"}
-	empty := boot(t, newMemLog(), t.TempDir(), testConfig())
-	wait(t, "the start", func() bool { return empty.Ready() == nil })
-	b.WriteString("# before the first epoch\n")
-	for _, p := range paths {
-		get(empty, "/api/v1/"+p)
+	f("status", http.StatusOK, `"collectors":[]`, `"epoch":null`)
+	f("epochs", http.StatusOK, `"epochs":[]`)
+	f("seeds", http.StatusOK, `"seeds":[]`)
+	for _, route := range []string{"cases", "cases/1", "cases/1/links", "overview", "infected", "suspects", "scores", "links"} {
+		f(route, http.StatusServiceUnavailable, `"error":"`)
 	}
-	d := boot(t, full, t.TempDir(), testConfig())
-	settled(t, d)
-	b.WriteString("# after an epoch\n")
-	for _, p := range paths {
-		get(d, "/api/v1/"+p)
-	}
-	e := d.newest.Load()
-	get(d, "/api/v1/hosts/"+e.Suspects[0].Pseudonym)
-	golden(t, "api.golden", b.String())
 }
 
 // Errors have the right status code and say what is wrong, as JSON.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"os/exec"
 	"reflect"
 	"slices"
 	"strings"
@@ -127,4 +128,54 @@ func TestOpenAPIEnums(t *testing.T) {
 	f("CustomerState", api.States)
 	f("Verdict.is", slices.Collect(maps.Keys(cases.Reasons)))
 	f("Reason", slices.Concat(slices.Collect(maps.Values(cases.Reasons))...))
+}
+
+// The document keeps each operation and field of release 0.4.0. The other tests compare the document
+// with the program, and would accept a removal from both.
+func TestOpenAPIKeepsRelease(t *testing.T) {
+	text, err := exec.Command("git", "show", "30b91a3:docs/openapi.yaml").Output()
+	if err != nil {
+		t.Skipf("release 0.4.0 is not in this clone: %v", err)
+	}
+	released, err := openapi3.NewLoader().LoadFromData(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	current := responseFields(loadOpenAPI(t))
+	for field := range responseFields(released) {
+		if !current[field] {
+			t.Errorf("%s was released, and is gone or has another type", field)
+		}
+	}
+}
+
+// responseFields returns the fields of all responses, as in "GET /api/v1/seeds 200 .seeds[].source [string]".
+func responseFields(doc *openapi3.T) map[string]bool {
+	fields := map[string]bool{}
+	for path, item := range doc.Paths.Map() {
+		for method, operation := range item.Operations() {
+			for status, response := range operation.Responses.Map() {
+				for _, content := range response.Value.Content {
+					addFields(fields, method+" "+path+" "+status+" ", content.Schema.Value)
+				}
+			}
+		}
+	}
+	return fields
+}
+
+// addFields adds the path and type of a schema and of all its parts.
+func addFields(fields map[string]bool, path string, s *openapi3.Schema) {
+	if s.Type != nil {
+		fields[fmt.Sprint(path, " ", s.Type.Slice())] = true
+	}
+	for name, property := range s.Properties {
+		addFields(fields, path+"."+name, property.Value)
+	}
+	for _, part := range slices.Concat(s.AllOf, s.OneOf) {
+		addFields(fields, path, part.Value)
+	}
+	if s.Items != nil {
+		addFields(fields, path+"[]", s.Items.Value)
+	}
 }
