@@ -57,7 +57,7 @@ func (a *Attack) newestStretch() []graph.Outbound {
 	}
 }
 
-// SteadyFlow is [Window.AttackFlow] for a hint, whose links are all evidence. It passes over a few stragglers.
+// SteadyFlow is [Window.AttackFlow] for a finding whose links are all evidence. It passes over a few stragglers.
 func (w *Window) SteadyFlow(x graph.Vertex, links []graph.Outbound) flow.OwnFlow {
 	flows := w.sortedFlows(x, links, func(*graph.Outbound) bool { return true })
 	if len(flows) == 0 {
