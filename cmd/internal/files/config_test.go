@@ -113,6 +113,7 @@ func TestConfigErrors(t *testing.T) {
 	config := func(text string) string { return writeFile(t, "flowhound.yaml", text) }
 	f("no file", "no such file", flows, "-c", flows+".yaml")
 	f("typing error", "flowhound.yaml:1:", flows, "-c", config("collector: {custumers: []}"))
+	f("unknown exemption", `collector.harmless.exempt: kind "mail": want one of`, flows, "-c", config("collector: {harmless: {exempt: {mail: [10.0.0.1]}}}"))
 	f("other routers", "lists none of the exporters", flows, "-c", config("collector: {exporters: [{name: edge, from: [192.0.2.7]}]}"))
 	f("edge list", "--config: its settings need flow records", writeFile(t, "edges", "1 2\n2 3\n"), "-c", config("slice: 1m"))
 	f("rate 0", "--sampling 0: want 1 to", flows, "--sampling", "0")
