@@ -60,12 +60,12 @@ none, and the bots that stay on it. The traffic is generated, and also that of -
 --situations puts bots and benign programs that resemble them into one small network, and judges it
 under each of those exports. It prints the situations that do not get what is right. Under a poor
 export only a benign subscriber on the infected list is wrong.`,
-		Example: `  testbench accuracy --results accuracy.jsonl --plot accuracy.svg
+		Example: `  testbench accuracy --results accuracy.jsonl
   testbench accuracy --background isp --overlay chord,none --pops 1
   testbench accuracy --edges links.txt --overlay kademlia --bots 100
   testbench accuracy --together --results together.jsonl
   testbench accuracy --background isp --overlay chord --operators 3
-  testbench accuracy --chains --plot chains.svg
+  testbench accuracy --chains
   testbench accuracy --real captures/ --overlay none
   testbench accuracy --real hosts/ --view 1000-outbound --list
   testbench accuracy --exports --real hosts/ --flows day.csv=192.0.2.0/24
@@ -90,7 +90,7 @@ export only a benign subscriber on the infected list is wrong.`,
 	cmd.Flags().IntVar(&all.Operators, "operators", 0, "divide the subscribers among `N` cooperating operators")
 	together := cmd.Flags().Bool("together", false, "measure what operators find together")
 	file := cmd.Flags().String("results", "", "`file` that stores each result; results already in it are not measured again")
-	plot := cmd.Flags().String("plot", "", "`file` for a plot of ROC curves in SVG")
+	addPlotFlag(cmd)
 	chains := cmd.Flags().Bool("chains", false, "measure the detection of beaconing hosts")
 	var captures field.Config
 	cmd.Flags().StringVar(&captures.Captures, "real", "", "analyse the real traffic in a `directory`")
@@ -153,52 +153,28 @@ export only a benign subscriber on the infected list is wrong.`,
 			captures.Draws, captures.Operators = all.Draws, all.Operators
 			return measureReal(ctx, captures, cmd.ErrOrStderr())
 		}
-		draw, err := openPlot(*plot)
-		if err != nil {
-			return nil, err
-		}
 		if *chains {
-			return measureChains(ctx, cmd.ErrOrStderr(), draw)
+			return measureChains(ctx, cmd.ErrOrStderr())
 		}
 		t := accuracy.Table{Rows: accuracy.Published}
 		if *together {
 			t.Rows = accuracy.PublishedTogether
 		}
 		if choosesCells(cmd) {
-			all.Plot = *plot != ""
+			all.Plot = cmd.Flags().Changed("plot") // the results keep their ROC curves
 			t.Rows = cross(all, *overlays, *backgrounds)
 		}
-		if t.Results, err = measure(ctx, t.Rows, *file, cmd.ErrOrStderr()); err != nil {
-			return nil, err
-		}
-		return t, draw(t.WritePlot)
+		var err error
+		t.Results, err = measure(ctx, t.Rows, *file, cmd.ErrOrStderr())
+		return t, err
 	})
 }
 
-// openPlot opens the file of a plot, if there is one, before minutes are spent on what
-// cannot be written. It returns what draws the plot.
-func openPlot(path string) (draw func(write func(io.Writer) error) error, err error) {
-	if path == "" {
-		return func(func(io.Writer) error) error { return nil }, nil
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
-	if err != nil {
-		return nil, err
-	}
-	return func(write func(io.Writer) error) error {
-		return errors.Join(f.Truncate(0), write(f), f.Close())
-	}, nil
-}
-
 // measureChains measures the tables about beacons, which docs/accuracy.md summarises.
-func measureChains(ctx context.Context, progress io.Writer, draw func(func(io.Writer) error) error) (figures, error) {
+func measureChains(ctx context.Context, progress io.Writer) (figures, error) {
 	bar := testbench.NewProgress(progress, "measuring", uint64(accuracy.ChainRows), "rows")
 	c := accuracy.ChainConfig{Callers: 1200, Harmless: 100_000, Stars: 200, Clean: 20_000, Bots: 30}
-	chains, err := accuracy.MeasureChains(ctx, c, func(done int) { bar.At(uint64(done)) })
-	if err != nil {
-		return nil, err
-	}
-	return chains, draw(chains.WritePlot)
+	return accuracy.MeasureChains(ctx, c, func(done int) { bar.At(uint64(done)) })
 }
 
 func overlayNames() (names []string) {

@@ -12,6 +12,12 @@ func newGrowthCommand() *cobra.Command {
 	}
 }
 
+// addPlotFlag lets a command take the flag --plot of release 30b91a3.
+func addPlotFlag(cmd *cobra.Command) {
+	cmd.Flags().String("plot", "", "")
+	_ = cmd.Flags().MarkDeprecated("plot", "it draws nothing any more")
+}
+
 // addGoneFlags lets the collector command take what release ec259b1 took.
 func addGoneFlags(collector *cobra.Command) {
 	flags := collector.Flags()

@@ -23,18 +23,11 @@ with one core each and 1 or 10 Gbit/s between them.`,
 	cmd.Flags().IntSliceVar(&c.Links, "links", c.Links, "`numbers` of directed links")
 	cmd.Flags().IntSliceVar(&c.Members, "members", c.Members, "`numbers` of nodes, starting with 1")
 	cmd.Flags().StringVar(&c.Traffic, "traffic", "", "`background` of testbench traffic, such as isp, instead of near-uniform hosts")
-	plot := cmd.Flags().String("plot", "", "`file` for a plot in SVG")
+	addPlotFlag(cmd)
 	return measures(cmd, func(ctx context.Context) (figures, error) {
 		c.Progress = cmd.ErrOrStderr()
-		draw, err := openPlot(*plot)
-		if err != nil {
-			return nil, err
-		}
 		results, err := scale.Members(ctx, c)
-		if err != nil {
-			return nil, err
-		}
-		return members(results), draw(func(w io.Writer) error { return scale.WriteMembersPlot(w, results) })
+		return members(results), err
 	})
 }
 

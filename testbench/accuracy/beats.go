@@ -22,8 +22,6 @@ type BeatRow struct {
 	Week  float64 `json:"found_after_a_week"`
 	RITA  float64 `json:"found_by_rita"` // by its formula, after a day
 	Least float64 `json:"target,omitempty"`
-
-	curves [3][]float64 // of the three, at each of [FalsePositives]
 }
 
 // FalsePairs is the share of harmless pairs that may score as high as one that is found.
@@ -44,11 +42,7 @@ func MeasureBeats(ctx context.Context, callers, harmless int, done func()) (rows
 			for _, m := range slices.Concat(own, others) {
 				scores = append(scores, m[column])
 			}
-			curve := roc.New(scores, truth)
-			*share = curve.TPRAt(FalsePairs)
-			for _, at := range FalsePositives {
-				row.curves[column] = append(row.curves[column], curve.TPRAt(at))
-			}
+			*share = roc.New(scores, truth).TPRAt(FalsePairs)
 		}
 		if rows = append(rows, row); ctx.Err() != nil {
 			return nil, ctx.Err()

@@ -90,12 +90,3 @@ func (c Chains) WriteTable(w io.Writer) error {
 	}
 	return report.Markdown(w, beats, stars, clean, company)
 }
-
-// WritePlot draws the ROC curves of the first beats as SVG.
-func (c Chains) WritePlot(w io.Writer) error {
-	p := plot{curves: [...]string{"FlowHound, after a day", "FlowHound, after a week", "RITA's formula, after a day"}, taken: "harmless pairs taken for a beat"}
-	for _, row := range c.Beats[:across] {
-		p.panels = append(p.panels, plotPanel{row.What, row.curves})
-	}
-	return p.write(w)
-}

@@ -35,12 +35,9 @@ func TestChains(t *testing.T) {
 			t.Errorf("%s: %.2f are found by their company", f.Name, c.Company[1].Found[i])
 		}
 	}
-	var tables, plot strings.Builder
+	var tables strings.Builder
 	if err := c.WriteTable(&tables); err != nil || strings.Count(tables.String(), "\n") != rows+13 {
 		t.Errorf("%v, got the tables\n%s", err, tables.String())
-	}
-	if err := c.WritePlot(&plot); err != nil || strings.Count(plot.String(), "<polyline") != 9 {
-		t.Errorf("%v, got the plot\n%s", err, plot.String())
 	}
 }
 

@@ -15,7 +15,7 @@ type Row struct {
 	Backgrounds []string        // none for an edge list
 	Draws       uint            // 0 means 3
 	Seen        uint64          // the first draws, by which rules were chosen: others are measured
-	Plot        bool            // draw ROC curves of the first cell
+	Plot        bool            // the result of the first cell has [Curves]
 	Target
 }
 

@@ -68,9 +68,6 @@ func Members(ctx context.Context, c MembersConfig) (results []MembersResult, err
 	if len(c.Links) == 0 || c.Repetitions < 1 {
 		return nil, errors.New("members: want sizes and repetitions")
 	}
-	if len(c.Members) > len(colours) {
-		return nil, fmt.Errorf("members: %d numbers of them, want at most %d", len(c.Members), len(colours))
-	}
 	defer debug.SetGCPercent(debug.SetGCPercent(detector.GCPercent))
 	for _, links := range c.Links {
 		for _, n := range c.Members {
@@ -212,27 +209,4 @@ func WriteMembersTable(w io.Writer, results []MembersResult) error {
 		return fmt.Errorf("members: write result: %w", err)
 	}
 	return nil
-}
-
-// WriteMembersPlot draws the time of a superstep over links as SVG, a curve for each
-// number of members. What needs a wire is modelled.
-func WriteMembersPlot(w io.Writer, results []MembersResult) error {
-	var sizes []RankResult
-	var curves []curve
-	seconds := map[[2]int]float64{}
-	for _, r := range results {
-		seconds[[2]int{r.Links, r.Members}] = r.ModelledSeconds
-		if len(sizes) == 0 || sizes[len(sizes)-1].Links != uint64(r.Links) {
-			sizes = append(sizes, RankResult{Links: uint64(r.Links)})
-		}
-		if len(sizes) == 1 {
-			name := fmt.Sprintf("%d members, modelled", r.Members)
-			if r.Members == 1 {
-				name = "1 member, measured"
-			}
-			of := func(size RankResult) float64 { return seconds[[2]int{int(size.Links), r.Members}] }
-			curves = append(curves, curve{name: name, of: of, modelled: r.Members > 1})
-		}
-	}
-	return writePlot(w, sizes, panel{title: "seconds a superstep, one core a member, 1 Gbit/s", curves: curves})
 }

@@ -2,7 +2,6 @@ package scale
 
 import (
 	"io"
-	"strings"
 	"testing"
 )
 
@@ -20,12 +19,5 @@ func TestMembers(t *testing.T) {
 	}
 	if three.Values < 20_000 || float64(three.Bytes) > .5*8*float64(three.Values) || three.SlowestSeconds > three.CPUSeconds {
 		t.Errorf("three members: got %+v", three)
-	}
-	var plot strings.Builder
-	if err := WriteMembersPlot(&plot, results); err != nil {
-		t.Fatal(err)
-	}
-	if points := strings.Count(plot.String(), "<circle"); points != len(results) {
-		t.Errorf("%d points, want %d", points, len(results))
 	}
 }
