@@ -2,11 +2,11 @@ package main
 
 import "github.com/spf13/cobra"
 
-// newGrowthCommand returns a command of release ec259b1 that only says what to use instead.
-func newGrowthCommand() *cobra.Command {
+// newRetiredCommand returns a command of an earlier release that only says what to use instead.
+func newRetiredCommand(name, advice string) *cobra.Command {
 	return &cobra.Command{
-		Use:                "growth",
-		Deprecated:         "and measures nothing: use rank with --hosts and --links for each size",
+		Use:                name,
+		Deprecated:         advice,
 		DisableFlagParsing: true,
 		Run:                func(*cobra.Command, []string) {},
 	}

@@ -1,5 +1,5 @@
 // Command testbench measures FlowHound beside its targets and its peers, and
-// makes traffic and edge lists to try it with. It is for people who work on
+// makes traffic to try it with. It is for people who work on
 // FlowHound or choose a machine for it; nothing of it is in the appliance.
 package main
 
@@ -27,7 +27,11 @@ func newRoot() *cobra.Command {
 		Args:          cobra.NoArgs,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	root.AddCommand(traffic.NewCommand(), newRankCommand(), newMembersCommand(), newGrowthCommand(), newConvertCommand(), newCollectorCommand(), newReceiveCommand(),
+	root.AddCommand(traffic.NewCommand(), newRankCommand(), newMembersCommand(), newCollectorCommand(), newReceiveCommand(),
 		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand(), newSampledCommand(), newBotCloudCommand())
+	root.AddCommand(
+		newRetiredCommand("growth", "and measures nothing: use rank with --hosts and --links for each size"),
+		newRetiredCommand("convert", "and writes nothing: give the edge list itself to flowhound rank or detect"),
+	)
 	return root
 }
