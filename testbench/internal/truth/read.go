@@ -1,0 +1,131 @@
+package truth
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/flowhound/flowhound/collector/flowfile"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Table is the name of the label file about all captures of a directory.
+const Table = "truth.tsv"
+
+// Read reads a label file, and returns the truth about each capture by the capture's file name.
+//
+// Each line labels an address with a family or with [Harmless], or a network with Harmless. A [Table]
+// has tab-separated columns, of which its first line names file, address and label. Any other file
+// has lines "address label" and comments that start with #. Such a file is about one capture, which
+// gets the name "".
+func Read(path string) (map[string]*Truth, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
+	captures := map[string]*Truth{}
+	split := splitWords
+	if filepath.Base(path) == Table {
+		if split, err = columnsOf(lines); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		lines[0] = "" // the header labels nobody
+	} else {
+		captures[""] = New()
+	}
+	for i, line := range lines {
+		if strings.TrimSpace(line) == "" {
+			continue
+		}
+		if err := addLine(captures, split, line); err != nil {
+			return nil, fmt.Errorf("%s:%d: %w", path, i+1, err)
+		}
+	}
+	return captures, nil
+}
+
+// fields are the parts of a line in a label file.
+type fields struct{ capture, hosts, label string }
+
+// splitter returns the fields of a line that is not blank, or nil for a comment.
+type splitter func(line string) (*fields, error)
+
+func splitWords(line string) (*fields, error) {
+	words := strings.Fields(line)
+	if strings.HasPrefix(words[0], "#") {
+		return nil, nil
+	}
+	if len(words) != 2 {
+		return nil, errors.New("want an address and its family, or harmless")
+	}
+	return &fields{hosts: words[0], label: words[1]}, nil
+}
+
+// columnsOf returns the splitter for the lines of a [Table].
+func columnsOf(lines []string) (splitter, error) {
+	header := strings.Split(lines[0], "\t")
+	file := slices.Index(header, "file")
+	address := slices.Index(header, "address")
+	label := slices.Index(header, "label")
+	if min(file, address, label) < 0 || len(lines) == 1 {
+		return nil, errors.New("want the columns file, address and label, and a line for each host")
+	}
+	return func(line string) (*fields, error) {
+		columns := strings.Split(line, "\t")
+		if len(columns) <= max(file, address, label) {
+			return nil, fmt.Errorf("%d columns, want %d", len(columns), len(header))
+		}
+		return &fields{columns[file], columns[address], columns[label]}, nil
+	}, nil
+}
+
+func addLine(captures map[string]*Truth, split splitter, line string) error {
+	f, err := split(line)
+	if f == nil {
+		return err
+	}
+	hosts, err := parseHosts(f.hosts)
+	isNetworkOfBots := !hosts.IsSingleIP() && f.label != Harmless
+	if err != nil || isNetworkOfBots {
+		return fmt.Errorf("address %q: want an address, or a network that is harmless", f.hosts)
+	}
+	if captures[f.capture] == nil {
+		captures[f.capture] = New()
+	}
+	captures[f.capture].Add(hosts, Named(f.label))
+	return nil
+}
+
+// parseHosts parses an address or a network.
+func parseHosts(text string) (netip.Prefix, error) {
+	if a, err := netip.ParseAddr(text); err == nil {
+		return netip.PrefixFrom(a, a.BitLen()), nil
+	}
+	return netip.ParsePrefix(text)
+}
+
+// ReadFlows calls each for the flow records of a capture. It returns the addresses that the capture
+// itself labels as bots, as those of CTU-13 do.
+func ReadFlows(path string, each func(*flow.Record)) (map[flow.Addr]bool, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	f, err := flowfile.New(in, path)
+	if err != nil {
+		return nil, err
+	}
+	err = f.Read(func(records []flow.Record) error {
+		for i := range records {
+			each(&records[i])
+		}
+		return nil
+	})
+	return f.Bots(), err
+}
