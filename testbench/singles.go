@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -20,19 +20,19 @@ const singlesActive = 30 * time.Minute
 
 // playSingles infects the subscribers before those that scan at the edge. It returns the records that
 // they send on top of their own, and the finding that each single bot deserves.
-func playSingles(c DemoConfig, n *traffic.Network) (records []flow.Record, truth map[netip.Addr]string) {
-	truth = map[netip.Addr]string{}
+func playSingles(c DemoConfig, n *traffic.Network) (records []flow.Record, deserved map[netip.Addr]string) {
+	deserved = map[netip.Addr]string{}
 	router := subscriber.NewRouter(subscriber.View{Sampling: 1}, c.Seed, func(r *flow.Record) { records = append(records, *r) })
 	for i, h := range (traffic.Edge{Scanning: c.Around.Scanning + len(demoSingles)}).ScanningCustomers(n) {
 		if i < c.Around.Scanning {
-			truth[n.Addr(h)] = "scan"
+			deserved[n.Addr(h)] = "scan"
 			continue
 		}
 		kind, _ := subscriber.Named(demoSingles[i-c.Around.Scanning])
 		kind.Act(router, n.Addr(h), time.UnixMilli(0), time.UnixMilli(0).Add(singlesActive), c.Seed<<16+uint64(i))
-		truth[n.Addr(h)] = kind.Finding
+		deserved[n.Addr(h)] = kind.Finding
 	}
-	return records, truth
+	return records, deserved
 }
 
 // c2Feed returns a feed that lists the C2 servers of the single bots, each with its port.
@@ -44,21 +44,7 @@ func c2Feed() (text []byte) {
 }
 
 // Share says how many of some customers are on the infected list.
-type Share struct {
-	Hosts    int `json:"hosts"`
-	Infected int `json:"infected"`
-	Watch    int `json:"watch"`
-}
-
-func (s *Share) add(list string) {
-	s.Hosts++
-	switch list {
-	case score.Infected:
-		s.Infected++
-	case score.Watch:
-		s.Watch++
-	}
-}
+type Share = truth.Count
 
 // Customers are the appliance's lists beside the truth.
 type Customers struct {
@@ -72,32 +58,28 @@ type Customers struct {
 
 // judgeCustomers compares the lists with the truth. singles has the finding of each single bot.
 func judgeCustomers(n *traffic.Network, singles map[netip.Addr]string, a *Appliance) Customers {
-	lists := a.Detector().Scores()
-	c := Customers{Singles: map[string]Share{}, Outside: len(lists.Infected)}
-	listOf := func(host netip.Addr) string {
-		entry := lists.Of(a.permuter.Host(flow.AddrFrom(host)).Pseudonym)
-		if entry.List() == score.Infected {
-			c.Outside--
+	const overlay = "overlay" // no finding has this name
+	// An IPv6 host is a network, and its pseudonym reveals no more than that.
+	cut := func(host netip.Addr) netip.Addr { return a.permuter.Cut(flow.AddrFrom(host)).NetIP() }
+	t := truth.New()
+	for h := range uint32(n.Config.Hosts) {
+		if n.Subscriber(h) {
+			t.Set(cut(n.Addr(h)), truth.Named(truth.Harmless))
 		}
-		return entry.List()
+	}
+	for _, b := range n.Bots {
+		if n.Subscriber(b) {
+			t.Set(cut(n.Addr(b)), truth.Named(overlay))
+		}
 	}
 	for host, kind := range singles {
-		share := c.Singles[kind]
-		share.add(listOf(host))
-		c.Singles[kind] = share
+		t.Set(cut(host), truth.Named(kind))
 	}
-	bots := make(map[uint32]bool, len(n.Bots))
-	for _, b := range n.Bots {
-		bots[b] = true
-	}
-	for h := range uint32(n.Config.Hosts) {
-		switch {
-		case !n.Subscriber(h) || singles[n.Addr(h)] != "":
-		case bots[h]:
-			c.Botnet.add(listOf(n.Addr(h)))
-		default:
-			c.Benign.add(listOf(n.Addr(h)))
-		}
-	}
+	e, _ := a.Detector().Epoch()
+	lists := a.Detector().Scores()
+	s := t.Score(truth.FromEpoch(e, lists, truth.Revealed(a.permuter)))
+	c := Customers{Singles: s.Families, Botnet: s.Families[overlay], Benign: s.Benign}
+	delete(c.Singles, overlay)
+	c.Outside = len(lists.Infected) - s.Bots.Infected - s.Benign.Infected
 	return c
 }

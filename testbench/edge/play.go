@@ -4,18 +4,17 @@ import (
 	"context"
 	"net/netip"
 	"runtime"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -101,17 +100,17 @@ func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, erro
 	begun, clock := cpu(), time.Now()
 	w := epoch.Window{Slice: last, Usual: func(flow.Host) bool { return true }}
 	w.Freeze(log.graph, nil)
-	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+	said, err := truth.Analyse(w, truth.Revealed(names))
 	if err != nil {
 		return row, err
 	}
-	score.Compute(e, nil) // the appliance does so once for each epoch
 	row.EpochSeconds, row.EpochWallSeconds, row.PeakBytes = cpu()-begun, time.Since(clock).Seconds(), uint64(usage().Maxrss)<<10
 	scanning := c.ScanningCustomers(n)
 	if s.scanned() && len(scanning) > 0 {
 		row.follow(w.View, names, n.Addr(scanning[0]))
 	}
-	return row, row.judge(e, names, n, scanning)
+	row.judge(said, n, scanning)
+	return row, nil
 }
 
 // ingest takes the day's records into the log, and returns the last slice.
@@ -171,74 +170,49 @@ func (row *Row) follow(v *graph.View, names *pseudonym.Permuter, customer netip.
 	}
 }
 
-// truth is what the generator knows of a host.
-type truth struct{ customer, bot, shares, scans bool }
+// busy names the benign hosts that have a reason to be in a group: file sharers and scanning customers.
+const busy = "busy"
 
-func truths(n *traffic.Network, scanning []uint32) map[netip.Addr]truth {
-	hosts := make([]truth, n.Config.Hosts)
-	for _, b := range n.Bots {
-		hosts[b].bot = true
-	}
-	for _, s := range scanning {
-		hosts[s].scans = true
+// labels returns the truth about all hosts. Only customers count, and no scanning customer counts as benign.
+func labels(n *traffic.Network, scanning []uint32) *truth.Truth {
+	t := truth.New()
+	t.AddRest()
+	for h := range uint32(n.Config.Hosts) {
+		if n.Subscriber(h) {
+			t.Set(n.Addr(h), truth.Label{Class: truth.Benign})
+		}
 	}
 	for _, c := range n.Calls {
-		if c.Kind == traffic.Share {
-			hosts[c.Client].shares, hosts[c.Server].shares = true, true
-		}
-	}
-	all := map[netip.Addr]truth{}
-	for h, t := range hosts {
-		if t.customer = n.Subscriber(uint32(h)); t != (truth{}) {
-			all[n.Addr(uint32(h))] = t
-		}
-	}
-	return all
-}
-
-// judge compares the epoch's groups with the truth. A group is one of scan victims if it has an
-// outside scanner or the target of a customer's scan, and most of its hosts are neither bots nor
-// file sharers nor scanning customers.
-func (row *Row) judge(e *epoch.Epoch, names *pseudonym.Permuter, n *traffic.Network, scanning []uint32) error {
-	known := truths(n, scanning)
-	found, accused := map[netip.Addr]bool{}, map[netip.Addr]bool{}
-	for i, g := range e.Groups {
-		var hosts []netip.Addr
-		bots, explained, scan := 0, 0, false
-		for _, m := range g.Members {
-			a, err := names.Reveal(m.Pseudonym)
-			if err != nil {
-				return err
-			}
-			t := known[a]
-			if t.bot {
-				bots++
-			}
-			if t.bot || t.shares || t.scans {
-				explained++
-			}
-			hosts, scan = append(hosts, a), scan || traffic.OutsideScanner(a) || traffic.ScanTarget(a)
-		}
-		if scan && 2*explained < len(hosts) {
-			row.VictimCases++
-		}
-		if all.Judge(e.Groups[i].Facts).Level == finding.Harmless {
+		if c.Kind != traffic.Share {
 			continue
 		}
-		for _, a := range hosts {
-			switch t := known[a]; {
-			case t.customer && t.bot && 2*bots > len(hosts):
-				found[a] = true
-			case t.customer && !t.bot && !t.scans:
-				accused[a] = true
-			}
+		for _, h := range []uint32{c.Client, c.Server} {
+			t.Set(n.Addr(h), truth.Label{Class: truth.Benign, Name: busy, Uncounted: !n.Subscriber(h)})
 		}
 	}
-	for _, t := range known {
-		if t.customer && t.bot {
-			row.Infected++
+	for _, h := range scanning {
+		t.Set(n.Addr(h), truth.Label{Class: truth.Benign, Name: busy, Uncounted: true})
+	}
+	for _, h := range n.Bots {
+		t.Set(n.Addr(h), truth.Label{Class: truth.Bot, Uncounted: !n.Subscriber(h)})
+	}
+	return t
+}
+
+// judge compares the cases with the truth. A case is one of scan victims if it has an
+// outside scanner or the target of a customer's scan, and most of its hosts are neither bots nor
+// file sharers nor scanning customers.
+func (row *Row) judge(said *truth.Report, n *traffic.Network, scanning []uint32) {
+	t := labels(n, scanning)
+	s := t.Score(said)
+	row.Infected = s.Bots.Hosts
+	row.Found = len(s.Found)
+	row.Benign = len(s.Suspected)
+	for _, c := range s.Cases {
+		hasScan := slices.ContainsFunc(c.Hosts, traffic.OutsideScanner) || slices.ContainsFunc(c.Hosts, traffic.ScanTarget)
+		explained := c.Bots + t.Makeup(c.Hosts, truth.Benign)[busy]
+		if hasScan && 2*explained < len(c.Hosts) {
+			row.VictimCases++
 		}
 	}
-	row.Found, row.Benign = len(found), len(accused)
-	return nil
 }

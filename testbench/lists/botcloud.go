@@ -6,16 +6,14 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/netip"
-	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/roc"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -64,16 +62,17 @@ func MeasureBotCloud(ctx context.Context, c BotCloudConfig) (rows BotCloud, err 
 		for _, i := range rand.New(rand.NewPCG(c.Seed, 20)).Perm(len(n.Bots))[:c.Known] {
 			known[n.Bots[i]] = true
 		}
-		e, err := c.epoch(n, known)
+		said, err := c.judge(n, known)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", overlay, err)
 		}
-		rows = append(rows, c.row(overlay, n, known, score.Compute(e, nil)))
+		s := c.truth(overlay, n, known).Score(said)
+		rows = append(rows, BotCloudRow{Overlay: overlay, Bots: s.Bots, Benign: s.Benign, TPR: s.Curve(string(overlay)).TPRAt(.001)})
 	}
 	return rows, nil
 }
 
-func (c BotCloudConfig) epoch(n *traffic.Network, known map[uint32]bool) (*epoch.Epoch, error) {
+func (c BotCloudConfig) judge(n *traffic.Network, known map[uint32]bool) (*truth.Report, error) {
 	cfg := replay.Config{Feeds: seeds.Lists{}}
 	for h := range known {
 		cfg.Feeds["feed"] = append(cfg.Feeds["feed"], seeds.Entry{Prefix: netip.PrefixFrom(n.Addr(h), n.Addr(h).BitLen()), Role: wire.Infected})
@@ -89,32 +88,28 @@ func (c BotCloudConfig) epoch(n *traffic.Network, known map[uint32]bool) (*epoch
 	if err != nil {
 		return nil, err
 	}
-	return epoch.Compute(r.Window, epoch.DefaultConfig(), time.Now)
+	return truth.Analyse(r.Window, truth.Replayed)
 }
 
-func (c BotCloudConfig) row(overlay botnet.Family, n *traffic.Network, known map[uint32]bool, lists *score.Lists) BotCloudRow {
-	row, bots := BotCloudRow{Overlay: overlay}, roc.NewHosts(c.Hosts, n.Bots)
+func (c BotCloudConfig) truth(overlay botnet.Family, n *traffic.Network, known map[uint32]bool) *truth.Truth {
+	bots := roc.NewHosts(c.Hosts, n.Bots)
 	scans := map[uint32]bool{}
 	for _, call := range n.Calls {
 		if call.Kind == traffic.Scan {
 			scans[call.Client] = !bots[call.Client]
 		}
 	}
-	var scores []float64
-	var truth []bool
+	t := truth.New()
 	for h := range uint32(c.Hosts) {
-		if known[h] || scans[h] || c.Customers && !n.Subscriber(h) {
-			continue
+		label := truth.Label{Class: truth.Benign}
+		if bots[h] {
+			label = truth.Named(string(overlay))
 		}
-		entry := lists.Of(replay.Host(flow.AddrFrom(n.Addr(h))).Pseudonym)
-		if scores, truth = append(scores, float64(entry.Score)), append(truth, bots[h]); bots[h] {
-			row.Bots.add(entry.List())
-		} else {
-			row.Benign.add(entry.List())
-		}
+		isOutside := c.Customers && !n.Subscriber(h)
+		label.Uncounted = known[h] || scans[h] || isOutside
+		t.Set(replay.Cut(flow.AddrFrom(n.Addr(h))).NetIP(), label)
 	}
-	row.TPR = roc.New(scores, truth).TPRAt(.001)
-	return row
+	return t
 }
 
 // WriteTable writes the rows.

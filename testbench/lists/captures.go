@@ -3,60 +3,24 @@ package lists
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
-	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
 // TruthFile names the captures of a directory and who was infected in them. It has tab-separated
 // columns, which its first line names: file, address (or a network) and label (a family, or harmless).
-const TruthFile = "truth.tsv"
+const TruthFile = truth.Table
 
-const harmless = "harmless"
-
-// truth is a line of the [TruthFile].
-type truth struct {
-	file, label string
-	hosts       netip.Prefix
-}
-
-func readTruth(dir string) (all []truth, err error) {
-	path := filepath.Join(dir, TruthFile)
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
-	columns := strings.Split(lines[0], "\t")
-	file, address, label := slices.Index(columns, "file"), slices.Index(columns, "address"), slices.Index(columns, "label")
-	if min(file, address, label) < 0 || len(lines) == 1 {
-		return nil, fmt.Errorf("%s: want the columns file, address and label, and a line for each host", path)
-	}
-	for i, line := range lines[1:] {
-		fields := strings.Split(line, "\t")
-		if len(fields) <= max(file, address, label) {
-			return nil, fmt.Errorf("%s:%d: %d columns, want %d", path, i+2, len(fields), len(columns))
-		}
-		hosts, err := netip.ParsePrefix(fields[address])
-		if a, bad := netip.ParseAddr(fields[address]); bad == nil {
-			hosts, err = netip.PrefixFrom(a, a.BitLen()), nil
-		}
-		if err != nil || !hosts.IsSingleIP() && fields[label] != harmless {
-			return nil, fmt.Errorf("%s:%d: address %q: want an address, or a network that is harmless", path, i+2, fields[address])
-		}
-		all = append(all, truth{fields[file], fields[label], hosts})
-	}
-	return all, nil
-}
+const harmless = truth.Harmless
 
 // network is the first day of all captures, as the subscribers of one operator.
 type network struct {
@@ -82,24 +46,18 @@ func (w *watched) days() float64 {
 
 // readNetwork reads the captures of a directory with a [TruthFile].
 func readNetwork(dir string) (*network, error) {
-	all, err := readTruth(dir)
+	captures, err := truth.Read(filepath.Join(dir, TruthFile))
 	if err != nil {
 		return nil, err
 	}
-	// Of a file's lines the most specific one counts.
-	slices.SortStableFunc(all, func(a, b truth) int { return cmp.Or(cmp.Compare(a.file, b.file), b.hosts.Bits()-a.hosts.Bits()) })
 	n := new(network)
-	for len(all) > 0 {
-		same := 1
-		for same < len(all) && all[same].file == all[0].file {
-			same++
-		}
-		records, err := readRecords(filepath.Join(dir, all[0].file))
+	for _, file := range slices.Sorted(maps.Keys(captures)) {
+		records, err := readRecords(filepath.Join(dir, file))
 		if err != nil {
 			return nil, err
 		}
-		n.add(all[:same], records)
-		all = all[same:]
+		name, _, _ := strings.Cut(filepath.Base(file), ".")
+		n.add(name, captures[file], records)
 	}
 	if len(n.hosts) > subscriber.Addresses {
 		return nil, fmt.Errorf("%s: %d watched hosts do not fit into %s", dir, len(n.hosts), subscriber.Network)
@@ -108,32 +66,27 @@ func readNetwork(dir string) (*network, error) {
 }
 
 func readRecords(path string) (all []flow.Record, err error) {
-	in, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	f, err := flowfile.New(in, path)
-	if err != nil {
-		return nil, err
-	}
-	err = f.Read(func(records []flow.Record) error { all = append(all, records...); return nil })
+	_, err = truth.ReadFlows(path, func(r *flow.Record) { all = append(all, *r) })
 	return all, err
 }
 
 // add adds the first day of a capture, moved to the day that is measured.
-func (n *network) add(truths []truth, records []flow.Record) {
+func (n *network) add(name string, t *truth.Truth, records []flow.Record) {
 	known := map[flow.Addr]*watched{}
 	host := func(a flow.Addr) *watched {
-		w, seen := known[a]
-		if i := slices.IndexFunc(truths, func(t truth) bool { return t.hosts.Contains(a.NetIP()) }); !seen && i >= 0 {
-			name, _, _ := strings.Cut(filepath.Base(truths[i].file), ".")
-			w = &watched{
-				name: name + " " + a.NetIP().String(), label: truths[i].label, single: truths[i].hosts.IsSingleIP(),
-				address: flow.AddrFrom(subscriber.Address(len(n.hosts))), fromMS: math.MaxInt64,
-			}
-			n.hosts, known[a] = append(n.hosts, w), w
+		if w, seen := known[a]; seen {
+			return w
 		}
+		label := t.Of(a.NetIP())
+		if label.Class == truth.Unknown {
+			return nil
+		}
+		w := &watched{
+			name: name + " " + a.NetIP().String(), label: label.Name, single: t.Names(a.NetIP()),
+			address: flow.AddrFrom(subscriber.Address(len(n.hosts))), fromMS: math.MaxInt64,
+		}
+		n.hosts = append(n.hosts, w)
+		known[a] = w
 		return w
 	}
 	records = slices.DeleteFunc(records, func(r flow.Record) bool {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/report"
 )
 
@@ -56,29 +56,20 @@ func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
 	if err != nil {
 		return cell, err
 	}
-	listed := j.listed
 	cell.Weaknesses = j.weaknesses
 	cell.Wrong = n.mistakes(e, j)
-	for address, label := range n.bots {
-		count := cell.Bots[label]
-		count.add(listed[address].List)
-		cell.Bots[label] = count
-	}
-	for _, address := range slices.SortedFunc(maps.Keys(listed), netip.Addr.Compare) {
-		h := listed[address]
-		if _, isBot := n.bots[address]; !isBot && h.List == score.Infected && !n.listedAnyway[address] {
-			h.Name = address.String()
-			h.Label = n.benign[address]
-			cell.Accused = append(cell.Accused, h)
-		}
+	s := n.truth.Score(j.Report)
+	cell.Bots = s.Families
+	slices.SortFunc(s.Accused, netip.Addr.Compare)
+	for _, address := range s.Accused {
+		cell.Accused = append(cell.Accused, hostOf(j.Report, address, address.String(), n.truth.Of(address).Name))
 	}
 	return cell, nil
 }
 
 // judgement is what FlowHound says of a network under one export.
 type judgement struct {
-	listed     map[netip.Addr]Host
-	alerts     []alert
+	*truth.Report
 	weaknesses []string // their kinds
 }
 
@@ -104,7 +95,7 @@ func (n *Perfect) judge(e degrade.Export, seed uint64) (j judgement, err error) 
 	}
 	slices.Sort(j.weaknesses)
 	j.weaknesses = slices.Compact(j.weaknesses)
-	j.listed, j.alerts, err = judgeWindow(r)
+	j.Report, err = truth.Analyse(r.Window, truth.Replayed)
 	return j, err
 }
 
@@ -127,7 +118,7 @@ func (t ExportTable) WriteTable(w io.Writer) error {
 			accused += len(cell.Accused)
 			hosts = append(hosts, hostRows(cell.Network+": "+cell.Export, cell.Accused)...)
 			for _, label := range slices.Sorted(maps.Keys(cell.Bots)) {
-				found = append(found, cell.Bots[label].found())
+				found = append(found, onLists(cell.Bots[label]))
 			}
 		}
 		rows = append(rows, slices.Concat([]string{cells[0].Export, fmt.Sprint(accused)}, found, []string{strings.Join(cells[0].Weaknesses, ", ")}))
@@ -138,7 +129,7 @@ func (t ExportTable) WriteTable(w io.Writer) error {
 	return report.Markdown(w, hosts, rows)
 }
 
-// found returns the hosts on the infected list, and in brackets those on the watch list.
-func (c Count) found() string {
+// onLists returns the hosts on the infected list, and in brackets those on the watch list.
+func onLists(c Count) string {
 	return strings.TrimSuffix(fmt.Sprintf("%d (%d)", c.Infected, c.Watch), " (0)")
 }

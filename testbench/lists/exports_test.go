@@ -90,7 +90,7 @@ func TestPoorerExportOfRealTraffic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if worm := netip.MustParseAddr("42.219.159.95"); !n.listedAnyway[worm] {
+		if worm := netip.MustParseAddr("42.219.159.95"); !n.truth.IsBot(worm) {
 			t.Fatalf("the worm on %s is not on the infected list", worm)
 		}
 		for _, e := range []degrade.Export{noFlags, firstFlags, {Paths: degrade.Twice}} {

@@ -127,14 +127,7 @@ func involving(hosts []*watched, records []flow.Record) (some []flow.Record) {
 func (n *network) newTrials(more []flow.Record) (*trials, error) {
 	chains := family.NewChains()
 	cfg := replay.Config{Customers: []netip.Prefix{subscriber.Network}, Observe: func(records []flow.Record) { chains.AddAll(records, 1) }}
-	r, err := replay.Run(cfg, replay.Emitted(func(emit func(*flow.Record)) {
-		router := subscriber.NewRouter(subscriber.View{Sampling: 1}, 1, emit)
-		for _, records := range [][]flow.Record{n.records, more} {
-			for i := range records {
-				router.Forward(&records[i], subscriber.Network.Contains(records[i].Src.NetIP()))
-			}
-		}
-	}))
+	r, err := replay.Run(cfg, replay.Emitted(n.exported(subscriber.View{Sampling: 1}, 1, more)))
 	hosts := slices.DeleteFunc(chains.Hosts(runtime.GOMAXPROCS(0)), func(h family.Host) bool { return !subscriber.Network.Contains(h.Addr.NetIP()) })
 	return &trials{window: finding.Window{View: r.View, Activity: r.Activity}, hosts: hosts}, err
 }

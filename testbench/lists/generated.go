@@ -10,6 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -89,7 +90,7 @@ func (c GeneratedConfig) measure(k subscriber.Kind, v subscriber.View) (Cell, er
 	if cell.Bot {
 		most = c.BotDays
 	}
-	listed, _, err := judge(feedOf(c2Feed()), func(emit func(*flow.Record)) {
+	said, err := judge(feedOf(c2Feed()), func(emit func(*flow.Record)) {
 		router := subscriber.NewRouter(v, c.Seed, func(r *flow.Record) { cell.Records++; emit(r) })
 		for ; days < c.LeastDays || days < most && cell.Records < c.Records; days++ {
 			for i := range max(1, c.Window) {
@@ -97,15 +98,25 @@ func (c GeneratedConfig) measure(k subscriber.Kind, v subscriber.View) (Cell, er
 			}
 		}
 	})
+	if err != nil {
+		return cell, err
+	}
+	t := truth.New()
 	for day := range days {
-		h := listed[subscriber.Address(day)]
-		cell.add(h.List)
-		if c.Hosts && (cell.Bot && h.List != score.Infected || !cell.Bot && h.List != "") {
-			h.Name, h.Label = fmt.Sprint("day ", day), k.Name
-			cell.Wrong = append(cell.Wrong, h)
+		address := subscriber.Address(day)
+		t.Set(address, labelOf(k))
+		isMissed := cell.Bot && said.List(address) != score.Infected
+		isSuspected := !cell.Bot && said.List(address) != ""
+		if c.Hosts && (isMissed || isSuspected) {
+			cell.Wrong = append(cell.Wrong, hostOf(said, address, fmt.Sprint("day ", day), k.Name))
 		}
 	}
-	return cell, err
+	s := t.Score(said)
+	cell.Count = s.Benign
+	if cell.Bot {
+		cell.Count = s.Bots
+	}
+	return cell, nil
 }
 
 // WriteTable writes the hosts, if they were asked for, a table of bots and one of look-alikes.
@@ -133,7 +144,7 @@ func (g Generated) table(bots bool, title string, text func(Count) string) [][]s
 			if i == len(sums) {
 				rows[0], sums = append(rows[0], c.String()), append(sums, Count{})
 			}
-			sums[i] = Count{sums[i].Hosts + c.Hosts, sums[i].Infected + c.Infected, sums[i].Watch + c.Watch}
+			sums[i] = Count{Hosts: sums[i].Hosts + c.Hosts, Infected: sums[i].Infected + c.Infected, Watch: sums[i].Watch + c.Watch}
 			row = append(row, text(c.Count))
 		}
 		rows = append(rows, row)

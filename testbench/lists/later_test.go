@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -87,9 +88,9 @@ func stragglers(attack flow.Record, at time.Time) []flow.Record {
 	return []flow.Record{request, reply, failure}
 }
 
-func judgeRecords(t *testing.T, records []flow.Record) map[netip.Addr]Host {
+func judgeRecords(t *testing.T, records []flow.Record) *truth.Report {
 	t.Helper()
-	listed, _, err := judge(feedOf(c2Feed()), func(emit func(*flow.Record)) {
+	said, err := judge(feedOf(c2Feed()), func(emit func(*flow.Record)) {
 		for i := range records {
 			emit(&records[i])
 		}
@@ -97,16 +98,16 @@ func judgeRecords(t *testing.T, records []flow.Record) map[netip.Addr]Host {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return listed
+	return said
 }
 
 // conviction returns the finding of a kind that puts a host on the infected list.
-func (h Host) conviction(kind string) (score.Part, bool) {
-	i := slices.IndexFunc(h.parts, func(p score.Part) bool { return p.Kind == kind && p.Convicts() })
+func conviction(h score.Entry, kind string) (score.Part, bool) {
+	i := slices.IndexFunc(h.Parts, func(p score.Part) bool { return p.Kind == kind && p.Convicts() })
 	if i < 0 {
 		return score.Part{}, false
 	}
-	return h.parts[i], true
+	return h.Parts[i], true
 }
 
 // More traffic never acquits, and never dates a finding.
@@ -118,14 +119,14 @@ func TestLaterTraffic(t *testing.T) {
 			convicted := 0
 			for i, k := range s.bots {
 				address := subscriber.Address(i)
-				if _, ok := alone[address].conviction(k.Finding); !ok {
+				if _, ok := conviction(alone.Entries[address], k.Finding); !ok {
 					continue
 				}
 				convicted++
-				p, ok := after[address].conviction(k.Finding)
+				p, ok := conviction(after.Entries[address], k.Finding)
 				switch {
 				case !ok:
-					t.Errorf("%s, then %v: %s, want %s on the infected list", k.Name, s.laterKinds[i], after[address].describe(), k.Finding)
+					t.Errorf("%s, then %v: %s, want %s on the infected list", k.Name, s.laterKinds[i], describe(after, address), k.Finding)
 				case p.Flow != nil && k.Finding == "c2" && p.Flow.DstPort == 443: // the page view is on the listed port
 				case p.Flow == nil || p.Flow.Time.After(s.attackEnds[i]):
 					t.Errorf("%s, then %v: evidence flow %+v, want one until %s", k.Name, s.laterKinds[i], p.Flow, s.attackEnds[i].UTC())

@@ -6,18 +6,15 @@ package lists
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
-	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -31,28 +28,17 @@ var (
 type Host struct {
 	Name     string   `json:"name"`
 	Label    string   `json:"label"`
-	List     string   `json:"list"`     // [score.Infected], [score.Watch] or ""
+	List     string   `json:"list"`     // "infected", "watch" or ""
 	Findings []string `json:"findings"` // "kind: text"
+}
 
-	parts []score.Part // what Findings describes
+// hostOf returns a host with its list and its findings.
+func hostOf(r *truth.Report, address netip.Addr, name, label string) Host {
+	return Host{Name: name, Label: label, List: r.List(address), Findings: r.Findings(address)}
 }
 
 // Count counts hosts by list.
-type Count struct {
-	Hosts    int `json:"hosts"`
-	Infected int `json:"infected"`
-	Watch    int `json:"watch"`
-}
-
-func (c *Count) add(list string) {
-	c.Hosts++
-	switch list {
-	case score.Infected:
-		c.Infected++
-	case score.Watch:
-		c.Watch++
-	}
-}
+type Count = truth.Count
 
 // ParseView reads a view as "1000" or "1000-outbound".
 func ParseView(text string) (subscriber.View, error) {
@@ -81,52 +67,13 @@ func readFeed(path string) ([]seeds.Entry, error) {
 	return loaded.Lists["feed"], loaded.Err
 }
 
-// alert is a case that raises one.
-type alert struct {
-	says  string
-	hosts []netip.Addr
-}
-
-// judge runs the records that traffic emits through collector and detector. It returns the List and
-// the Findings of the listed hosts, and the alerts.
-func judge(feed []seeds.Entry, traffic func(emit func(*flow.Record))) (map[netip.Addr]Host, []alert, error) {
+// judge runs the records that traffic emits through collector and detector.
+func judge(feed []seeds.Entry, traffic func(emit func(*flow.Record))) (*truth.Report, error) {
 	r, err := replay.Run(replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: seeds.Lists{"feed": feed}}, replay.Emitted(traffic))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return judgeWindow(r)
-}
-
-// judgeWindow is the second half of judge.
-func judgeWindow(r replay.Result) (map[netip.Addr]Host, []alert, error) {
-	cfg := epoch.DefaultConfig()
-	cfg.MaxSuspects = max(1, r.View.Len())
-	e, err := epoch.Compute(r.Window, cfg, time.Now)
-	if err != nil {
-		return nil, nil, err
-	}
-	listed, scores := map[netip.Addr]Host{}, score.Compute(e, nil)
-	for _, entry := range slices.Concat(scores.Infected, scores.Watch) {
-		h := Host{List: entry.List(), parts: entry.Parts}
-		for _, p := range entry.Parts {
-			h.Findings = append(h.Findings, p.Kind+": "+p.Text)
-		}
-		listed[replay.Addr(entry.Host).NetIP()] = h
-	}
-	return listed, alerts(e), nil
-}
-
-func alerts(e *epoch.Epoch) (all []alert) {
-	for i, g := range e.Groups {
-		if s := e.Group(i + 1).Summary; s.Alarm() != finding.Harmless {
-			a := alert{says: s.Says}
-			for _, m := range g.Members {
-				a.hosts = append(a.hosts, replay.Addr(m.Host).NetIP())
-			}
-			all = append(all, a)
-		}
-	}
-	return all
+	return truth.Analyse(r.Window, truth.Replayed)
 }
 
 // hostRows returns a table's rows for some hosts of one view.

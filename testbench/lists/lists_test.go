@@ -86,7 +86,7 @@ func TestCapturesAreJoined(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := r.Rows[0].Alone
-	if o.Bots != (Count{1, 1, 0}) || o.Benign != (Count{Hosts: 2}) || r.BenignDays != .5 || o.Hosts[0].Name != "bot "+host || o.Hosts[0].List != score.Infected {
+	if o.Bots != (Count{Hosts: 1, Infected: 1}) || o.Benign != (Count{Hosts: 2}) || r.BenignDays != .5 || o.Hosts[0].Name != "bot "+host || o.Hosts[0].List != score.Infected {
 		t.Errorf("got %+v and %v benign days, want the one bot infected, and two benign hosts with half a day", o, r.BenignDays)
 	}
 }
@@ -101,8 +101,6 @@ func TestBadTruth(t *testing.T) {
 	}
 	const head = "file\taddress\tlabel\n"
 	f("", "want the columns")
-	f(head+"a.log\t10.0.0.1\n", "truth.tsv:2: 2 columns, want 3")
-	f(head+"a.log\t10.0.0.0/8\tmirai\n", "want an address, or a network that is harmless")
 	f(head+"a.log\t10.0.0.1\tmirai\n", "a.log: no such file")
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -20,12 +21,12 @@ type Perfect struct {
 	c2        []seeds.Entry
 	records   []flow.Record
 
-	bots, benign map[netip.Addr]string // their labels
-	// listedAnyway are the other customers that a perfect export puts on the infected list. No degraded
-	// export is to blame for them.
-	listedAnyway map[netip.Addr]bool
-	perfect      judgement // of a perfect export
-	casts        []cast    // of a generated network
+	// In truth, the other customers that a perfect export puts on the infected list are uncounted. No
+	// degraded export is to blame for them.
+	truth       *truth.Truth
+	perfect     judgement // of a perfect export
+	casts       []cast    // of a generated network
+	subscribers int       // in all casts
 }
 
 // The labels of bots.
@@ -46,11 +47,11 @@ func ReadHosts(dir string) (*Perfect, error) {
 	n := newPerfect("real hosts", subscriber.Network)
 	n.records = captured.records
 	for _, w := range captured.hosts {
+		label := truth.Named(realLabel)
 		if w.label == harmless {
-			n.benign[w.address.NetIP()] = w.name
-		} else {
-			n.bots[w.address.NetIP()] = realLabel
+			label = truth.Label{Class: truth.Benign, Name: w.name}
 		}
+		n.truth.Set(w.address.NetIP(), label)
 	}
 	return n, n.judgePerfect()
 }
@@ -70,8 +71,10 @@ func ReadFlows(path string, customers []netip.Prefix) (*Perfect, error) {
 	if err := n.judgePerfect(); err != nil {
 		return nil, err
 	}
-	for address := range n.listedAnyway {
-		n.bots[address] = "listed hosts"
+	for address, entry := range n.perfect.Entries {
+		if entry.List() == score.Infected {
+			n.truth.Set(address, truth.Named("listed hosts"))
+		}
 	}
 	return n, nil
 }
@@ -86,24 +89,20 @@ func guessRole(r *flow.Record) {
 }
 
 func newPerfect(name string, customers ...netip.Prefix) *Perfect {
-	return &Perfect{
-		name: name, customers: customers,
-		bots: map[netip.Addr]string{}, benign: map[netip.Addr]string{}, listedAnyway: map[netip.Addr]bool{},
-	}
+	return &Perfect{name: name, customers: customers, truth: truth.New()}
 }
 
 func (n *Perfect) isCustomer(a netip.Addr) bool {
 	return slices.ContainsFunc(n.customers, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// judgePerfect sets perfect and listedAnyway.
-func (n *Perfect) judgePerfect() error {
-	j, err := n.judge(degrade.Export{}, 0)
-	n.perfect = j
-	for address, h := range j.listed {
-		if _, isBot := n.bots[address]; !isBot && h.List == score.Infected {
-			n.listedAnyway[address] = true
-		}
+// judgePerfect sets perfect, and marks the hosts that it accuses as uncounted.
+func (n *Perfect) judgePerfect() (err error) {
+	if n.perfect, err = n.judge(degrade.Export{}, 0); err != nil {
+		return err
 	}
-	return err
+	for _, address := range n.truth.Score(n.perfect.Report).Accused {
+		n.truth.Set(address, truth.Label{Class: truth.Benign, Uncounted: true})
+	}
+	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -82,12 +83,9 @@ func (n *Perfect) addSituation(k subscriber.Kind, p Population) {
 // addSubscribers labels the next free addresses, as many as act together in a situation.
 func (n *Perfect) addSubscribers(k subscriber.Kind) (group []netip.Addr) {
 	for range k.Subscribers() {
-		address := subscriber.Address(len(n.bots) + len(n.benign))
-		if k.IsBot() {
-			n.bots[address] = labelOf(k)
-		} else {
-			n.benign[address] = k.Name
-		}
+		address := subscriber.Address(n.subscribers)
+		n.subscribers++
+		n.truth.Set(address, labelOf(k))
 		group = append(group, address)
 	}
 	return group
@@ -124,7 +122,15 @@ func (p Population) accepts(k subscriber.Kind, records int) bool {
 	return !isBounded || records <= p.Records
 }
 
-func labelOf(k subscriber.Kind) string {
+func labelOf(k subscriber.Kind) truth.Label {
+	if !k.IsBot() {
+		return truth.Label{Class: truth.Benign, Name: k.Name}
+	}
+	return truth.Named(columnOf(k))
+}
+
+// columnOf returns the column of the table about exports in which a kind of bot is counted.
+func columnOf(k subscriber.Kind) string {
 	switch k.Name {
 	case "scanner", "mirai":
 		return scanLabel

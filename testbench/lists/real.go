@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/netip"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -69,78 +69,70 @@ func MeasureReal(ctx context.Context, c RealConfig) (*Real, error) {
 		result.Computers = append(result.Computers, w.name)
 	}
 	for _, v := range c.Views {
-		alone, alerts, err := n.judge(v, c.Seed, nil)
+		alone, err := judge(n.feed, n.exported(v, c.Seed, nil))
 		if err != nil {
 			return nil, err
 		}
-		beside, _, err := n.judge(v, c.Seed, mixed)
+		beside, err := judge(n.feed, n.exported(v, c.Seed, mixed))
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
 		n.discount(beside, alone)
-		row := RealRow{v, n.outcome(alone, c.Hosts), n.outcome(beside, c.Hosts), n.falseAlerts(alerts)}
+		row := RealRow{View: v}
+		row.Alone, row.FalseAlerts = n.outcome(alone, c.Hosts)
+		row.Mixed, _ = n.outcome(beside, c.Hosts)
 		result.Rows = append(result.Rows, row)
 	}
 	return result, nil
 }
 
-// judge returns the listed hosts of the network with some more records.
-func (n *network) judge(v subscriber.View, seed uint64, more []flow.Record) (map[netip.Addr]Host, []alert, error) {
-	return judge(n.feed, func(emit func(*flow.Record)) {
+// exported returns the traffic of the network with some more records, as a router exports it in a view.
+func (n *network) exported(v subscriber.View, seed uint64, more []flow.Record) func(emit func(*flow.Record)) {
+	return func(emit func(*flow.Record)) {
 		router := subscriber.NewRouter(v, seed, emit)
 		for _, records := range [][]flow.Record{n.records, more} {
 			for i := range records {
 				router.Forward(&records[i], subscriber.Network.Contains(records[i].Src.NetIP()))
 			}
 		}
-	})
-}
-
-func (n *network) falseAlerts(all []alert) []string {
-	vote := map[netip.Addr]int{}
-	for _, w := range n.hosts {
-		if vote[w.address.NetIP()] = 1; w.label == harmless {
-			vote[w.address.NetIP()] = -1
-		}
 	}
-	wrong := []string{}
-	for _, a := range all {
-		sum := 0
-		for _, h := range a.hosts {
-			sum += vote[h]
-		}
-		if sum <= 0 {
-			wrong = append(wrong, a.says)
-		}
-	}
-	return wrong
 }
 
 // discount takes the infected hosts off the lists that may owe their place to a benign computer: it is
 // listed itself, and they are not without it.
-func (n *network) discount(mixed, alone map[netip.Addr]Host) {
+func (n *network) discount(mixed, alone *truth.Report) {
 	for _, w := range n.hosts {
-		if host := w.address.NetIP(); w.donor != nil && mixed[w.donor.address.NetIP()].List != "" && alone[host].List == "" {
-			delete(mixed, host)
+		host := w.address.NetIP()
+		isDonorListed := w.donor != nil && mixed.List(w.donor.address.NetIP()) != ""
+		if isDonorListed && alone.List(host) == "" {
+			delete(mixed.Entries, host)
 		}
 	}
 }
 
-func (n *network) outcome(listed map[netip.Addr]Host, withHosts bool) (o Outcome) {
+// outcome scores a report about the network. It also returns the sentences of the false alerts.
+func (n *network) outcome(r *truth.Report, withHosts bool) (o Outcome, falseAlerts []string) {
+	t := truth.New()
 	for _, w := range n.hosts {
-		h := listed[w.address.NetIP()]
-		h.Name, h.Label = w.name, w.label
-		switch {
-		case w.label != harmless:
-			o.Bots.add(h.List)
-		case w.sent > 0 || h.List != "":
-			o.Benign.add(h.List)
-		}
-		if withHosts && (w.label != harmless || h.List != "") {
-			o.Hosts = append(o.Hosts, h)
+		address := w.address.NetIP()
+		label := truth.Named(w.label)
+		isBotOrListed := label.Class == truth.Bot || r.List(address) != ""
+		label.Uncounted = w.sent == 0 && !isBotOrListed
+		t.Set(address, label)
+		if withHosts && isBotOrListed {
+			o.Hosts = append(o.Hosts, hostOf(r, address, w.name, w.label))
 		}
 	}
-	return o
+	s := t.Score(r)
+	o.Bots = s.Bots
+	o.Benign = s.Benign
+	falseAlerts = []string{}
+	for _, c := range s.Cases {
+		if c.Alerts() && !c.IsTrue() {
+			falseAlerts = append(falseAlerts, c.Summary.Says)
+		}
+	}
+	return o, falseAlerts
 }
 
 // WriteTable writes the hosts, if they were asked for, and a row for each view.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -51,53 +52,52 @@ func (n *Perfect) mistakes(e degrade.Export, j judgement) (all []Mistake) {
 
 // accusation describes a benign subscriber on the infected list. It returns "" for any other.
 func (j judgement) accusation(k subscriber.Kind, address netip.Addr) string {
-	if h := j.listed[address]; !k.IsBot() && h.List == score.Infected {
-		return h.describe()
+	if !k.IsBot() && j.List(address) == score.Infected {
+		return describe(j.Report, address)
 	}
 	return ""
 }
 
 // fault says how a subscriber does not get exactly what is right. It returns "" if it does.
 func (j judgement) fault(k subscriber.Kind, address netip.Addr) string {
-	h := j.listed[address]
-	if right, want := h.gets(k); !right {
-		return h.describe() + "; want " + want
+	if right, want := gets(j.Entries[address], k); !right {
+		return describe(j.Report, address) + "; want " + want
 	}
 	if k.IsBot() {
 		return ""
 	}
-	for _, a := range j.alerts {
-		if slices.Contains(a.hosts, address) {
-			return fmt.Sprintf("in a case that alerts (%s); want no alert", a.says)
+	for _, c := range j.Cases {
+		if c.Alerts() && slices.Contains(c.Hosts, address) {
+			return fmt.Sprintf("in a case that alerts (%s); want no alert", c.Summary.Says)
 		}
 	}
 	return ""
 }
 
 // gets reports whether a host has the list and the finding that are right for a kind, and names them.
-func (h Host) gets(k subscriber.Kind) (right bool, want string) {
+func gets(h score.Entry, k subscriber.Kind) (right bool, want string) {
 	isDeserved := func(p score.Part) bool { return p.Kind == k.Finding }
-	hasFinding := slices.ContainsFunc(h.parts, isDeserved)
+	hasFinding := slices.ContainsFunc(h.Parts, isDeserved)
 	switch k.Right {
 	case subscriber.Unlisted:
-		return h.List == "", "no list"
+		return h.List() == "", "no list"
 	case subscriber.Watched:
-		return hasFinding && h.List == score.Watch, k.Finding + " on the watch list"
+		return hasFinding && h.List() == score.Watch, k.Finding + " on the watch list"
 	case subscriber.Suspected:
 		return hasFinding, k.Finding + " on either list"
 	case subscriber.Infected:
-		convicted := slices.ContainsFunc(h.parts, func(p score.Part) bool { return isDeserved(p) && p.Convicts() })
+		convicted := slices.ContainsFunc(h.Parts, func(p score.Part) bool { return isDeserved(p) && p.Convicts() })
 		return convicted, k.Finding + " on the infected list"
 	}
-	return h.List != score.Infected, "the watch list at most"
+	return h.List() != score.Infected, "the watch list at most"
 }
 
 // describe returns the list and the findings of a host.
-func (h Host) describe() string {
-	if h.List == "" {
+func describe(r *truth.Report, host netip.Addr) string {
+	if r.List(host) == "" {
 		return "on no list"
 	}
-	return fmt.Sprintf("on the %s list (%s)", h.List, strings.Join(h.Findings, "; "))
+	return fmt.Sprintf("on the %s list (%s)", r.List(host), strings.Join(r.Findings(host), "; "))
 }
 
 // Situations says which situations get what is right under some exports.

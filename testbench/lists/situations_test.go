@@ -7,6 +7,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -15,20 +16,20 @@ func TestMistakes(t *testing.T) {
 	hint := score.Part{Kind: "scan", Weight: finding.Convicts - 1}
 	proof := score.Part{Kind: "scan", Weight: finding.Convicts}
 	otherProof := score.Part{Kind: "flood", Weight: finding.Convicts}
-	hosts := []Host{
+	hosts := []score.Entry{
 		{},
-		{List: score.Watch, parts: []score.Part{hint}},
-		{List: score.Infected, parts: []score.Part{proof}},
-		{List: score.Infected, parts: []score.Part{otherProof, hint}},
+		{Score: hint.Weight, Parts: []score.Part{hint}},
+		{Score: proof.Weight, Parts: []score.Part{proof}},
+		{Score: proof.Weight, Parts: []score.Part{otherProof, hint}},
 	}
 	address := subscriber.Address(0)
 	// want has a letter for each of the hosts: r for right, W for wrong.
-	f := func(right subscriber.Outcome, e degrade.Export, alerts []alert, want string) {
+	f := func(right subscriber.Outcome, e degrade.Export, alerts []truth.Case, want string) {
 		t.Helper()
 		n := Perfect{casts: []cast{{subscriber.Kind{Right: right, Finding: "scan"}, []netip.Addr{address}}}}
 		got := ""
 		for _, h := range hosts {
-			wrong := n.mistakes(e, judgement{listed: map[netip.Addr]Host{address: h}, alerts: alerts})
+			wrong := n.mistakes(e, judgement{Report: &truth.Report{Entries: map[netip.Addr]score.Entry{address: h}, Cases: alerts}})
 			got += []string{"r", "W"}[len(wrong)]
 		}
 		if got != want {
@@ -36,7 +37,7 @@ func TestMistakes(t *testing.T) {
 		}
 	}
 	perfect, poor := degrade.Export{}, degrade.Export{Paths: degrade.Outbound}
-	alerts := []alert{{hosts: []netip.Addr{address}}}
+	alerts := []truth.Case{{Hosts: []netip.Addr{address}}}
 	f(subscriber.Unaccused, perfect, nil, "rrWW")
 	f(subscriber.Unlisted, perfect, nil, "rWWW")
 	f(subscriber.Watched, perfect, nil, "WrWW")

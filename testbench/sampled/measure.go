@@ -11,10 +11,10 @@ import (
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/roc"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // Window returns the window of an appliance that has received all days, with [Prefix] as its
@@ -79,8 +79,6 @@ type Case struct {
 	Makeup map[string]int `json:"makeup"`           // customers by [Customer.Label]
 	Botnet string         `json:"botnet,omitempty"` // whose case it is
 	Signs  []finding.Sign `json:"signs"`
-
-	customers []*Customer
 }
 
 // Host is a customer on a list.
@@ -101,109 +99,95 @@ func Measure(c Config) (*Result, error) {
 		return nil, err
 	}
 	replayed := time.Now()
-	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+	said, err := truth.Analyse(w, truth.Replayed)
 	if err != nil {
 		return nil, err
 	}
-	r := n.Judge(e)
+	r := n.result(said)
 	r.Replay, r.Epoch = replayed.Sub(began).Seconds(), time.Since(replayed).Seconds()
 	return r, nil
 }
 
 // Judge compares an epoch of the network's window with the truth.
-func (n *Network) Judge(e *epoch.Epoch) *Result { return n.JudgeAs(e, score.Compute(e, nil), n.Of) }
+func (n *Network) Judge(e *epoch.Epoch) *Result { return n.JudgeAs(e, nil, n.Of) }
 
 // JudgeAs is [Network.Judge] for an appliance, whose hosts have pseudonyms: of tells who they are.
 func (n *Network) JudgeAs(e *epoch.Epoch, lists *score.Lists, of func(flow.Host) *Customer) *Result {
-	r := &Result{Cell: n.Cell, Seed: n.Seed, Links: e.Links}
-	for i := range e.Groups {
-		r.Cases = append(r.Cases, caseOf(e, i, of))
-	}
-	if n.Bots > 0 {
-		for _, p := range n.botnets() {
-			r.Botnets = append(r.Botnets, botnetOf(&p, r.Cases))
-		}
-	}
+	addresses := make(map[*Customer]netip.Addr, len(n.Truth))
 	for i := range n.Truth {
-		if x := &n.Truth[i]; !x.Listed {
-			r.outcome(x.botnet()).Customers++
+		addresses[&n.Truth[i]] = Address(i).NetIP()
+	}
+	// All outside hosts get the zero address, which has no label.
+	return n.result(truth.FromEpoch(e, lists, func(h flow.Host) netip.Addr { return addresses[of(h)] }))
+}
+
+// labels returns the truth about the customers.
+func (n *Network) labels() *truth.Truth {
+	t := truth.New()
+	for i := range n.Truth {
+		x := &n.Truth[i]
+		label := truth.Label{Class: truth.Benign, Name: x.Label(), Uncounted: x.Listed}
+		if x.Botnet != nil {
+			label.Class = truth.Bot
+		}
+		t.Set(Address(i).NetIP(), label)
+	}
+	return t
+}
+
+// result scores a report about the network.
+func (n *Network) result(said *truth.Report) *Result {
+	t := n.labels()
+	s := t.Score(said)
+	r := &Result{Cell: n.Cell, Seed: n.Seed, Links: said.Links}
+	byBotnet := map[string][]truth.JudgedCase{} // "" has the benign cases
+	for _, judged := range s.Cases {
+		c := caseOf(judged, t)
+		r.Cases = append(r.Cases, c)
+		// A case whose customers are all in the feed tells the operator nothing new.
+		repeatsFeed := len(c.Makeup) > 0 && len(judged.Counted) == 0
+		if !repeatsFeed {
+			byBotnet[c.Botnet] = append(byBotnet[c.Botnet], judged)
 		}
 	}
-	for _, c := range r.Cases {
-		if c.repeatsFeed() {
-			continue
-		}
-		o := r.outcome(c.Botnet)
-		if o.Cases++; c.Alerts {
-			o.Alerts++
+	r.Benign = outcomeOf(s.Benign, byBotnet[""])
+	for _, address := range s.Accused {
+		if label := t.Of(address); label.Class == truth.Benign {
+			r.Accused = append(r.Accused, Host{Label: label.Name, Findings: said.Findings(address)})
 		}
 	}
-	r.countLists(lists, of)
-	for i := range r.Botnets {
-		r.Botnets[i].ByScore = n.curve(r.Botnets[i].Name, lists, of).TPRAt(.001)
+	if n.Bots == 0 {
+		return r
+	}
+	for _, p := range n.botnets() {
+		b := Botnet{Name: p.Name, Is: p.Is, Outcome: outcomeOf(s.Families[p.Name], byBotnet[p.Name])}
+		b.ByScore = s.Curve(p.Name).TPRAt(.001)
+		b.countCases(byBotnet[p.Name], t)
+		r.Botnets = append(r.Botnets, b)
 	}
 	return r
 }
 
-// curve returns how well the bot score tells a botnet's customers from the benign ones.
-func (n *Network) curve(botnet string, lists *score.Lists, of func(flow.Host) *Customer) *roc.Curve {
-	listed := map[*Customer]int{}
-	for _, entry := range slices.Concat(lists.Infected, lists.Watch) {
-		listed[of(entry.Host)] = entry.Score
-	}
-	var scores []float64
-	var bot []bool
-	for i := range n.Truth {
-		if x := &n.Truth[i]; !x.Listed && (x.Botnet == nil || x.Botnet.Name == botnet) {
-			scores, bot = append(scores, float64(listed[x])), append(bot, x.Botnet != nil)
+func outcomeOf(lists truth.Count, cases []truth.JudgedCase) Outcome {
+	o := Outcome{Customers: lists.Hosts, Cases: len(cases), Infected: lists.Infected, Watch: lists.Watch}
+	for _, c := range cases {
+		if c.Alerts() {
+			o.Alerts++
 		}
 	}
-	return roc.New(scores, bot)
+	return o
 }
 
-// botnet returns the name of the customer's botnet, "" for none.
-func (c *Customer) botnet() string {
-	if c.Botnet == nil {
-		return ""
-	}
-	return c.Botnet.Name
-}
-
-// outcome returns the counts of a botnet, or for "" those of the benign customers.
-func (r *Result) outcome(botnet string) *Outcome {
-	if i := slices.IndexFunc(r.Botnets, func(b Botnet) bool { return b.Name == botnet }); i >= 0 {
-		return &r.Botnets[i].Outcome
-	}
-	return &r.Benign
-}
-
-func caseOf(e *epoch.Epoch, i int, of func(flow.Host) *Customer) Case {
-	summary, members := e.Group(i+1).Summary, e.Groups[i].Members
+func caseOf(judged truth.JudgedCase, t *truth.Truth) Case {
 	c := Case{
-		Kind: summary.Kind, Level: summary.Level, Alerts: summary.Alarm() != finding.Harmless,
-		Hosts: len(members), Makeup: map[string]int{}, Signs: summary.Signs,
+		Kind: judged.Summary.Kind, Level: judged.Summary.Level, Alerts: judged.Alerts(),
+		Hosts: len(judged.Hosts), Makeup: t.Makeup(judged.Hosts, truth.Bot), Signs: judged.Summary.Signs,
 	}
-	bots, infected := map[string]int{}, 0
-	for _, m := range members {
-		x := of(m.Host)
-		if x == nil {
-			continue
-		}
-		c.customers = append(c.customers, x)
-		if c.Makeup[x.Label()]++; x.Botnet != nil {
-			bots[x.Botnet.Name]++
-			infected++
-		}
+	if judged.IsTrue() {
+		c.Botnet = byCount(c.Makeup)[0]
 	}
-	if 2*infected > len(c.customers) {
-		c.Botnet = byCount(bots)[0]
-	}
+	maps.Copy(c.Makeup, t.Makeup(judged.Hosts, truth.Benign))
 	return c
-}
-
-// repeatsFeed reports whether the case has customers, and all are in the feed.
-func (c *Case) repeatsFeed() bool {
-	return len(c.customers) > 0 && !slices.ContainsFunc(c.customers, func(x *Customer) bool { return !x.Listed })
 }
 
 // byCount returns the keys, the one with the highest count first.
@@ -211,47 +195,20 @@ func byCount(counts map[string]int) []string {
 	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
 }
 
-func botnetOf(p *Program, all []Case) Botnet {
-	name := p.Name
-	b, most, seen := Botnet{Name: name, Is: p.Is}, 0, map[*Customer]bool{}
-	for _, c := range all {
-		if c.Botnet != name || c.repeatsFeed() {
-			continue
-		}
-		if c.Makeup[name] > most {
-			most, b.Level, b.Kind = c.Makeup[name], c.Level, c.Kind
-		}
-		for _, x := range c.customers {
-			switch {
-			case seen[x] || x.Listed:
-			case x.botnet() == name:
-				b.Found++
-			default:
-				b.Others++
-			}
-			seen[x] = true
+// countCases sets Found, Others, Level and Kind from the cases of the botnet.
+func (b *Botnet) countCases(cases []truth.JudgedCase, t *truth.Truth) {
+	var customers []netip.Addr
+	most := 0
+	for _, c := range cases {
+		customers = append(customers, c.Counted...)
+		if bots := t.Makeup(c.Hosts, truth.Bot)[b.Name]; bots > most {
+			most = bots
+			b.Level = c.Summary.Level
+			b.Kind = c.Summary.Kind
 		}
 	}
-	return b
-}
-
-func (r *Result) countLists(lists *score.Lists, of func(flow.Host) *Customer) {
-	for _, entry := range lists.Watch {
-		if x := of(entry.Host); x != nil && !x.Listed {
-			r.outcome(x.botnet()).Watch++
-		}
-	}
-	for _, entry := range lists.Infected {
-		x := of(entry.Host)
-		if x == nil || x.Listed {
-			continue
-		}
-		if r.outcome(x.botnet()).Infected++; x.Botnet == nil {
-			h := Host{Label: x.Label()}
-			for _, p := range entry.Parts {
-				h.Findings = append(h.Findings, p.Kind+": "+p.Text)
-			}
-			r.Accused = append(r.Accused, h)
-		}
-	}
+	slices.SortFunc(customers, netip.Addr.Compare)
+	customers = slices.Compact(customers)
+	b.Found = t.Makeup(customers, truth.Bot)[b.Name]
+	b.Others = len(customers) - b.Found
 }
