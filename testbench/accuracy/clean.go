@@ -2,10 +2,11 @@ package accuracy
 
 import (
 	"context"
+	"net/netip"
 
-	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/finding/beacon"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -24,22 +25,23 @@ const cleanDays = 4
 
 // MeasureClean judges days of so many harmless subscribers.
 func MeasureClean(ctx context.Context, subscribers int) ([]DayRow, error) {
-	rows, before := make([]DayRow, cleanDays), make(map[flow.Host]bool)
+	rows, before := make([]DayRow, cleanDays), make(map[netip.Addr]bool)
 	for day := range rows {
 		w, err := window(ctx, traffic.Subscribers{Hosts: subscribers, Seed: uint64(day + 1)})
 		if err != nil {
 			return nil, err
 		}
-		e := judge(w, always)
-		rows[day].Stars, rows[day].Company = len(e.Centres), len(onClocks(e))
-		for _, m := range e.Centres {
-			if !before[m.Host] {
+		said := judge(w, always)
+		rows[day].Stars = len(said.BeaconServers)
+		rows[day].Company = len(onClocks(said))
+		for _, server := range said.BeaconServers {
+			if !before[server] {
 				rows[day].New++
 			}
-			before[m.Host] = true
+			before[server] = true
 		}
-		for _, g := range e.Groups {
-			if g.Kind == beacon.Fan {
+		for _, c := range said.Cases {
+			if c.Summary.Kind == beacon.Fan {
 				rows[day].Fans++
 			}
 		}
@@ -66,23 +68,23 @@ func MeasureCompany(ctx context.Context, subscribers, bots int) ([]CompanyRow, e
 		if err != nil {
 			return nil, err
 		}
-		before := make(map[flow.Host]bool)
-		for _, m := range judge(w, always).Centres {
-			before[m.Host] = true
+		before := make(map[netip.Addr]bool)
+		for _, server := range judge(w, always).BeaconServers {
+			before[server] = true
 		}
 		s.Bots = bots
 		if w, err = window(ctx, s); err != nil {
 			return nil, err
 		}
-		for i, usual := range []func(flow.Host) bool{func(server flow.Host) bool { return before[server] }, always} {
-			in := make(map[flow.Host]bool)
-			for _, g := range onClocks(judge(w, usual)) {
-				for _, m := range g.Members {
-					in[m.Host] = true
+		for i, usual := range []func(flow.Host) bool{func(server flow.Host) bool { return before[truth.Replayed(server)] }, always} {
+			in := make(map[netip.Addr]bool)
+			for _, c := range onClocks(judge(w, usual)) {
+				for _, host := range c.Hosts {
+					in[host] = true
 				}
 			}
 			for bot := range s.Len() - s.Hosts {
-				if in[replay.Host(flow.AddrFrom(s.Addr(s.Hosts+bot)))] {
+				if in[s.Addr(s.Hosts+bot)] {
 					rows[i].Found[bot/bots] += 1 / float64(cleanDays*bots)
 				}
 			}

@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
@@ -34,19 +33,19 @@ func window(ctx context.Context, s traffic.Subscribers) (epoch.Window, error) {
 
 // judge lets the detector judge a window. Usual says which servers were called on a clock
 // before; without it every star counts.
-func judge(w epoch.Window, usual func(server flow.Host) bool) *epoch.Epoch {
+func judge(w epoch.Window, usual func(server flow.Host) bool) *truth.Report {
 	w.Usual = usual
-	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+	said, err := truth.Analyse(w, truth.Replayed)
 	if err != nil {
 		panic("BUG: only others can fail: " + err.Error())
 	}
-	return e
+	return said
 }
 
 // always says that a clock around a server is nothing new.
 func always(flow.Host) bool { return true }
 
 // onClocks returns the stars and fans of an epoch.
-func onClocks(e *epoch.Epoch) []result.Group {
-	return slices.DeleteFunc(slices.Clone(e.Groups), func(g result.Group) bool { return g.Period == 0 })
+func onClocks(said *truth.Report) []truth.Case {
+	return slices.DeleteFunc(slices.Clone(said.Cases), func(c truth.Case) bool { return !c.Beacon })
 }

@@ -2,11 +2,12 @@ package accuracy
 
 import (
 	"encoding/binary"
+	"net/netip"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/league"
-	"github.com/flowhound/flowhound/detector/roc"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/round"
 )
 
@@ -81,35 +82,27 @@ func vertexOf(h league.Host) uint32 { return binary.BigEndian.Uint32(h.Pseudonym
 
 // compare compares the customers in groups with the truth.
 func (n *network) compare(o round.Outcome) (r Result) {
-	bots, sharers := roc.NewHosts(n.hosts, n.bots), roc.NewHosts(n.hosts, n.sharers)
-	groups := make(map[int][]graph.Vertex) // customers by group
-	places := 0
-	for _, own := range o.Groups {
-		for _, g := range own {
-			places = max(places, g.Number+1)
-			for _, m := range g.Customers {
-				groups[g.Number] = append(groups[g.Number], graph.Vertex(vertexOf(m.Host)))
-			}
+	said := truth.FromLeague(o.Groups, func(h league.Host) netip.Addr { return addressOf(vertexOf(h)) })
+	s := labels(n.bots, n.judged(n.bots)).Score(said)
+	sharing := labels(n.sharers, nil).Score(said)
+	r.countOthers(s)
+	named, harmless := 0, 0
+	for i, c := range s.Cases {
+		sharesFiles := sharing.Cases[i].IsTrue()
+		if c.IsTrue() || !sharesFiles {
+			named += len(c.Hosts)
+			harmless += c.Benign
+		}
+		if !c.IsTrue() {
+			continue
+		}
+		match := s.Match(i)
+		r.Listed += match.Found
+		if match.Found > r.Bots.Found {
+			r.Bots = match
 		}
 	}
 	r.Together = new(Together)
-	wanted, named, harmless := len(n.judged(n.bots)), 0, 0
-	for place := range places {
-		g := groups[place]
-		found := bots.Count(g)
-		if 2*sharers.Count(g) <= len(g) || 2*found > len(g) {
-			named, harmless = named+len(g), harmless+len(g)-found
-		}
-		if 2*found <= len(g) {
-			r.OtherGroups++
-			r.OtherHosts += len(g)
-			continue
-		}
-		r.Listed += float64(found) / float64(wanted)
-		if share := float64(found) / float64(wanted); share > r.Bots.Found {
-			r.Bots = roc.Match{Found: share, Pure: float64(found) / float64(len(g)), Place: place + 1}
-		}
-	}
 	r.Together.Harmless = float64(harmless) / float64(max(1, named))
 	return r
 }
@@ -122,7 +115,8 @@ func (n *network) alone(v *graph.View) float64 {
 			own = append(own, x)
 		}
 	}
-	best := roc.BestMatch(group.Find(group.Input{View: v}).Groups, roc.NewHosts(n.hosts, n.bots), own)
+	said := reportOf(group.Find(group.Input{View: v}).Groups)
+	best := labels(n.bots, own).Score(said).BestMatch()
 	if best.Pure <= .5 {
 		return 0
 	}
