@@ -17,19 +17,17 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // truthSuffix ends the name of a file with the truth about the capture beside it. Each of
 // its lines is a host or a network of those who were watched, and its family or harmless.
 const truthSuffix = ".truth"
 
-const harmless = "harmless"
-
 // capture is a file of traffic with its truth.
 type capture struct {
 	name, path string
-	own        []netip.Prefix        // who was watched; the rest of the world is not judged
-	bots       map[netip.Addr]string // by family
+	truth      *truth.Truth // about the hosts that were watched; the rest of the world is not judged
 }
 
 // open reads the truth about all captures of a directory. Files without any are no captures.
@@ -40,7 +38,7 @@ func open(dir string) (all []capture, err error) {
 	}
 	for _, e := range entries {
 		name, _, _ := strings.Cut(e.Name(), ".")
-		c := capture{name: name, path: filepath.Join(dir, e.Name()), bots: make(map[netip.Addr]string)}
+		c := capture{name: name, path: filepath.Join(dir, e.Name()), truth: truth.New()}
 		if e.IsDir() || strings.HasSuffix(c.path, truthSuffix) {
 			continue
 		}
@@ -64,37 +62,25 @@ func open(dir string) (all []capture, err error) {
 }
 
 func (c *capture) readTruth(path string) error {
-	f, err := os.Open(path)
+	captures, err := truth.Read(path)
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	lines := bufio.NewScanner(f)
-	for n := 1; lines.Scan(); n++ {
-		fields := strings.Fields(lines.Text())
-		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
-			continue
+	for hosts, label := range captures[""].All() {
+		if hosts.IsSingleIP() {
+			host := hostOf(flow.AddrFrom(hosts.Addr()))
+			hosts = netip.PrefixFrom(host, host.BitLen())
 		}
-		of, err := netip.ParsePrefix(fields[0])
-		if a, bad := netip.ParseAddr(fields[0]); bad == nil {
-			of, err = netip.PrefixFrom(a, a.BitLen()), nil
-		}
-		if err != nil || len(fields) != 2 || !of.IsSingleIP() && fields[1] != harmless {
-			return fmt.Errorf("%s:%d: want an address and its family, or harmless", path, n)
-		}
-		c.own = append(c.own, of)
-		if fields[1] != harmless {
-			c.bots[hostOf(flow.AddrFrom(of.Addr()))] = fields[1]
-		}
+		c.truth.Add(hosts, label)
 	}
-	return lines.Err()
+	return nil
 }
 
 // readLabels takes the truth from the labels of the capture itself. They do not say who was
 // watched: it is the network that most flows begin or end in.
 func (c *capture) readLabels() error {
 	ends := make(map[netip.Prefix]int)
-	bots, err := readFlows(c.path, func(r *flow.Record) {
+	bots, err := truth.ReadFlows(c.path, func(r *flow.Record) {
 		from, to := networkOf(hostOf(r.Src)), networkOf(hostOf(r.Dst))
 		ends[from]++
 		if from != to {
@@ -104,14 +90,16 @@ func (c *capture) readLabels() error {
 	if err != nil {
 		return err
 	}
-	most := 0
+	var busiest netip.Prefix
 	for p, n := range ends {
-		if n > most || n == most && p.Addr().Less(c.own[0].Addr()) {
-			c.own, most = []netip.Prefix{p}, n
+		winsTie := n == ends[busiest] && p.Addr().Less(busiest.Addr())
+		if n > ends[busiest] || winsTie {
+			busiest = p
 		}
 	}
+	c.truth.Add(busiest, truth.Named(truth.Harmless))
 	for a := range bots {
-		c.bots[hostOf(a)] = "bot"
+		c.truth.Set(hostOf(a), truth.Named("bot"))
 	}
 	return nil
 }
@@ -133,28 +121,8 @@ func networkOf(host netip.Addr) netip.Prefix {
 // subscriber's network.
 func hostOf(a flow.Addr) netip.Addr { return replay.Cut(a).NetIP() }
 
-// readFlows reads the flow records of a file, and who is a bot by its labels.
-func readFlows(path string, each func(*flow.Record)) (map[flow.Addr]bool, error) {
-	in, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	f, err := flowfile.New(in, path)
-	if err != nil {
-		return nil, err
-	}
-	err = f.Read(func(records []flow.Record) error {
-		for i := range records {
-			each(&records[i])
-		}
-		return nil
-	})
-	return f.Bots(), err
-}
-
-// without writes the lines of a text file that name none of some hosts.
-func without(path string, hosts map[netip.Addr]string, to io.Writer) error {
+// without writes the lines of a text file that name no bot.
+func without(path string, t *truth.Truth, to io.Writer) error {
 	in, err := os.Open(path)
 	if err != nil {
 		return err
@@ -166,7 +134,7 @@ func without(path string, hosts map[netip.Addr]string, to io.Writer) error {
 	}
 	named := func(field string) bool {
 		a, err := netip.ParseAddr(field)
-		return err == nil && hosts[hostOf(flow.AddrFrom(a))] != ""
+		return err == nil && t.IsBot(hostOf(flow.AddrFrom(a)))
 	}
 	between := func(r rune) bool { return r == ',' || r == '\t' || r == '"' }
 	out, lines := bufio.NewWriter(to), bufio.NewScanner(f.Unpacked())

@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/exporter"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 const (
@@ -34,7 +35,7 @@ const (
 // active timeout, in the order of its ends, as if it had just ended.
 func (n *network) export() (records []flow.Record, err error) {
 	for _, file := range n.files {
-		_, err := readFlows(file, func(r *flow.Record) {
+		_, err := truth.ReadFlows(file, func(r *flow.Record) {
 			if !r.Src.Is4() || !r.Dst.Is4() {
 				return
 			}
@@ -69,7 +70,7 @@ const protoTCP = 6
 
 // watchLive sends the traffic as NetFlow v5 to an appliance, and returns the cases that it
 // shows then.
-func (n *network) watchLive(ctx context.Context) (cases []found, err error) {
+func (n *network) watchLive(ctx context.Context) (said *truth.Report, err error) {
 	records, err := n.export()
 	if err != nil {
 		return nil, err
@@ -85,14 +86,15 @@ func (n *network) watchLive(ctx context.Context) (cases []found, err error) {
 	if err := a.AwaitEpoch(ctx); err != nil {
 		return nil, err
 	}
+	said = new(truth.Report)
 	for _, x := range a.Found() {
 		hosts, err := a.Members(x.Case)
 		if err != nil {
 			return nil, err
 		}
-		cases = append(cases, found{hosts: hosts, level: string(x.Level)})
+		said.Cases = append(said.Cases, truth.Case{Summary: x.Summary, Hosts: hosts})
 	}
-	return cases, nil
+	return said, nil
 }
 
 // send sends records one flush after the other, with the times that they would have if the

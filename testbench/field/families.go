@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"net/netip"
 	"path/filepath"
-	"slices"
+
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // Families says how well a bot gets its family's name if all other bots are known.
@@ -22,21 +22,19 @@ const mostLeftOut = 12
 
 // families leaves out one bot after the other, and lets flowhound name it.
 func (n *network) families(ctx context.Context, c Config) (f Families, err error) {
-	members := make(map[string]int)
-	for _, family := range n.bots {
-		members[family]++
-	}
-	for _, left := range slices.SortedFunc(maps.Keys(n.bots), netip.Addr.Compare) {
-		if members[n.bots[left]] < 2 || f.Bots == mostLeftOut {
+	bots := n.truth.Bots()
+	members := n.truth.Makeup(bots, truth.Bot)
+	for _, left := range bots {
+		if members[n.truth.Of(left).Name] < 2 || f.Bots == mostLeftOut {
 			continue
 		}
 		file := filepath.Join(c.Temp, "known")
 		err := write(file, func(w io.Writer) error {
-			for h, of := range n.bots {
+			for _, h := range bots {
 				if h == left {
 					continue
 				}
-				if _, err := fmt.Fprintln(w, h, of); err != nil {
+				if _, err := fmt.Fprintln(w, h, n.truth.Of(h).Name); err != nil {
 					return err
 				}
 			}
@@ -60,7 +58,7 @@ func (n *network) families(ctx context.Context, c Config) (f Families, err error
 func (n *network) countNames(d *detected, left netip.Addr) (right, wrong int) {
 	for _, alike := range d.Families {
 		for _, called := range alike.Hosts {
-			if h, err := n.host(called); err == nil && h == left && alike.Family == n.bots[left] {
+			if h, err := n.host(called); err == nil && h == left && alike.Family == n.truth.Of(left).Name {
 				right++
 			} else {
 				wrong++

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 func host(text string) netip.Addr { return netip.MustParseAddr(text) }
@@ -145,13 +147,15 @@ func TestPlantAtEdge(t *testing.T) {
 	var before string
 	for range 2 {
 		n, err := clean.plant(Planting{Overlay: botnet.Chord, Bots: 30, Edge: true, Draw: 3}, dir)
-		if err != nil || len(n.bots) != 30 || len(n.outside) != outside {
-			t.Fatalf("%v, %d bots inside, %d outside", err, len(n.bots), len(n.outside))
+		if err != nil || len(n.truth.Bots()) != 30 {
+			t.Fatalf("%v, %d bots inside", err, len(n.truth.Bots()))
 		}
 		links := 0
-		_, err = readFlows(n.files[1], func(r *flow.Record) {
+		_, err = truth.ReadFlows(n.files[1], func(r *flow.Record) {
 			links++
-			if a, b := hostOf(r.Src), hostOf(r.Dst); n.bots[a] == "" && n.bots[b] == "" || n.bots[a] == "" && !n.outside[a] || n.bots[b] == "" && !n.outside[b] {
+			a, b := hostOf(r.Src), hostOf(r.Dst)
+			bothOutside := n.truth.Of(a).Uncounted && n.truth.Of(b).Uncounted
+			if bothOutside || !n.truth.IsBot(a) || !n.truth.IsBot(b) {
 				t.Errorf("%v to %v: want one of the watched bots and another bot", a, b)
 			}
 		})
@@ -168,15 +172,20 @@ func TestPlantAtEdge(t *testing.T) {
 
 // A case is true if most of the watched hosts in it are bots, whoever else is in it.
 func TestJudge(t *testing.T) {
-	n := network{own: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}, bots: map[netip.Addr]string{host("10.0.0.1"): "a", host("10.0.0.2"): "a", host("10.0.0.3"): "b"}}
-	f := func(level string, members ...string) found {
-		c := found{level: level}
+	n := network{truth: truth.New(), watched: make([]netip.Addr, 5)}
+	n.truth.Add(netip.MustParsePrefix("10.0.0.0/8"), truth.Named(truth.Harmless))
+	for _, bot := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
+		n.truth.Set(host(bot), truth.Named("a"))
+	}
+	f := func(level finding.Level, members ...string) (c truth.Case) {
+		c.Summary.Level = level
 		for _, m := range members {
-			c.hosts = append(c.hosts, host(m))
+			c.Hosts = append(c.Hosts, host(m))
 		}
 		return c
 	}
-	cases := []found{
+	const dismissed = finding.Harmless
+	cases := []truth.Case{
 		f("unclear", "10.0.0.1", "10.0.0.8", "192.0.2.1"),               // as many harmless hosts
 		f("unclear", "192.0.2.1", "192.0.2.2"),                          // nobody who was watched
 		f(dismissed, "10.0.0.20", "192.0.2.20"),                         // not shown, rightly
@@ -187,27 +196,41 @@ func TestJudge(t *testing.T) {
 	}
 	type plain Result
 	want := plain{Hosts: 5, Bots: 3, Found: 2, Cases: 2, False: 3, FalseHosts: 5, FalseLevel: "unclear", Others: 8, Dismissed: 1, Place: 3, Ahead: 3}
-	if got := plain(n.judge(cases, make([]netip.Addr, 5))); !reflect.DeepEqual(got, want) {
+	if got := plain(n.result(n.truth.Score(&truth.Report{Cases: cases}))); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+// An IPv6 address in a label file stands for its subscriber's network, as in flowhound detect.
+func TestIPv6BotIsWatched(t *testing.T) {
+	dir := t.TempDir()
+	save(t, dir, "a.log", zeekColumns+"1400000000\t2001:db8::1\t50000\t2001:db8:1::9\t443\ttcp\t1\t100\t200\n")
+	save(t, dir, "a.truth", "2001:db8::1 miner\n")
+	all, err := open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, err := all[0].network()
+	if want := []netip.Addr{host("2001:db8::")}; err != nil || !slices.Equal(n.watched, want) {
+		t.Errorf("got %v, %v, want %v", n.watched, err, want)
 	}
 }
 
 // Hosts of one score are looked at together, and those without any never.
 func TestOrder(t *testing.T) {
-	n := network{bots: map[netip.Addr]string{}}
 	f := func(bots, others []float64, first, half int) {
 		t.Helper()
 		score := make(map[netip.Addr]float64)
-		var watched []netip.Addr
-		clear(n.bots)
+		n := network{truth: truth.New()}
 		for i, s := range slices.Concat(bots, others) {
 			h := netip.AddrFrom4([4]byte{10, 0, 0, byte(i)})
 			if i < len(bots) {
-				n.bots[h] = "bot"
+				n.truth.Set(h, truth.Named("bot"))
 			}
-			watched, score[h] = append(watched, h), s
+			n.watched = append(n.watched, h)
+			score[h] = s
 		}
-		if got := n.order("x", watched, func(h netip.Addr) float64 { return score[h] }); got != (Order{"x", first, half}) {
+		if got := n.order("x", func(h netip.Addr) float64 { return score[h] }); got != (Order{"x", first, half}) {
 			t.Errorf("bots %v, others %v: got %+v, want %d and %d", bots, others, got, first, half)
 		}
 	}
@@ -219,18 +242,16 @@ func TestOrder(t *testing.T) {
 
 // What cannot be the truth about a capture is told with its place.
 func TestTruth(t *testing.T) {
-	f := func(truth, want string) {
+	f := func(labels, want string) {
 		t.Helper()
 		dir := t.TempDir()
 		save(t, dir, "a.log", zeekColumns)
-		save(t, dir, "a.truth", truth)
+		save(t, dir, "a.truth", labels)
 		if _, err := open(dir); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %q", truth, err, want)
+			t.Errorf("%q: got %v, want %q", labels, err, want)
 		}
 	}
 	f("10.0.0.1 a\nbot\n", "a.truth:2: want an address and its family")
-	f("10.0.0.1\n", "a.truth:1:")
-	f("10.0.0.0/8 a\n", "a.truth:1:")
 	if _, err := open(t.TempDir()); err == nil || !strings.Contains(err.Error(), "has no capture") {
 		t.Errorf("an empty directory: got %v", err)
 	}

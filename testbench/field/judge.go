@@ -3,7 +3,7 @@ package field
 import (
 	"net/netip"
 
-	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // Result compares what was found in a network with the truth. A case is true if most of
@@ -46,74 +46,45 @@ func (r Result) String() string {
 	return r.Network
 }
 
-// found is a case as FlowHound lists it.
-type found struct {
-	hosts []netip.Addr
-	level string // how sure it is
-}
-
-// dismissed is the level of what nobody has to look at.
-const dismissed = string(finding.Harmless)
-
-// judge compares the cases of a network, in their order, with the truth.
-func (n *network) judge(cases []found, watched []netip.Addr) Result {
-	r := Result{Network: n.name, Hosts: len(watched), Bots: len(n.bots)}
-	bots, others, wrong, place := hosts{}, hosts{}, hosts{}, 0
-	for _, c := range cases {
-		is := n.isTrue(c)
-		if c.level == dismissed {
-			if !is {
-				r.Dismissed++
-			}
-			continue
-		}
-		place++
-		for _, h := range c.hosts {
-			switch {
-			case n.bots[h] != "":
-				bots[h] = bots[h] || is
-			case !n.outside[h]:
-				others[h], wrong[h] = true, wrong[h] || !is
-			}
-		}
+// result counts the true and the false cases of a network, in their order.
+func (n *network) result(s *truth.Score) Result {
+	r := Result{Network: n.name, Hosts: len(n.watched), Bots: s.Bots.Hosts, Found: len(s.Found)}
+	others := hosts{} // that are no bots, in any case
+	inFalseCases := hosts{}
+	for _, c := range s.Cases {
 		switch {
-		case !is && r.False == 0:
-			r.FalseLevel = c.level
-			fallthrough
-		case !is:
-			r.False++
-		case r.Place == 0:
-			r.Place, r.Ahead = place, wrong.count()
-			fallthrough
-		default:
+		case c.Dismissed() && c.IsTrue():
+			continue
+		case c.Dismissed():
+			r.Dismissed++
+			continue
+		case c.IsTrue():
+			if r.Cases == 0 {
+				r.Place = r.False + 1
+				r.Ahead = len(inFalseCases)
+			}
 			r.Cases++
+		default:
+			if r.False == 0 {
+				r.FalseLevel = string(c.Summary.Level)
+			}
+			r.False++
+			n.addOthers(inFalseCases, c.Hosts)
 		}
+		n.addOthers(others, c.Hosts)
 	}
-	r.Found, r.FalseHosts, r.Others = bots.count(), wrong.count(), len(others)
+	r.FalseHosts = len(inFalseCases)
+	r.Others = len(others)
 	return r
-}
-
-// isTrue reports whether most of the watched hosts of a case are bots.
-func (n *network) isTrue(c found) bool {
-	bots, others := 0, 0
-	for _, h := range c.hosts {
-		if n.bots[h] != "" || n.outside[h] {
-			bots++
-		} else if n.isOwn(h) {
-			others++
-		}
-	}
-	return bots > others
 }
 
 type hosts map[netip.Addr]bool
 
-// count returns how many hosts are in the set.
-func (s hosts) count() (n int) {
-	for _, in := range s {
-		if in {
-			n++
+// addOthers adds the members that are no bots to a set.
+func (n *network) addOthers(set hosts, members []netip.Addr) {
+	for _, h := range members {
+		if !n.truth.IsBot(h) {
+			set[h] = true
 		}
 	}
-	return n
 }

@@ -3,8 +3,11 @@ package field
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // Config says what is measured, and by which program.
@@ -74,15 +77,16 @@ func (c Config) networks(captures []capture) (all, large []network, err error) {
 	}
 	for _, x := range captures {
 		n := add(x.network())
+		hasBots := len(x.truth.Bots()) > 0
 		clean, failed := n, error(nil)
-		if len(x.bots) > 0 {
+		if hasBots {
 			clean, failed = x.clean(c.Temp)
 		}
 		if err = errors.Join(err, failed); err != nil {
 			return nil, nil, err
 		}
-		harmless := len(clean.watched())
-		if len(x.bots) > 0 && harmless > 0 {
+		harmless := len(clean.watched)
+		if hasBots && harmless > 0 {
 			add(clean, nil)
 		}
 		if harmless < crowd {
@@ -102,29 +106,31 @@ func (c Config) networks(captures []capture) (all, large []network, err error) {
 }
 
 func (n *network) measure(ctx context.Context, c Config) (r Result, err error) {
-	if c.Operators > 0 {
-		groups, err := n.together(c.Operators)
-		return n.judge(groups, n.watched()), err
+	var said *truth.Report
+	var d *detected
+	switch {
+	case c.Operators > 0:
+		said, err = n.together(c.Operators)
+	case n.live:
+		said, err = n.watchLive(ctx)
+	default:
+		if d, err = n.detect(ctx, c.Program); err == nil {
+			said, err = n.report(d)
+		}
 	}
-	if n.live {
-		cases, err := n.watchLive(ctx)
-		return n.judge(cases, n.watched()), err
-	}
-	d, err := n.detect(ctx, c.Program)
 	if err != nil {
 		return r, err
 	}
-	cases, err := n.cases(d)
-	if err != nil {
+	s := n.truth.Score(said)
+	r = n.result(s)
+	if d == nil { // only detect lists beacons and ranks
+		return r, nil
+	}
+	if err := n.countBeats(&r, s, d); err != nil {
 		return r, err
 	}
-	watched := n.watched()
-	r = n.judge(cases, watched)
-	if err := n.countBeats(&r, cases, d); err != nil {
-		return r, err
-	}
-	if len(n.bots) > 0 && n.outside == nil { // the traffic of planted bots is made up
-		if r.Orders, err = n.orders(d, cases, watched); err == nil {
+	if r.Bots > 0 && !n.planted { // the traffic of planted bots is made up
+		if r.Orders, err = n.orders(d, said.Cases); err == nil {
 			r.Families, err = n.families(ctx, c)
 		}
 	}
@@ -132,11 +138,11 @@ func (n *network) measure(ctx context.Context, c Config) (r Result, err error) {
 }
 
 // countBeats counts the watched hosts that are listed for a clock alone.
-func (n *network) countBeats(r *Result, cases []found, d *detected) error {
+func (n *network) countBeats(r *Result, s *truth.Score, d *detected) error {
 	seen := make(hosts)
-	for _, c := range cases {
-		for _, h := range c.hosts {
-			seen[h] = seen[h] || c.level != dismissed && n.isTrue(c)
+	for _, c := range s.Cases {
+		for _, h := range c.Hosts {
+			seen[h] = seen[h] || !c.Dismissed() && c.IsTrue()
 		}
 	}
 	for _, b := range d.Beats {
@@ -144,30 +150,30 @@ func (n *network) countBeats(r *Result, cases []found, d *detected) error {
 		if err != nil {
 			return err
 		}
-		if seen[h] || !n.isOwn(h) {
+		if seen[h] || !slices.Contains(n.watched, h) {
 			continue
 		}
 		seen[h] = true
 		r.Beats++
-		if n.bots[h] != "" {
+		if n.truth.IsBot(h) {
 			r.BeatBots++
 		}
 	}
 	return nil
 }
 
-// cases returns what detect lists.
-func (n *network) cases(d *detected) ([]found, error) {
-	cases := make([]found, len(d.Groups))
+// report returns the cases that detect lists.
+func (n *network) report(d *detected) (*truth.Report, error) {
+	cases := make([]truth.Case, len(d.Groups))
 	for i, g := range d.Groups {
-		cases[i].level = g.Level
+		cases[i].Summary.Level = finding.Level(g.Level)
 		for _, m := range g.Members {
 			h, err := n.host(m)
 			if err != nil {
 				return nil, err
 			}
-			cases[i].hosts = append(cases[i].hosts, h)
+			cases[i].Hosts = append(cases[i].Hosts, h)
 		}
 	}
-	return cases, nil
+	return &truth.Report{Cases: cases}, nil
 }

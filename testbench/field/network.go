@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/rita"
 )
 
@@ -19,10 +19,10 @@ import (
 type network struct {
 	name  string
 	files []string
-	own   []netip.Prefix
-	bots  map[netip.Addr]string
-	// outside are other bots, whom nobody has to find.
-	outside hosts
+	truth *truth.Truth
+	// watched are the hosts in the captures of whom the truth is known, in the order of their addresses.
+	watched []netip.Addr
+	planted bool         // its bots are generated
 	ids     []netip.Addr // by the number that an edge list has in place of the address
 	seen    *traffic     // all of it
 	live    bool         // is sent to a flowhound that runs, in place of files to detect
@@ -30,7 +30,7 @@ type network struct {
 
 // network returns a capture as it is.
 func (c *capture) network() (network, error) {
-	return network{name: c.name, files: []string{c.path}, own: c.own, bots: c.bots}.read()
+	return network{name: c.name, files: []string{c.path}, truth: c.truth}.read()
 }
 
 // cleaned ends the name of a capture without its bots.
@@ -38,8 +38,11 @@ const cleaned = " without its bots"
 
 // clean returns a capture without its bots, in a file of its own.
 func (c *capture) clean(dir string) (network, error) {
-	n := network{name: c.name + cleaned, files: []string{filepath.Join(dir, c.name+"-clean")}, own: c.own}
-	if err := write(n.files[0], func(w io.Writer) error { return without(c.path, c.bots, w) }); err != nil {
+	n := network{name: c.name + cleaned, files: []string{filepath.Join(dir, c.name+"-clean")}, truth: c.truth.Clone()}
+	for _, bot := range c.truth.Bots() {
+		n.truth.Set(bot, truth.Named(truth.Harmless))
+	}
+	if err := write(n.files[0], func(w io.Writer) error { return without(c.path, c.truth, w) }); err != nil {
 		return n, err
 	}
 	return n.read()
@@ -49,9 +52,11 @@ func (c *capture) clean(dir string) (network, error) {
 func (c *capture) inside(n network) (network, error) {
 	n.name = c.name + " inside " + n.name
 	n.files = append(slices.Clone(n.files), c.path)
-	n.own = slices.Concat(n.own, c.own)
-	n.bots = maps.Clone(n.bots)
-	maps.Copy(n.bots, c.bots)
+	both := c.truth.Clone()
+	for hosts, label := range n.truth.All() {
+		both.Add(hosts, label)
+	}
+	n.truth = both
 	return n.read()
 }
 
@@ -95,10 +100,6 @@ func write(path string, content func(io.Writer) error) error {
 	return errors.Join(content(w), w.Flush(), f.Close())
 }
 
-func (n *network) isOwn(host netip.Addr) bool {
-	return slices.ContainsFunc(n.own, func(p netip.Prefix) bool { return p.Contains(host) })
-}
-
 // traffic is what simpler ways to judge hosts need to know.
 type traffic struct {
 	begin, end int64 // Unix seconds
@@ -114,18 +115,18 @@ func (n network) read() (network, error) {
 		calls: make(map[[2]netip.Addr][]rita.Call),
 	}
 	for _, file := range n.files {
-		if _, err := readFlows(file, n.seen.add); err != nil {
+		if _, err := truth.ReadFlows(file, n.seen.add); err != nil {
 			return n, err
 		}
 	}
 	for _, calls := range n.seen.calls {
 		slices.SortFunc(calls, func(a, b rita.Call) int { return int(a.At - b.At) })
 	}
+	n.watched = n.findWatched()
 	return n, nil
 }
 
-// watched returns the hosts of whom the truth is known.
-func (n *network) watched() (own []netip.Addr) {
+func (n *network) findWatched() (own []netip.Addr) {
 	seen := make(hosts)
 	for from, peers := range n.seen.sent {
 		seen[from] = true
@@ -134,10 +135,11 @@ func (n *network) watched() (own []netip.Addr) {
 		}
 	}
 	for h := range seen {
-		if n.isOwn(h) {
+		if n.truth.Of(h).Class != truth.Unknown {
 			own = append(own, h)
 		}
 	}
+	slices.SortFunc(own, netip.Addr.Compare)
 	return own
 }
 

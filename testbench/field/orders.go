@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/rita"
 )
 
@@ -18,10 +19,10 @@ type Order struct {
 
 // order judges an order of the watched hosts, of which a higher score is looked at before.
 // Those with a score of 0 are never looked at.
-func (n *network) order(by string, watched []netip.Addr, score func(netip.Addr) float64) Order {
+func (n *network) order(by string, score func(netip.Addr) float64) Order {
 	var bots, others []float64
-	for _, h := range watched {
-		if s := score(h); n.bots[h] != "" {
+	for _, h := range n.watched {
+		if s := score(h); n.truth.IsBot(h) {
 			bots = append(bots, s)
 		} else {
 			others = append(others, s)
@@ -44,13 +45,13 @@ func (n *network) order(by string, watched []netip.Addr, score func(netip.Addr) 
 }
 
 // orders judges the order in which FlowHound's cases name the watched hosts, and simpler ones.
-func (n *network) orders(d *detected, cases []found, watched []netip.Addr) ([]Order, error) {
+func (n *network) orders(d *detected, cases []truth.Case) ([]Order, error) {
 	first, client, server, beacons := scores{}, scores{}, scores{}, scores{}
 	for i, c := range cases {
-		if c.level == dismissed {
+		if c.Dismissed() {
 			continue
 		}
-		for _, h := range c.hosts {
+		for _, h := range c.Hosts {
 			first[h] = max(first[h], 1/float64(i+1))
 		}
 	}
@@ -65,12 +66,12 @@ func (n *network) orders(d *detected, cases []found, watched []netip.Addr) ([]Or
 		beacons[pair[0]] = max(beacons[pair[0]], rita.Score(calls, n.seen.begin, n.seen.end))
 	}
 	return []Order{
-		n.order("FlowHound's cases", watched, first.of),
-		n.order("client rank", watched, client.of),
-		n.order("server rank", watched, server.of),
-		n.order("flows", watched, func(h netip.Addr) float64 { return float64(n.seen.flows[h]) }),
-		n.order("peers", watched, func(h netip.Addr) float64 { return float64(len(n.seen.sent[h])) }),
-		n.order("RITA's beacons", watched, beacons.of),
+		n.order("FlowHound's cases", first.of),
+		n.order("client rank", client.of),
+		n.order("server rank", server.of),
+		n.order("flows", func(h netip.Addr) float64 { return float64(n.seen.flows[h]) }),
+		n.order("peers", func(h netip.Addr) float64 { return float64(len(n.seen.sent[h])) }),
+		n.order("RITA's beacons", beacons.of),
 	}, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/testbench/botnet"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // Planting is a generated botnet in a real network.
@@ -54,13 +55,11 @@ func (n network) plant(p Planting, dir string) (network, error) {
 		i := len(bots)
 		bots = append(bots, netip.AddrFrom4([4]byte{198, 18, byte(i >> 8), byte(i)}))
 	}
-	n.bots, n.outside = make(map[netip.Addr]string), make(hosts)
+	n.planted = true
+	n.truth = n.truth.Clone()
 	for i, b := range bots {
-		if i < p.Bots {
-			n.bots[b] = string(p.Overlay)
-		} else {
-			n.outside[b] = true
-		}
+		isOutside := i >= p.Bots
+		n.truth.Set(b, truth.Label{Class: truth.Bot, Name: string(p.Overlay), Uncounted: isOutside})
 	}
 	place := rng.Perm(size)
 	file := filepath.Join(dir, "planted")
@@ -93,7 +92,7 @@ func portOf(bot int) int { return 10_000 + bot*7919%50_000 }
 
 // infect draws hosts.
 func (n *network) infect(count int, rng *rand.Rand) []netip.Addr {
-	pool := n.watched()
+	pool := slices.Clone(n.watched)
 	if len(pool) < 2*count {
 		pool = pool[:0]
 		for h := range n.seen.sent {

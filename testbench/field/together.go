@@ -3,22 +3,20 @@ package field
 import (
 	"errors"
 	"net/netip"
-	"slices"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/league"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/round"
 )
 
 // together returns the groups that several operators find together, each of whom has as many of
 // the watched hosts.
-func (n *network) together(operators int) (groups []found, err error) {
-	own := n.watched()
-	slices.SortFunc(own, netip.Addr.Compare)
+func (n *network) together(operators int) (*truth.Report, error) {
 	owner := make(map[netip.Addr]int)
-	for i, h := range own {
+	for i, h := range n.watched {
 		owner[h] = i % operators
 	}
 	sides := make([]round.Operator, operators)
@@ -38,17 +36,7 @@ func (n *network) together(operators int) (groups []found, err error) {
 		}}
 	}
 	o, err := round.Play(league.Usual, sides, 1)
-	for _, own := range o.Groups {
-		for _, g := range own {
-			for g.Number >= len(groups) {
-				groups = append(groups, found{})
-			}
-			for _, m := range g.Customers {
-				groups[g.Number].hosts = append(groups[g.Number].hosts, addressOf(m.Host))
-			}
-		}
-	}
-	return groups, err
+	return truth.FromLeague(o.Groups, addressOf), err
 }
 
 func addressOf(h league.Host) netip.Addr { return flow.Addr(h.Pseudonym).NetIP() }
@@ -57,7 +45,7 @@ func addressOf(h league.Host) netip.Addr { return flow.Addr(h.Pseudonym).NetIP()
 func (n *network) edge(own func(netip.Addr) bool) (*graph.View, error) {
 	r, err := replay.Run(replay.Config{}, func(add func([]flow.Record) error) (failed error) {
 		for _, file := range n.files {
-			_, err := readFlows(file, func(r *flow.Record) {
+			_, err := truth.ReadFlows(file, func(r *flow.Record) {
 				if failed == nil && (own(hostOf(r.Src)) || own(hostOf(r.Dst))) {
 					failed = add([]flow.Record{*r})
 				}
