@@ -86,6 +86,13 @@ func (m *Machine) leftOut(p *peer, others []*peer) Missed {
 			since = min(since, m.reachedUntil(p, other), m.reachedUntil(other, p))
 		}
 	}
+	if len(names) == 0 { // it is of this detector's release, and the ring is of another one
+		for _, other := range others {
+			if err := fits(other.Greeting); err != nil {
+				return Missed{p.Member, m.time(p.since), err.Error()}
+			}
+		}
+	}
 	slices.Sort(names)
 	return Missed{p.Member, m.time(since), fmt.Sprintf(whyApart, strings.Join(names, ", "))}
 }

@@ -63,3 +63,15 @@ func TestMissed(t *testing.T) {
 	h.wait(int(remember / time.Second))
 	want("a day later", 0)
 }
+
+// A detector that is upgraded before the others names their release as the reason why it is left out.
+func TestUpgradedFirst(t *testing.T) {
+	h := newHall(t, "abc")
+	h.greetings[0].Release -= 2
+	h.greetings[1].Release -= 2
+	h.wait(5)
+	missed := h.machines[2].Missed()
+	if len(missed) != 1 || missed[0].Name != "c" || !strings.Contains(missed[0].Why, "uses protocol version") {
+		t.Errorf("got %+v, want c to be left out for its release", missed)
+	}
+}
