@@ -78,6 +78,9 @@ func TestMixedRing(t *testing.T) {
 	if upgraded.newest.Load() != nil || old.newest.Load() != nil {
 		t.Fatal("a mixed ring published a result")
 	}
+	if _, seq, _ := l.Load(t.Context(), "shard-0"); seq != 0 {
+		t.Error("the upgraded node saved a checkpoint, which the old node may have to read")
+	}
 
 	nodes := []*Detector{upgraded, start("b", old.deps.Dir, ring.Release)}
 	members := []wire.Member{nodes[0].members.self, nodes[1].members.self}

@@ -24,7 +24,8 @@ func checkpoint(s flow.Shard) string { return fmt.Sprintf("shard-%d", s) }
 // the log waits, and stored in the background. If the store is too slow, the log waits for
 // it at the end of the next slice.
 func (s *State) saveShards(closed flow.Slice) {
-	if !s.cfg.Share {
+	mayShare := s.MayShare == nil || s.MayShare()
+	if !s.cfg.Share || !mayShare {
 		return
 	}
 	s.storing.Wait()
