@@ -129,8 +129,8 @@ func NewRankCommand() *cobra.Command {
 
 Each line is "src dst", separated by spaces, tabs or a comma. An id is a number up to
 2^64-1, or an IP address. A weight or remark after the ids is ignored. Lines that start
-with # or % are comments. The binary format of testbench convert (cmd/testbench) is also
-accepted.
+with # or % are comments. The binary format of the Go package detector/graph/edgelist is
+also accepted.
 
   server rank   rank flows from a host to the hosts that it connects to (PageRank)
   client rank   rank flows from a host to the hosts that connect to it
