@@ -44,7 +44,7 @@ func (c *Collector) Status() Status {
 	if !stats.FailingSince.IsZero() {
 		s.LogFailing = time.Since(stats.FailingSince).Seconds()
 	}
-	s.CustomerPrefixes = c.flusher.edge.Load().Prefixes()
+	s.CustomerPrefixes = c.flusher.pipeline.Customers.Load().Prefixes()
 	if !c.running.Load() {
 		return s
 	}

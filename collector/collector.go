@@ -23,8 +23,8 @@ import (
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/input/kafka"
 	"github.com/flowhound/flowhound/collector/input/tcp"
+	"github.com/flowhound/flowhound/collector/intake"
 	"github.com/flowhound/flowhound/collector/nat"
-	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
@@ -119,7 +119,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,
-		full: make(chan struct{}, 1), asked: make(chan func(bool)), probes: probe.NewContacts(rand.Uint64())}
+		full: make(chan struct{}, 1), asked: make(chan func(bool)), pipeline: intake.NewPipeline(rand.Uint64())}
 	c.flusher.clock = newOwnClock(deps.Now())
 	c.useCustomers(cfg)
 	if err := deps.Registerer.Register(c.metrics); err != nil {

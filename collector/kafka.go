@@ -62,11 +62,9 @@ func (w *worker) adopt(messages []kafka.Message) {
 			w.exporters.Refuse(from, nil, exporters.NotConfigured, nowMS)
 			continue
 		}
-		n := len(w.records)
 		w.decoder.SetRelayed(m.ReceivedMS)
-		w.records = w.decoder.Adopt(w.records, from, m.Record, nowMS)
-		w.tap.See(w.records[n:], from, nowMS)
-		w.collect(flow.Span{Exporter: from, Trusted: true}, nowMS)
+		records := w.decoder.Adopt(w.lane.Pending, from, m.Record, nowMS)
+		w.lane.Collect(records, flow.Span{Exporter: from, Trusted: true}, nowMS)
 	}
 	w.finish(len(messages), refused, nowMS)
 }

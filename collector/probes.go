@@ -13,7 +13,7 @@ func (c *Collector) useCustomers(cfg Config) {
 	for _, p := range cfg.Customers {
 		prefixes = append(prefixes, p.Prefix)
 	}
-	c.flusher.edge.Store(probe.NewCustomers(prefixes, c.cfg.Keys.IPv6Prefix, c.customers))
+	c.flusher.pipeline.Customers.Store(probe.NewCustomers(prefixes, c.cfg.Keys.IPv6Prefix, c.customers))
 }
 
 // probeCounts returns what the probe filters of the workers and of the flusher have counted.

@@ -1,5 +1,5 @@
-// Package intake has the steps between decoding and the table of contacts, in their order. The
-// collector's workers and the replay of files both run them, so that a record means the same in both.
+// Package intake turns decoded flow records into contacts, see [Pipeline]. The collector, the replay
+// of files and the testbench all run it, so that a record means the same in all of them.
 package intake
 
 import (
@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/filter"
+	"github.com/flowhound/flowhound/collector/nat"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -23,6 +24,7 @@ type Config struct {
 	// Exporters says how each exporter's records are read. With nil, all get the cautious reading.
 	Exporters  *exporters.Registry
 	FirstCome  *filter.FirstCome // marks duplicates, unless it is nil
+	NAT        *nat.Table        // maps shared addresses to customers, unless it is nil
 	Transition *transition.Rules
 	// Orient, if set, says who called in the records of which it knows more than their ports tell.
 	Orient      func([]flow.Record)
@@ -31,10 +33,11 @@ type Config struct {
 	Seed        [3]uint64 // keys the hashes
 }
 
-// Steps tell the hosts of IPv6 transition mechanisms apart, and correct what an exporter cannot prove. They
-// drop spoofed records, probes and records without two hosts. They correct times, and mark duplicates and
-// the records that continue a connection. They are not safe for concurrent use.
+// Steps tell the hosts behind CGNAT and IPv6 transition mechanisms apart, and correct what an exporter cannot
+// prove. They drop spoofed records, probes and records without two hosts. They correct times, and mark
+// duplicates and the records that continue a connection. They are not safe for concurrent use.
 type Steps struct {
+	nat        *nat.Table
 	transition *transition.Rules
 	unresolved Unresolved
 	orient     func([]flow.Record)
@@ -57,6 +60,7 @@ func New(cfg Config) *Steps {
 	return &Steps{
 		readings:   cfg.Exporters.NewReadings(),
 		dedup:      filter.NewDedup(cfg.FirstCome),
+		nat:        cfg.NAT,
 		transition: cfg.Transition,
 		orient:     cfg.Orient,
 		probes:     probe.NewRecords(cfg.Seed[0]),
@@ -68,6 +72,9 @@ func New(cfg Config) *Steps {
 // Apply moves the records that are kept to the front, and returns them with the slice of each. The
 // slices are valid until the next call. It moves the ends of the spans accordingly.
 func (s *Steps) Apply(customers *probe.Customers, records []flow.Record, spans []flow.Span, nowMS int64) ([]flow.Record, []flow.Slice) {
+	if s.nat != nil {
+		s.nat.Resolve(records)
+	}
 	s.unresolved.add(s.transition.Apply(records), len(records))
 	records = s.read(customers, records, spans)
 	if s.orient != nil {

@@ -3,8 +3,8 @@ package edge
 import (
 	"context"
 	"log/slog"
+	"math"
 	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
@@ -17,35 +17,32 @@ import (
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
+	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
-const (
-	sliceMS  = 300_000 // the default
-	addEvery = 192     // records, as in the collector's workers
-)
+const sliceMS = 300_000 // the default
 
 var routerAddr = netip.AddrFrom4([4]byte{192, 0, 2, 1})
 
-// pipeline is a router and its collector. A collector flushes by the wall clock, so this one is
-// made of its steps, in the order of its worker and its flusher.
+// pipeline is a router and its collector. The collector has no sockets and no timer, and its hashes
+// have fixed seeds, so that a day always gives the same log.
 type pipeline struct {
 	router  *exporter.Encoder
 	packets []byte // of the router since the last flush, each followed by udp.Slack bytes
 	lengths []int
 
 	decoder   *decode.Decoder
-	customers *probe.Customers
-	tap       *exporters.Tap
-	steps     *intake.Steps
-	late      *probe.Contacts
-	table     *contact.Table
+	exporters *exporters.Registry
+	intake    *intake.Pipeline
+	lane      *intake.Lane
+	tables    *contact.Tables
+	known     *seeds.Known
 	names     *pseudonym.Permuter
 	publisher *publish.Publisher
 	ended     chan struct{} // closed when the publisher has
-
-	records []flow.Record
 }
 
 func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names *pseudonym.Permuter, log publish.Log) (*pipeline, error) {
@@ -53,20 +50,27 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 	if err != nil {
 		return nil, err
 	}
-	sizes := contact.Config{IPv4: max(1<<14, 4*c.Subscribers), IPv6: 256, Seed: [2]uint64{c.Seed, 3}}
+	sizes := contact.Config{IPv4: max(1<<14, 4*c.Subscribers), IPv6: 256, Most: math.MaxInt, Seed: [2]uint64{c.Seed, 3}}
+	unlimited := contact.Limits{Every: collector.DefaultConfig().Flush, Configured: func(netip.Addr) (int, bool) { return 0, true }}
 	filtering := filter.Config{Slice: sliceMS * time.Millisecond, Host: names.Cut, CountEgress: true}
-	registry := exporters.New(new(exporters.List))
 	firstCome := collector.DefaultConfig().Dedup.Table(0x243f6a8885a308d3, 0x13198a2e03707344)
 	p := &pipeline{
 		router: router, names: names, ended: make(chan struct{}),
 		decoder:   decode.New(decode.Config{PartMS: flow.PartMS}),
-		customers: probe.NewCustomers(prefixes, pseudonym.DefaultIPv6Prefix, nil),
-		steps:     intake.New(intake.Config{Exporters: registry, FirstCome: firstCome, Filter: filtering, Connections: 1 << 19, Seed: [3]uint64{c.Seed, c.Seed, 3}}),
-		late:      probe.NewContacts(c.Seed),
-		table:     contact.New(sizes),
+		exporters: exporters.New(new(exporters.List)),
+		intake:    intake.NewPipeline(c.Seed),
+		tables:    contact.NewTables(sizes, unlimited, 0, func() {}),
+		known:     seeds.NewKnown(log, "edge"),
 		publisher: publish.New(log, slog.New(slog.DiscardHandler), publish.Config{Collector: "edge", Queue: 1 << 30}),
 	}
-	p.tap = registry.NewTap(p.customers.Has)
+	p.intake.Customers.Store(probe.NewCustomers(prefixes, pseudonym.DefaultIPv6Prefix, nil))
+	p.lane = p.intake.NewLane(intake.Config{
+		Exporters: p.exporters, FirstCome: firstCome, Orient: p.known.Orient,
+		Filter: filtering, Connections: 1 << 19, Seed: [3]uint64{c.Seed, c.Seed, 3},
+	}, p.tables)
+	if err := p.known.UseFeeds(ctx, c2Feed(), names); err != nil {
+		return nil, err
+	}
 	if _, err := p.publisher.Begin(ctx, "edge", beginMS); err != nil {
 		return nil, err
 	}
@@ -75,6 +79,22 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 		_ = p.publisher.Run(ctx) // only ctx ends it early, which flush reports
 	}()
 	return p, nil
+}
+
+// c2Feed returns a feed of 10,240 C2 servers with a port, and 2,048 networks. The entries have no
+// traffic, so they cost their look-ups and change no result. They follow the first outside hosts,
+// 198.18.0.0/15, so that those look-ups do not end at the first byte.
+func c2Feed() seeds.Loaded {
+	var entries []seeds.Entry
+	for i := range 12_288 {
+		a := netip.AddrFrom4([4]byte{198, byte(20 + i>>8), byte(i), 0})
+		e := seeds.Entry{Prefix: netip.PrefixFrom(a, 32), Role: wire.C2, Port: uint16(1024 + 5*i)}
+		if i%6 == 0 {
+			e = seeds.Entry{Prefix: netip.PrefixFrom(a, 24), Role: wire.C2}
+		}
+		entries = append(entries, e)
+	}
+	return seeds.Loaded{Lists: seeds.Lists{"c2": entries}}
 }
 
 func (p *pipeline) stop() {
@@ -96,36 +116,29 @@ func (p *pipeline) flush(ctx context.Context, nowMS int64) error {
 	}
 	rest := p.packets
 	for _, n := range p.lengths {
-		p.records = p.decoder.Decode(p.records, routerAddr, rest[:n], nowMS)
-		if rest = rest[n+udp.Slack:]; len(p.records) >= addEvery || len(rest) == 0 {
-			p.add(nowMS)
-		}
+		records := p.decoder.Decode(p.lane.Pending, routerAddr, rest[:n], nowMS)
+		p.lane.Collect(records, flow.Span{Exporter: routerAddr}, nowMS)
+		rest = rest[n+udp.Slack:]
 	}
+	p.lane.Finish(nowMS)
 	p.packets, p.lengths = p.packets[:0], p.lengths[:0]
 
-	f, written := p.publisher.Take(), make(chan struct{})
-	f.Generation, f.AtMS, f.Records = generation, nowMS, p.table.Records()
+	hosts, done := p.known.Watch(p.names)
+	defer done()
+	table, _, _ := p.tables.Swap(0)
+	defer p.tables.GiveBack(table)
+	f := p.publisher.Take()
+	f.Generation = generation
+	f.AtMS = nowMS
+	f.Records = table.Records()
+	f.Grow(table.Len())
+	f.Contacts = p.intake.Drain(f.Contacts, hosts, p.exporters.Split(nowMS), table)
+	written := make(chan struct{})
 	f.Waiting = append(f.Waiting, func(bool) { close(written) })
-	keep := p.late.Begin(p.customers, func(*flow.Addr) bool { return false })
-	f.Contacts = p.table.DrainSome(slices.Grow(f.Contacts, p.table.Len()), p.names, keep)
-	f.Contacts = p.late.End(f.Contacts, p.names)
 	p.publisher.Push(f)
 	select {
 	case <-written:
 	case <-p.ended:
 	}
 	return ctx.Err()
-}
-
-// add filters the decoded records and adds them to the table.
-func (p *pipeline) add(nowMS int64) {
-	p.tap.See(p.records, routerAddr, nowMS)
-	spans := []flow.Span{{Exporter: routerAddr, End: len(p.records)}}
-	records, in := p.steps.Apply(p.customers, p.records, spans, nowMS)
-	for done := 0; done < len(records); {
-		if done += p.table.Add(records[done:], in[done:]); done < len(records) {
-			p.table.Grow()
-		}
-	}
-	p.records = p.records[:0]
 }

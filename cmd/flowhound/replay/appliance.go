@@ -8,7 +8,6 @@ import (
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/intake"
-	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -27,19 +26,18 @@ const (
 	lastSlice = 16_000
 )
 
-// appliance is a collector's worker and flusher and a detector's graph, without the log between
+// appliance is a collector's pipeline and a detector's graph, without the log between
 // them. Its hashes have fixed seeds, so that the same records always give the same result.
 type appliance struct {
 	flushMS, sliceMS int64
-	customers        *probe.Customers
 	feeds            *seeds.Index
 	observe          func([]flow.Record)
 	routers          *routers
 
-	steps  *intake.Steps
-	table  *contact.Table
-	probes *probe.Contacts
-	graph  *graph.Graph
+	pipeline *intake.Pipeline
+	lane     *intake.Lane
+	table    *contact.Table
+	graph    *graph.Graph
 
 	flushAtMS, closeAtMS int64       // when the open flush and the open slice end
 	slice                flow.Slice  // the open one; slices without records are not counted
@@ -55,13 +53,14 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 	filtering := filter.Config{Slice: slice, Host: Cut, Ignore: cfg.Ignore, KeepLoopback: cfg.KeepLoopback, CountEgress: dedup.CountsEgress()}
 	a := &appliance{
 		flushMS: collector.DefaultConfig().Flush.Milliseconds(), sliceMS: slice.Milliseconds(),
-		routers: routers, customers: routers.customers, feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
-		steps: intake.New(intake.Config{
-			Exporters: routers.registry, FirstCome: dedup.Table(seed0, seed1),
-			Transition: cfg.Transition, Orient: seeds.NewServers(cfg.Feeds).Orient, Filter: filtering, Connections: connections,
-		}),
-		table: newTable(), probes: probe.NewContacts(0), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
+		routers: routers, feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
+		pipeline: intake.NewPipeline(0), table: newTable(), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
 	}
+	a.pipeline.Customers.Store(routers.customers)
+	a.lane = a.pipeline.NewLane(intake.Config{
+		Exporters: routers.registry, FirstCome: dedup.Table(seed0, seed1),
+		Transition: cfg.Transition, Orient: seeds.NewServers(cfg.Feeds).Orient, Filter: filtering, Connections: connections,
+	}, a)
 	a.graph.Expire(0) // the window begins
 	return a
 }
@@ -73,14 +72,16 @@ func newTable() *contact.Table {
 // receive takes the next records in the order of their ends, and may change them.
 func (a *appliance) receive(records []flow.Record) {
 	for len(records) > 0 {
-		if nowMS := records[0].EndMS; nowMS >= a.flushAtMS {
+		nowMS := records[0].EndMS
+		if nowMS >= a.flushAtMS {
 			a.advance(nowMS)
 		}
 		n := 1
 		for n < len(records) && records[n].EndMS < a.flushAtMS {
 			n++
 		}
-		a.add(records[:n])
+		a.spans = a.routers.arrive(records[:n], a.spans[:0])
+		a.lane.Add(records[:n], a.spans, nowMS)
 		records = records[n:]
 	}
 }
@@ -96,11 +97,8 @@ func (a *appliance) advance(nowMS int64) {
 	a.flushAtMS = min((nowMS/a.flushMS+1)*a.flushMS, a.closeAtMS)
 }
 
-// add adds records of the open flush to the table.
-func (a *appliance) add(records []flow.Record) {
-	nowMS := records[0].EndMS
-	a.spans = a.routers.arrive(records, a.spans[:0])
-	records, slices := a.steps.Apply(a.customers, records, a.spans, nowMS)
+// Add implements [intake.Table]. It limits no exporter, and flushes early if the table is full.
+func (a *appliance) Add(records []flow.Record, slices []flow.Slice, _ []flow.Span, _ int64) {
 	if a.observe != nil {
 		a.observe(records)
 	}
@@ -116,8 +114,8 @@ func (a *appliance) add(records []flow.Record) {
 // flush moves the table's contacts into the graph.
 func (a *appliance) flush() {
 	held := a.table.Len()
-	keep := a.probes.Begin(a.customers, a.feeds.Lists)
-	a.contacts = a.probes.End(a.table.DrainSome(a.contacts[:0], plain{}, keep), plain{})
+	const split = false // there is no other collector
+	a.contacts = a.pipeline.Drain(a.contacts[:0], plain{a.feeds}, split, a.table)
 	for i := range a.contacts {
 		c := &a.contacts[i]
 		if c.Slice = a.slice; c.Remote.Less(&c.Local) { // an IPv4 and an IPv6 host: the log has the lesser one first
@@ -138,8 +136,8 @@ func (a *appliance) result() (r Result) {
 	r.Freeze(a.graph, func(v *graph.View) map[string][]wire.Seed { return listed(v, a.feeds) })
 	ends := a.ends
 	r.Slice, r.End = a.slice, func(s flow.Slice) time.Time { return ends[min(int(s), len(ends)-1)] }
-	r.Unresolved = a.steps.Unresolved().Records
-	_, r.Probes = a.steps.Counts()
-	r.Probes.Add(a.probes.Counts())
+	r.Unresolved = a.lane.Unresolved().Records
+	_, r.Probes = a.lane.Counts()
+	r.Probes.Add(a.pipeline.Counts())
 	return r
 }

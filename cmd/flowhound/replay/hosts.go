@@ -2,6 +2,7 @@ package replay
 
 import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -27,8 +28,8 @@ func Host(a flow.Addr) (h flow.Host) {
 // Addr returns the address of a host of a replayed window.
 func Addr(h flow.Host) flow.Addr { return flow.Addr(h.Pseudonym) }
 
-// plain names hosts by their addresses.
-type plain struct{}
+// plain names hosts by their addresses, and knows which of them the feeds list.
+type plain struct{ *seeds.Index }
 
 // Name sets h to the host of a, which is cut already.
 func (plain) Name(h *flow.Host, a *flow.Addr) {
