@@ -97,5 +97,5 @@ func (c *Connections) hash(r *flow.Record) uint64 {
 
 func (c *Connections) end(a *flow.Addr, port uint16) uint64 {
 	high, low := binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])
-	return mix(mix(high^c.seed[0], c.seed[1]|1)^low, c.seed[0]^0x9e3779b97f4a7c15^uint64(port)<<40|1)
+	return flow.Fold(flow.Fold(high^c.seed[0], c.seed[1]|1)^low, c.seed[0]^0x9e3779b97f4a7c15^uint64(port)<<40|1)
 }

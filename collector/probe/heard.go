@@ -58,7 +58,7 @@ func (h *heard) join(local, remote *flow.Addr, c *flow.Contact, customerIsLocal 
 
 // place returns the word of a pair of hosts, and its two bits there.
 func (h *heard) place(local, remote *flow.Addr, proto uint8) (*[2]uint32, uint32) {
-	hash := mix(hashHost(local, h.seed)+uint64(proto), hashHost(remote, h.seed))
+	hash := flow.MixTwice(hashHost(local, h.seed)+uint64(proto), hashHost(remote, h.seed))
 	return &h.words[hash>>(64-heardBits)], 1<<(hash&31) | 1<<(hash>>5&31)
 }
 

@@ -9,7 +9,6 @@ package probe
 
 import (
 	"encoding/binary"
-	"math/bits"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -61,14 +60,7 @@ const briefBytes = 4096
 // hashHost returns a keyed hash of a host. Of an IPv6 address the first 64 bits count.
 func hashHost(a *flow.Addr, seed uint64) uint64 {
 	if a.Is4() {
-		return mix(binary.LittleEndian.Uint64(a[8:]), seed)
+		return flow.MixTwice(binary.LittleEndian.Uint64(a[8:]), seed)
 	}
-	return mix(binary.LittleEndian.Uint64(a[:8]), ^seed)
-}
-
-// mix hashes two words (the folded multiply of wyhash, twice).
-func mix(a, b uint64) uint64 {
-	hi, lo := bits.Mul64(a^0x9e3779b97f4a7c15, b^0xe7037ed1a0b428db)
-	hi, lo = bits.Mul64(hi^0xa0761d6478bd642f, lo^0x8ebc6af09c88c6e3)
-	return hi ^ lo
+	return flow.MixTwice(binary.LittleEndian.Uint64(a[:8]), ^seed)
 }

@@ -122,7 +122,7 @@ func (t *thinner) keeps(from, to *flow.Addr, c *flow.Contact, a attempt, listed 
 // budget returns a customer's budget for the port of a contact, or nil if there is none and none is
 // to be made, or if another busy customer has its place.
 func (t *thinner) budget(customer *flow.Addr, c *flow.Contact, create bool) *budget {
-	h := mix(hashHost(customer, t.seed), mix(uint64(c.Port), uint64(c.Proto))%classes)
+	h := flow.MixTwice(hashHost(customer, t.seed), flow.MixTwice(uint64(c.Port), uint64(c.Proto))%classes)
 	b, hour := &t.budgets[h>>(64-budgetBits)], uint32(c.LastMS/hourMS)
 	if hour > b.hour {
 		b.tried, b.retried, b.hour = b.tried>>(hour-b.hour), b.retried>>(hour-b.hour), hour
@@ -137,7 +137,7 @@ func (t *thinner) budget(customer *flow.Addr, c *flow.Contact, create bool) *bud
 }
 
 func (t *thinner) slot(customer, other *flow.Addr) (*target, uint32) {
-	h := mix(hashHost(customer, t.seed), hashHost(other, t.seed))
+	h := flow.MixTwice(hashHost(customer, t.seed), hashHost(other, t.seed))
 	return &t.targets[h>>(64-targetBits)], uint32(h) | 1
 }
 

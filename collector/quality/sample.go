@@ -3,7 +3,6 @@ package quality
 import (
 	"encoding/binary"
 	"math"
-	"math/bits"
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -30,8 +29,8 @@ type vote struct {
 
 func (s *sample) add(r *flow.Record, nowMS int64) {
 	le := binary.LittleEndian
-	pair := mix(mix(le.Uint64(r.Src[:]), le.Uint64(r.Src[8:])), mix(le.Uint64(r.Dst[:]), le.Uint64(r.Dst[8:])))
-	record := mix(uint64(r.EndMS), r.Bytes<<16^uint64(r.SrcPort^r.DstPort))
+	pair := flow.MixTwice(flow.MixTwice(le.Uint64(r.Src[:]), le.Uint64(r.Src[8:])), flow.MixTwice(le.Uint64(r.Dst[:]), le.Uint64(r.Dst[8:])))
+	record := flow.MixTwice(uint64(r.EndMS), r.Bytes<<16^uint64(r.SrcPort^r.DstPort))
 	priority := pair<<32 | record>>32 | 1
 	period := nowMS / periodMS
 
@@ -145,11 +144,4 @@ func gcd(a, b uint64) uint64 {
 		a, b = b, a%b
 	}
 	return a
-}
-
-// mix hashes two words (the folded multiply of wyhash).
-func mix(a, b uint64) uint64 {
-	hi, lo := bits.Mul64(a^0x9e3779b97f4a7c15, b^0xe7037ed1a0b428db)
-	hi, lo = bits.Mul64(hi^0xa0761d6478bd642f, lo^0x8ebc6af09c88c6e3)
-	return hi ^ lo
 }

@@ -1,8 +1,6 @@
 package graph
 
 import (
-	"math/bits"
-
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/huge"
 	"github.com/flowhound/flowhound/internal/prefetch"
@@ -131,7 +129,6 @@ func (x *index) remove(h, local uint32, hashOf func(local uint32) uint32) {
 
 // mix hashes 128 bits to 32 (the folded multiply of wyhash).
 func mix(a, b uint64) uint32 {
-	hi, lo := bits.Mul64(a^0x9e3779b97f4a7c15, b^0xe7037ed1a0b428db)
-	h := hi ^ lo
+	h := flow.Mix(a, b)
 	return uint32(h ^ h>>32)
 }
