@@ -80,8 +80,11 @@ func surprise(seen, expected float64) float64 {
 	return seen*math.Log(seen/expected) - seen + expected
 }
 
-// LogChoose returns the logarithm of the number of ways to choose k of n.
+// LogChoose returns the logarithm of the number of ways to choose k of n, and 0 if k exceeds n.
 func LogChoose(n, k int) float64 {
+	if k == 0 || k >= n {
+		return 0
+	}
 	factorial := func(n int) float64 {
 		l, _ := math.Lgamma(float64(n + 1))
 		return l
