@@ -26,6 +26,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/log"
+	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
 // Names in a state directory, and so in an archive.
@@ -161,7 +162,7 @@ func lock(root *os.Root) (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+	if atomicfile.TryLock(f) != nil {
 		return nil, errors.Join(errUsed(root.Name()), f.Close())
 	}
 	return func() { _ = f.Close() }, nil

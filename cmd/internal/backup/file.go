@@ -32,7 +32,7 @@ func WriteFile(path, stateDir string, write func(io.Writer) error) error {
 	}
 	defer os.Remove(f.Name())
 	defer f.Close()
-	_ = syscall.Flock(int(f.Fd()), syscall.LOCK_EX) // where there are no locks, nothing is removed either
+	_ = atomicfile.Lock(f) // where there are no locks, nothing is removed either
 	if err = write(f); err == nil {
 		err = f.Sync()
 	}
@@ -59,7 +59,7 @@ func removeLeftovers(path string) {
 		if err != nil {
 			continue
 		}
-		if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil {
+		if atomicfile.TryLock(f) == nil {
 			_ = os.Remove(f.Name())
 		}
 		_ = f.Close()

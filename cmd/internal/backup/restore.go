@@ -16,7 +16,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -125,7 +124,7 @@ func claim(ctx context.Context, root *os.Root) (release func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	if syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+	if atomicfile.TryLock(dir) != nil {
 		return nil, errors.Join(fmt.Errorf("state directory %s is used by another restore", root.Name()), dir.Close())
 	}
 	unlock, err := lock(root)

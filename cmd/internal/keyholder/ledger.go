@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
@@ -70,7 +69,7 @@ func withLedger(keyFile string, use func(*ledger) error) error {
 		return err
 	}
 	defer dir.Close()
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+	if err := atomicfile.Lock(dir); err != nil {
 		return fmt.Errorf("lock %s: %w", dir.Name(), err)
 	}
 	l := &ledger{Keys: keys.Fingerprint(), path: filepath.Join(dir.Name(), ledgerName), keys: keys.Keys}

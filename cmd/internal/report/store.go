@@ -107,7 +107,7 @@ func (s Store) update(change func(*state) error) (*state, error) {
 		return nil, err
 	}
 	defer dir.Close()
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+	if err := atomicfile.Lock(dir); err != nil {
 		return nil, fmt.Errorf("lock %s: %w", s, err)
 	}
 	st, before, err := s.load()
@@ -140,7 +140,7 @@ func (s Store) claim() (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := atomicfile.TryLock(f); err != nil {
 		return nil, errors.Join(fmt.Errorf("lock %s: is flowhound report running already? (%w)", s, err), f.Close())
 	}
 	if err := atomicfile.Give(f, string(s)); err != nil {
