@@ -199,8 +199,8 @@ func (s *dataSet) reversed(flows []flow.Record) []flow.Record {
 		if r.Src.IsZero() || r.Dst.IsZero() {
 			continue
 		}
-		r.Bytes = multiply(s.value(template.ReverseBytes, i), r.Sampling)
-		r.Packets = multiply(s.value(template.ReversePackets, i), r.Sampling)
+		r.Bytes = flow.Multiply(s.value(template.ReverseBytes, i), r.Sampling)
+		r.Packets = flow.Multiply(s.value(template.ReversePackets, i), r.Sampling)
 		r.TCPFlags = uint8(s.value(template.ReverseFlags, i))
 		if r.Bytes == 0 && r.Packets == 0 && r.TCPFlags == 0 {
 			continue

@@ -218,16 +218,8 @@ func upscaleAll(flows []flow.Record, rate uint32) {
 // not fit stay at the maximum.
 func upscale(r *flow.Record, rate uint32) {
 	r.Sampling = rate
-	r.Packets = multiply(r.Packets, rate)
-	r.Bytes = multiply(r.Bytes, rate)
-}
-
-func multiply(n uint64, rate uint32) uint64 {
-	high, low := bits.Mul64(n, uint64(rate))
-	if high != 0 {
-		return math.MaxUint64
-	}
-	return low
+	r.Packets = flow.Multiply(r.Packets, rate)
+	r.Bytes = flow.Multiply(r.Bytes, rate)
 }
 
 // single appends a record that stands alone. told is the sampling rate that the

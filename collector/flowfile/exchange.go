@@ -1,8 +1,6 @@
 package flowfile
 
 import (
-	"math"
-	"math/bits"
 	"net/netip"
 
 	"github.com/flowhound/flowhound/collector/decode"
@@ -61,7 +59,7 @@ func (f *File) exchangeOf(v *values, r *flow.Record, from netip.Addr) exchange {
 	if v[rate] != nil {
 		r.Sampling = f.rateOf(from, f.statedRate(v[rate]))
 		for i := range 2 {
-			x.packets[i], x.bytes[i] = multiply(x.packets[i], r.Sampling), multiply(x.bytes[i], r.Sampling)
+			x.packets[i], x.bytes[i] = flow.Multiply(x.packets[i], r.Sampling), flow.Multiply(x.bytes[i], r.Sampling)
 		}
 	}
 	return x
@@ -150,11 +148,4 @@ func (f *File) statedRate(b []byte) uint32 {
 		f.fault(badRate, b)
 	}
 	return 0
-}
-
-func multiply(n uint64, rate uint32) uint64 {
-	if high, low := bits.Mul64(n, uint64(rate)); high == 0 {
-		return low
-	}
-	return math.MaxUint64
 }

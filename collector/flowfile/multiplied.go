@@ -78,8 +78,8 @@ func (f *File) releaseBlock(from netip.Addr) error {
 func (f *File) apply(block reading, r *flow.Record) {
 	switch {
 	case block.how == sampledCounts:
-		r.Packets = multiply(r.Packets, block.rate)
-		r.Bytes = multiply(r.Bytes, block.rate)
+		r.Packets = flow.Multiply(r.Packets, block.rate)
+		r.Bytes = flow.Multiply(r.Bytes, block.rate)
 	case !isMultiple(r, block.rate):
 		// It may be from an unsampled router. Multiplying it could make a flood of ordinary traffic.
 		f.note(unclearCounts, block.rate)
@@ -99,7 +99,7 @@ func readingOf(records []flow.Record, rate uint32) reading {
 		if isMultiple(r, rate) {
 			multiples++
 		}
-		factor = gcd(gcd(r.Packets, factor), r.Bytes)
+		factor = flow.GCD(flow.GCD(r.Packets, factor), r.Bytes)
 	}
 	all := uint64(len(records))
 	enoughMultiples := multiples >= leastEvidence || 2*multiples > all
@@ -118,12 +118,4 @@ func readingOf(records []flow.Record, rate uint32) reading {
 // isMultiple reports whether both counts of a record are multiples of a rate.
 func isMultiple(r *flow.Record, rate uint32) bool {
 	return r.Packets%uint64(rate) == 0 && r.Bytes%uint64(rate) == 0
-}
-
-// gcd returns the greatest common divisor.
-func gcd(a, b uint64) uint64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

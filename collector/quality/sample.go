@@ -106,7 +106,7 @@ func (t tally) multiplied() uint32 {
 	var factor uint64
 	sizes := map[uint64]bool{}
 	for _, v := range t.unrated {
-		factor = gcd(gcd(factor, v.packets), v.bytes)
+		factor = flow.GCD(flow.GCD(factor, v.packets), v.bytes)
 		sizes[v.bytes] = true
 	}
 	differ := 4*len(sizes) >= len(t.unrated)
@@ -137,11 +137,4 @@ func (t tally) looksSampled() bool {
 	manyShort := 3*short > len(t.unrated)
 	countsPackets := 10*oversize < len(t.unrated)
 	return fewBegin && manyShort && countsPackets
-}
-
-func gcd(a, b uint64) uint64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

@@ -1,6 +1,9 @@
 package flow
 
-import "math/bits"
+import (
+	"math"
+	"math/bits"
+)
 
 // Rate is a sampling rate 1:N in 7 bits, with N rounded up to 4 significant bits. 0 is 1:1, and a
 // greater Rate is sparser.
@@ -49,4 +52,21 @@ func (r *Record) Rate() Rate {
 		return UnknownRate
 	}
 	return RateOf(r.Sampling)
+}
+
+// Multiply returns a counter times a sampling rate, or the greatest uint64 if that overflows.
+func Multiply(n uint64, rate uint32) uint64 {
+	high, low := bits.Mul64(n, uint64(rate))
+	if high != 0 {
+		return math.MaxUint64
+	}
+	return low
+}
+
+// GCD returns the greatest common divisor, which reveals a rate that counters were multiplied by.
+func GCD(a, b uint64) uint64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
 }
