@@ -3,7 +3,6 @@
 package intake
 
 import (
-	"net/netip"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/contact"
@@ -93,10 +92,11 @@ func (s *Steps) read(customers *probe.Customers, records []flow.Record, spans []
 	begin, kept := 0, 0
 	for i := range spans {
 		span := &spans[i]
-		own := records[begin:span.End]
 		reading := s.readings.Of(span.Exporter)
-		if len(reading.Uplinks) > 0 {
-			own = s.withoutSpoofed(own, span.Exporter, func(r *flow.Record) bool { return reading.Spoofed(r, customers.Has) })
+		own := reading.DropSpoofed(records[begin:span.End], customers.Has)
+		if dropped := span.End - begin - len(own); dropped > 0 {
+			s.spoofed += uint64(dropped)
+			s.readings.CountSpoofed(span.Exporter, dropped)
 		}
 		reading.Apply(own)
 		if kept != begin {
@@ -105,25 +105,6 @@ func (s *Steps) read(customers *probe.Customers, records []flow.Record, spans []
 		begin = span.End
 		kept += len(own)
 		span.End = kept
-	}
-	return records[:kept]
-}
-
-// withoutSpoofed moves the records of an exporter that are not spoofed to the front, and returns them.
-func (s *Steps) withoutSpoofed(records []flow.Record, from netip.Addr, isSpoofed func(*flow.Record) bool) []flow.Record {
-	kept := 0
-	for i := range records {
-		if isSpoofed(&records[i]) {
-			continue
-		}
-		if kept != i {
-			records[kept] = records[i]
-		}
-		kept++
-	}
-	if dropped := len(records) - kept; dropped > 0 {
-		s.spoofed += uint64(dropped)
-		s.readings.CountSpoofed(from, dropped)
 	}
 	return records[:kept]
 }

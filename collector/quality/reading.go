@@ -45,9 +45,23 @@ func (g *Reading) Apply(records []flow.Record) {
 	}
 }
 
-// Spoofed reports whether a record claims a customer's source address, although it came from the Internet.
-func (g *Reading) Spoofed(r *flow.Record, isCustomer func(*flow.Addr) bool) bool {
-	return slices.Contains(g.Uplinks, r.InIf) && isCustomer(&r.Src)
+// DropSpoofed drops the records that claim a customer's source address, although they came from the
+// Internet. It moves the other records to the front, and returns them.
+func (g *Reading) DropSpoofed(records []flow.Record, isCustomer func(*flow.Addr) bool) []flow.Record {
+	if len(g.Uplinks) == 0 {
+		return records
+	}
+	kept := 0
+	for i := range records {
+		if slices.Contains(g.Uplinks, records[i].InIf) && isCustomer(&records[i].Src) {
+			continue
+		}
+		if kept != i {
+			records[kept] = records[i]
+		}
+		kept++
+	}
+	return records[:kept]
 }
 
 func each(records []flow.Record, correct func(*flow.Record)) {

@@ -3,7 +3,6 @@ package replay
 import (
 	"cmp"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
@@ -83,14 +82,11 @@ func (rs *routers) spans(records []flow.Record, spans []flow.Span) []flow.Span {
 func (rs *routers) learn(records []flow.Record) []flow.Record {
 	kept, begin := records[:0], 0
 	for _, span := range rs.spans(records, nil) {
-		own := records[begin:span.End]
+		all := records[begin:span.End]
 		begin = span.End
-		rs.registry.Learn(own, span.Exporter, rs.customers.Has, learntMS)
-		if reading := rs.readings.Of(span.Exporter); len(reading.Uplinks) > 0 {
-			all := len(own)
-			own = slices.DeleteFunc(own, func(r flow.Record) bool { return reading.Spoofed(&r, rs.customers.Has) })
-			rs.spoofed += uint64(all - len(own))
-		}
+		rs.registry.Learn(all, span.Exporter, rs.customers.Has, learntMS)
+		own := rs.readings.Of(span.Exporter).DropSpoofed(all, rs.customers.Has)
+		rs.spoofed += uint64(len(all) - len(own))
 		shift(own, rs.late[span.Exporter])
 		kept = append(kept, own...)
 	}
