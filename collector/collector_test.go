@@ -480,25 +480,13 @@ func TestIPv6ReachesTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startRig(t, setup{})
 		nowMS := r.nowMS()
-		e, err := exporter.New(exporter.Config{Protocol: exporter.IPFIX, BootMS: nowMS - 1e6})
-		if err != nil {
-			t.Fatal(err)
-		}
-		emit := func(b []byte) error {
-			data := make([]byte, len(b), len(b)+udp.Slack)
-			copy(data, b)
-			r.sources[0].feed(udp.Packet{From: netip.MustParseAddrPort("[2001:db8:ffff::1]:9999"), Data: data})
-			return nil
-		}
+		var records []flow.Record
 		for _, src := range []string{"2001:db8:1:1::a", "2001:db8:1:1::b", "2001:db8:1:1:ffff::c"} {
-			err := e.Add(&flow.Record{Src: flow.AddrFrom(netip.MustParseAddr(src)), Dst: flow.AddrFrom(netip.MustParseAddr("2001:db8:2:2::1")),
-				Packets: 1, Bytes: 100, StartMS: nowMS, EndMS: nowMS, SrcPort: 5000, DstPort: 443, Proto: 6, Sampling: 1}, nowMS, emit)
-			if err != nil {
-				t.Fatal(err)
-			}
+			records = append(records, flow.Record{Src: addrOf(src), Dst: addrOf("2001:db8:2:2::1"),
+				Packets: 1, Bytes: 100, StartMS: nowMS, EndMS: nowMS, SrcPort: 5000, DstPort: 443, Proto: 6, Sampling: 1})
 		}
-		if err := e.Flush(nowMS, emit); err != nil {
-			t.Fatal(err)
+		for _, data := range encode(t, exporter.Config{Protocol: exporter.IPFIX, BootMS: nowMS - 1e6}, records, nowMS) {
+			r.sources[0].feed(udp.Packet{From: netip.MustParseAddrPort("[2001:db8:ffff::1]:9999"), Data: data})
 		}
 		r.stop()
 		pairs := paired(t, r.log.read(t).contacts)

@@ -30,41 +30,32 @@ func mixedPackets(t *testing.T, rng *rand.Rand, nowMS int64) (packets []udp.Pack
 		if silent {
 			every = 1 << 30
 		}
-		e, err := exporter.New(exporter.Config{Protocol: p, PerPacket: 1 + rng.IntN(20), BootMS: nowMS - 1e7, TemplateEvery: every, Sampling: uint32(1 + rng.IntN(3))})
-		if err != nil {
-			t.Fatal(err)
+		cfg := exporter.Config{Protocol: p, PerPacket: 1 + rng.IntN(20), BootMS: nowMS - 1e7, TemplateEvery: every, Sampling: uint32(1 + rng.IntN(3))}
+		var records []flow.Record
+		for range 150 {
+			r := flow.Record{Src: addrOf(hosts[rng.IntN(len(hosts))]), Dst: addrOf(hosts[rng.IntN(len(hosts))]), SrcPort: uint16(rng.IntN(3)), DstPort: 443,
+				Proto: 6, Packets: 6, Bytes: 600, EndMS: nowMS - rng.Int64N(400_000), Direction: uint8(rng.IntN(2)), Sampling: 1}
+			r.StartMS = r.EndMS - 10
+			records = append(records, r)
+		}
+		messages := encode(t, cfg, records, nowMS)
+		if silent {
+			messages = messages[1:]
 		}
 		from := netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(k)}), 9)
-		emit := func(pkt []byte) error {
-			data := slices.Clone(pkt)
-			if silent {
-				silent = false
-				return nil
-			}
+		for _, data := range messages {
 			switch rng.IntN(12) {
 			case 0:
 				data = data[:rng.IntN(len(data)+1)]
 			case 1:
 				data[rng.IntN(len(data))] ^= 1 << rng.IntN(8)
 			case 2:
-				return nil
+				continue
 			case 3:
 				from := netip.AddrPortFrom(netip.AddrFrom4([4]byte{198, 51, 100, byte(rng.IntN(9))}), 9)
 				packets = append(packets, udp.Packet{From: from, Data: slices.Grow(slices.Clone(data), udp.Slack)})
 			}
-			packets = append(packets, udp.Packet{From: from, Data: slices.Grow(data, udp.Slack)})
-			return nil
-		}
-		for range 150 {
-			r := flow.Record{Src: addrOf(hosts[rng.IntN(len(hosts))]), Dst: addrOf(hosts[rng.IntN(len(hosts))]), SrcPort: uint16(rng.IntN(3)), DstPort: 443,
-				Proto: 6, Packets: 6, Bytes: 600, EndMS: nowMS - rng.Int64N(400_000), Direction: uint8(rng.IntN(2)), Sampling: 1}
-			r.StartMS = r.EndMS - 10
-			if err := e.Add(&r, nowMS, emit); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := e.Flush(nowMS, emit); err != nil {
-			t.Fatal(err)
+			packets = append(packets, udp.Packet{From: from, Data: data})
 		}
 	}
 	rng.Shuffle(len(packets), func(i, j int) { packets[i], packets[j] = packets[j], packets[i] })
@@ -112,7 +103,8 @@ func TestConservation(t *testing.T) {
 			}
 			for _, why := range []string{"exporter", "too_short", "no_template", "ignored", "multicast", "new_contacts"} {
 				for _, m := range []string{"datagrams_dropped_total", "decode_drops_total", "records_filtered_total"} {
-					reasons[why] += r.labelled(m, why)
+					n, _ := r.findMetric(m, why)
+					reasons[why] += n
 				}
 			}
 		})
@@ -122,20 +114,4 @@ func TestConservation(t *testing.T) {
 			t.Errorf("%s never happened: the test does not test it", why)
 		}
 	}
-}
-
-// labelled returns a metric's value for a label, 0 where it has no such label.
-func (r *rig) labelled(name, label string) float64 {
-	families, err := r.registry.Gather()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			if f.GetName() == "flowhound_collector_"+name && hasLabel(m, label) {
-				return m.GetCounter().GetValue()
-			}
-		}
-	}
-	return 0
 }

@@ -14,24 +14,9 @@ import (
 // router encodes records as v9 datagrams of one exporter.
 func (r *rig) router(from string, records []flow.Record) {
 	r.t.Helper()
-	e, err := exporter.New(exporter.Config{Protocol: exporter.NetFlow9, BootMS: r.nowMS() - 1e7})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	emit := func(pkt []byte) error {
-		data := make([]byte, len(pkt), len(pkt)+udp.Slack)
-		copy(data, pkt)
-		r.sources[int(from[len(from)-1])%len(r.sources)].feed(
-			udp.Packet{From: netip.AddrPortFrom(netip.MustParseAddr(from), 9999), Data: data})
-		return nil
-	}
-	for i := range records {
-		if err := e.Add(&records[i], r.nowMS(), emit); err != nil {
-			r.t.Fatal(err)
-		}
-	}
-	if err := e.Flush(r.nowMS(), emit); err != nil {
-		r.t.Fatal(err)
+	source := r.sources[int(from[len(from)-1])%len(r.sources)]
+	for _, data := range encode(r.t, exporter.Config{Protocol: exporter.NetFlow9, BootMS: r.nowMS() - 1e7}, records, r.nowMS()) {
+		source.feed(udp.Packet{From: netip.AddrPortFrom(netip.MustParseAddr(from), 9999), Data: data})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/input/udp"
@@ -143,13 +145,22 @@ func (r *rig) collected() (n uint64) {
 }
 
 // metric returns the sum of a metric over all its labels.
-func (r *rig) metric(name string, label ...string) (sum float64) {
+func (r *rig) metric(name string, label ...string) float64 {
+	r.t.Helper()
+	sum, found := r.findMetric(name, label...)
+	if !found {
+		r.t.Fatalf("no metric %s%v", name, label)
+	}
+	return sum
+}
+
+// findMetric is metric for a series that may not exist.
+func (r *rig) findMetric(name string, label ...string) (sum float64, found bool) {
 	r.t.Helper()
 	families, err := r.registry.Gather()
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	found := false
 	for _, f := range families {
 		if f.GetName() != "flowhound_collector_"+name {
 			continue
@@ -161,10 +172,7 @@ func (r *rig) metric(name string, label ...string) (sum float64) {
 			}
 		}
 	}
-	if !found {
-		r.t.Fatalf("no metric %s%v", name, label)
-	}
-	return sum
+	return sum, found
 }
 
 func hasLabel(m *dto.Metric, value string) bool {
@@ -207,6 +215,28 @@ func (r *rig) conserved() {
 			r.t.Errorf("worker %d: sets or records of the decoder do not add up: %+v", i, s)
 		}
 	}
+}
+
+// encode returns the messages in which an exporter sends records, each with room for udp.Slack.
+func encode(t testing.TB, cfg exporter.Config, records []flow.Record, nowMS int64) (messages [][]byte) {
+	t.Helper()
+	e, err := exporter.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	emit := func(message []byte) error {
+		messages = append(messages, slices.Concat(message, make([]byte, udp.Slack))[:len(message)])
+		return nil
+	}
+	for i := range records {
+		if err := e.Add(&records[i], nowMS, emit); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := e.Flush(nowMS, emit); err != nil {
+		t.Fatal(err)
+	}
+	return messages
 }
 
 // record is a flow record for v5.

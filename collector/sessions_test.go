@@ -28,18 +28,9 @@ import (
 )
 
 // ipfix returns the messages of n records between hosts that come again.
-func ipfix(t *testing.T, n int, nowMS int64, mtu int) (messages [][]byte) {
+func ipfix(t *testing.T, n int, nowMS int64, mtu int) [][]byte {
 	t.Helper()
-	e, err := exporter.New(exporter.Config{Protocol: exporter.IPFIX, BootMS: nowMS - 1e6, MTU: mtu, TemplateEvery: 1 << 30, Sampling: 10})
-	if err != nil {
-		t.Fatal(err)
-	}
-	emit := func(b []byte) error {
-		data := make([]byte, len(b), len(b)+udp.Slack)
-		copy(data, b)
-		messages = append(messages, data)
-		return nil
-	}
+	var records []flow.Record
 	for i := range n {
 		r := flow.Record{Src: flow.AddrFrom(netip.AddrFrom4([4]byte{10, 1, byte(i % 7), byte(i % 251)})),
 			Dst: flow.AddrFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(1 + i%83)})), Packets: 10 * uint64(1+i%5), Bytes: 1000,
@@ -49,14 +40,9 @@ func ipfix(t *testing.T, n int, nowMS int64, mtu int) (messages [][]byte) {
 			r.Dst = flow.AddrFrom(netip.MustParseAddr("2001:db8:2:2::b"))
 			r.DstPort = 443 // a contact keeps one port, and Kafka no order
 		}
-		if err := e.Add(&r, nowMS, emit); err != nil {
-			t.Fatal(err)
-		}
+		records = append(records, r)
 	}
-	if err := e.Flush(nowMS, emit); err != nil {
-		t.Fatal(err)
-	}
-	return messages
+	return encode(t, exporter.Config{Protocol: exporter.IPFIX, BootMS: nowMS - 1e6, MTU: mtu, TemplateEvery: 1 << 30, Sampling: 10}, records, nowMS)
 }
 
 // certify writes a certificate for 127.0.0.1 that is its own authority and
