@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/cryptotest"
@@ -13,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/collector"
+	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/internal/again"
@@ -21,7 +23,7 @@ import (
 )
 
 // simulated is a running collector and detector with the default slice, flush and grace, and their
-// router on loopback. The test sets the clock, which stands still until they have done what is due.
+// router. The test sets the clock, which stands still until they have done what is due.
 // Their log is in memory: a day has 8,640 flushes, and on disk each takes milliseconds.
 type simulated struct {
 	collector *collector.Collector
@@ -31,36 +33,60 @@ type simulated struct {
 	nowMS     atomic.Int64
 	flushes   chan func(bool)
 	router    *exporter.Encoder
-	socket    *exporter.Sender
+	input     directInput
 }
 
-func startSimulated(t *testing.T, nowMS int64) *simulated {
-	a := &simulated{t: t, cfg: collector.DefaultConfig(), flushes: make(chan func(bool))}
+// directInput hands packets to the collector's one worker. With a socket, the time at which a packet is
+// read would depend on the machine's load, and the collector corrects the times of flows by it.
+type directInput struct {
+	packets chan []udp.Packet
+	handled chan struct{}
+}
+
+func (directInput) Workers() int                   { return 1 }
+func (in directInput) Source(int) collector.Source { return in }
+func (directInput) Stats() []udp.SocketStats       { return nil }
+func (directInput) Refused() error                 { return nil }
+func (directInput) Close() error                   { return nil }
+
+func (in directInput) Receive(ctx context.Context, handle func([]udp.Packet)) error {
+	for {
+		select {
+		case batch := <-in.packets:
+			handle(batch)
+			in.handled <- struct{}{}
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+func startSimulated(t *testing.T, cfg collector.Config, nowMS int64) *simulated {
+	a := &simulated{t: t, cfg: cfg, flushes: make(chan func(bool))}
 	cryptotest.SetGlobalRandom(t, 1) // the key orders the hosts, which can decide a group at the limit of chance
 	a.nowMS.Store(nowMS)
+	a.input = directInput{packets: make(chan []udp.Packet), handled: make(chan struct{})}
 	now, log, dir := func() time.Time { return time.UnixMilli(a.nowMS.Load()) }, memlog.New(), t.TempDir()
-	a.cfg.Listen, a.cfg.Workers, a.cfg.Contacts, a.cfg.ContactsIPv6 = []string{"127.0.0.1:0"}, 1, 1<<14, 256
+	a.cfg.Contacts = 1 << 14
+	a.cfg.ContactsIPv6 = 256
 	a.cfg.Keys.File, a.cfg.Templates.File = filepath.Join(dir, "keys"), "none"
 	var err error
 	a.collector, err = collector.New(a.cfg, collector.Deps{
-		Log: log, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: now, Flushes: a.flushes,
+		Log: log, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: now, Flushes: a.flushes, Input: a.input,
 	})
 	a.check(err)
 	a.check(a.collector.Start(t.Context()))
 	t.Cleanup(func() { a.check(a.collector.Stop(context.Background())) })
 
-	cfg := detector.DefaultConfig()
-	cfg.Window, cfg.SnapshotSlices = 48*time.Hour, 1000 // longer than the files
-	a.detector, err = detector.New(cfg, detector.Deps{Log: log, Registerer: prometheus.NewRegistry(), Dir: dir, Now: now})
+	detecting := detector.DefaultConfig()
+	detecting.Window, detecting.SnapshotSlices = 48*time.Hour, 1000 // longer than the files
+	a.detector, err = detector.New(detecting, detector.Deps{Log: log, Registerer: prometheus.NewRegistry(), Dir: dir, Now: now})
 	a.check(err)
 	a.check(a.detector.Start(t.Context()))
 	t.Cleanup(func() { a.check(a.detector.Stop(context.Background())) })
 
 	a.router, err = exporter.New(exporter.Config{Protocol: exporter.IPFIX})
 	a.check(err)
-	a.socket, err = exporter.OpenSender(exporter.SenderConfig{Target: netip.MustParseAddrPort(a.collector.Listening()[0])})
-	a.check(err)
-	t.Cleanup(func() { a.check(a.socket.Close()) })
 	return a
 }
 
@@ -80,12 +106,12 @@ func (a *simulated) await(what string, done func() bool) {
 	}
 }
 
-// send sends a packet. No more wait in the socket than the smallest buffer holds.
+// send returns when the collector has handled a packet.
 func (a *simulated) send(packet []byte) error {
-	const inFlight = 32
-	sent := a.router.Sent().Packets
-	a.await("packets are read", func() bool { return a.collector.Status().Packets+inFlight >= sent })
-	return a.socket.Send(a.t.Context(), packet)
+	data := slices.Grow(slices.Clone(packet), udp.Slack)
+	a.input.packets <- []udp.Packet{{From: netip.MustParseAddrPort("127.0.0.1:2055"), Data: data}}
+	<-a.input.handled
+	return nil
 }
 
 // advance sets the clock, with all flushes and epochs that are due until then.
@@ -93,7 +119,6 @@ func (a *simulated) advance(toMS int64) {
 	every, slice := a.cfg.Flush.Milliseconds(), a.cfg.Slice.Milliseconds()
 	for at := (a.nowMS.Load()/every + 1) * every; at <= toMS; at += every {
 		a.check(a.router.Flush(a.nowMS.Load(), a.send))
-		a.await("packets are read", func() bool { return a.collector.Status().Packets == a.router.Sent().Packets })
 		a.nowMS.Store(at)
 		written := make(chan struct{})
 		a.flushes <- func(bool) { close(written) }
