@@ -43,10 +43,7 @@ func (c *Collector) softwireNotice() string {
 // LoadFeeds reads the feeds of the configuration. A feed whose file cannot be read keeps its entries
 // in previous, which may be empty. warn is told of skipped lines and of suspect entries.
 func (c Config) LoadFeeds(now time.Time, previous seeds.Loaded, warn func(error)) seeds.Loaded {
-	loader := seeds.Loader{Now: now, Previous: previous, Warn: warn}
-	for _, p := range c.Customers {
-		loader.Customers = append(loader.Customers, p.Prefix)
-	}
+	loader := seeds.Loader{Now: now, Customers: plainPrefixes(c.Customers), Previous: previous, Warn: warn}
 	return loader.Load(c.Seeds.With(c.Feeds))
 }
 

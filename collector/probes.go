@@ -1,7 +1,6 @@
 package collector
 
 import (
-	"net/netip"
 	"sync"
 
 	"github.com/flowhound/flowhound/collector/probe"
@@ -9,11 +8,7 @@ import (
 
 // useCustomers puts the customers' prefixes of a configuration in force.
 func (c *Collector) useCustomers(cfg Config) {
-	var prefixes []netip.Prefix
-	for _, p := range cfg.Customers {
-		prefixes = append(prefixes, p.Prefix)
-	}
-	c.flusher.pipeline.Customers.Store(probe.NewCustomers(prefixes, c.cfg.Keys.IPv6Prefix, c.customers))
+	c.flusher.pipeline.Customers.Store(probe.NewCustomers(plainPrefixes(cfg.Customers), c.cfg.Keys.IPv6Prefix, c.customers))
 }
 
 // probeCounts returns what the probe filters of the workers and of the flusher have counted.

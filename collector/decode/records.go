@@ -53,7 +53,7 @@ func (m *message) dataSet(t *template.Template, body []byte) {
 // exporters pad with more than a record has bytes, and no flow is all zeros.
 func (s *dataSet) withoutPadding(records int) int {
 	length := s.template.Length
-	for records > 1 && s.template.HasAddresses() && !s.template.Options && allZero(s.body[(records-1)*length:records*length]) {
+	for records > 1 && s.template.HasAddresses() && !s.template.Options && template.AllZero(s.body[(records-1)*length:records*length]) {
 		records--
 	}
 	return records

@@ -21,7 +21,7 @@ func (m *message) sets(b []byte) {
 	for n := 0; len(b) >= setHeader; n++ {
 		id, length := binary.BigEndian.Uint16(b), int(binary.BigEndian.Uint16(b[2:]))
 		if length < setHeader || n == most && m.session.id == 0 {
-			if !allZero(b) {
+			if !template.AllZero(b) {
 				m.exporter.drop(SetLength, 1)
 			}
 			break
@@ -55,13 +55,4 @@ func (m *message) set(id uint16, body []byte) {
 	default:
 		m.exporter.drop(SetReserved, 1)
 	}
-}
-
-func allZero(b []byte) bool {
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
 }

@@ -24,7 +24,7 @@ func Next(body []byte, version uint8, options bool) (rec Record, rest []byte, er
 		return Record{}, nil, nil
 	}
 	if binary.BigEndian.Uint32(body) == 0 {
-		if !allZero(body) {
+		if !AllZero(body) {
 			err = ErrMalformed
 		}
 		return Record{}, nil, err
@@ -98,7 +98,8 @@ func (rec *Record) header(body []byte, version uint8) (size int, err error) {
 	return 6, nil
 }
 
-func allZero(b []byte) bool {
+// AllZero reports whether b holds only zeros, as padding does.
+func AllZero(b []byte) bool {
 	for _, c := range b {
 		if c != 0 {
 			return false
