@@ -36,22 +36,13 @@ const benchContacts = 200_000
 func benchPackets(b *testing.B, p exporter.Protocol, perPacket int, nowMS int64) (packets []udp.Packet, records int) {
 	b.Helper()
 	rng := rand.New(rand.NewPCG(1, 2))
-	e, err := exporter.New(exporter.Config{Protocol: p, PerPacket: perPacket, MTU: 1500, BootMS: nowMS - 1e8, TemplateEvery: 1 << 30})
-	if err != nil {
-		b.Fatal(err)
-	}
-	emit := func(pkt []byte) error {
-		data := make([]byte, len(pkt), len(pkt)+udp.Slack)
-		copy(data, pkt)
-		packets = append(packets, udp.Packet{From: netip.MustParseAddrPort("192.0.2.1:9999"), Data: data})
-		return nil
-	}
 	order := make([]uint32, 12*benchContacts)
 	for i := range order {
 		order[i] = uint32(i % benchContacts)
 	}
 	rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-	for _, o := range order {
+	all := make([]flow.Record, len(order))
+	for i, o := range order {
 		r := flow.Record{
 			Src:     flow.AddrFrom(netip.AddrFrom4([4]byte{10, byte(o % 7919 >> 8), byte(o % 7919), 1})),
 			Dst:     flow.AddrFrom(netip.AddrFrom4([4]byte{100, byte(o >> 16), byte(o >> 8), byte(o)})),
@@ -61,12 +52,11 @@ func benchPackets(b *testing.B, p exporter.Protocol, perPacket int, nowMS int64)
 		if rng.IntN(2) == 0 {
 			r.Src, r.Dst, r.SrcPort, r.DstPort = r.Dst, r.Src, r.DstPort, r.SrcPort
 		}
-		if err := e.Add(&r, nowMS, emit); err != nil {
-			b.Fatal(err)
-		}
+		all[i] = r
 	}
-	if err := e.Flush(nowMS, emit); err != nil {
-		b.Fatal(err)
+	cfg := exporter.Config{Protocol: p, PerPacket: perPacket, MTU: 1500, BootMS: nowMS - 1e8, TemplateEvery: 1 << 30}
+	for _, data := range encode(b, cfg, all, nowMS) {
+		packets = append(packets, udp.Packet{From: netip.MustParseAddrPort("192.0.2.1:9999"), Data: data})
 	}
 	return packets, len(order)
 }

@@ -274,9 +274,7 @@ func (r *rig) v5(from string, records ...record) udp.Packet {
 		b = append(b, 0, x.flags, 6)
 		b = append(b, make([]byte, 9)...)
 	}
-	data := make([]byte, len(b), len(b)+udp.Slack)
-	copy(data, b)
-	return udp.Packet{From: netip.AddrPortFrom(netip.MustParseAddr(from), 9999), Data: data}
+	return udp.Packet{From: netip.AddrPortFrom(netip.MustParseAddr(from), 9999), Data: slices.Grow(b, udp.Slack)}
 }
 
 // permuterOf returns the permuter that the collector uses.

@@ -82,8 +82,7 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 }
 
 // c2Feed returns a feed of 10,240 C2 servers with a port, and 2,048 networks. The entries have no
-// traffic, so they cost their look-ups and change no result. They follow the first outside hosts,
-// 198.18.0.0/15, so that those look-ups do not end at the first byte.
+// traffic, so they cost their look-ups and change no result.
 func c2Feed() seeds.Loaded {
 	var entries []seeds.Entry
 	for i := range 12_288 {
