@@ -2,10 +2,8 @@ package epoch
 
 import (
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -32,8 +30,13 @@ func TestCustomers(t *testing.T) {
 				contacts = append(contacts, c, c.Flip())
 			}
 		}
+		compute := func(owned flow.ShardSet, r Ring) *Epoch {
+			g := graph.Of(owned, graph.DefaultConfig())
+			g.Apply(1, contacts)
+			return mustCompute(Window{View: g.Freeze(), Ring: r}, DefaultConfig())
+		}
 		for _, nodes := range []int{1, 3} {
-			for _, e := range computeRing(t, nodes, contacts) {
+			for _, e := range inRing(inTurn(nodes), compute) {
 				groups := e.Groups
 				if len(groups) == 0 || groups[0].Hosts != 30 {
 					t.Fatalf("member %d of %d: got %v, want a group of 30 hosts", e.Ring.Self, nodes, groups)
@@ -53,30 +56,4 @@ func TestCustomers(t *testing.T) {
 	f("1 customer, 29 outside hosts", func(x graph.Vertex) bool { return x == 999 })
 	f("0 customers, 30 outside hosts", func(x graph.Vertex) bool { return x == 100 })
 	f("", func(graph.Vertex) bool { return false })
-}
-
-// computeRing returns the epoch of each member of a ring.
-func computeRing(t *testing.T, nodes int, contacts []flow.Contact) []*Epoch {
-	t.Helper()
-	owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
-	for s := range owners {
-		owners[s], owned[s%nodes][s] = byte(s%nodes), true
-	}
-	epochs, at, done := make([]*Epoch, nodes), newTable(nodes), make(chan error, nodes)
-	for self := range nodes {
-		go func() {
-			g := graph.Of(owned[self], graph.DefaultConfig())
-			g.Apply(1, contacts)
-			r := Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)}
-			var err error
-			epochs[self], err = Compute(Window{View: g.Freeze(), Ring: r}, DefaultConfig(), time.Now)
-			done <- err
-		}()
-	}
-	for range nodes {
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
-	}
-	return epochs
 }

@@ -4,13 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -31,32 +28,21 @@ func TestFamiliesOfRing(t *testing.T) {
 		calls = append(calls, star(1, 200+x, 3000+x, 40_000, .3)...)
 	}
 	named := func(nodes int) []string {
-		owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
-		for s := range owners {
-			owners[s], owned[s%nodes][s] = byte(s%nodes), true
-		}
-		at, texts := newTable(nodes), make([]string, nodes)
-		var members sync.WaitGroup
-		for self := range nodes {
-			members.Go(func() {
-				g := graph.Of(owned[self], graph.DefaultConfig())
-				aDay(g, calls)
-				w := Window{Families: []finding.Family{familyOf("emotet", 2, 50, 2002), familyOf("trickbot", 40, 0, 2001)}}
-				w.Ring = Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)}
-				w.Freeze(g, nil)
-				e, err := Compute(w, DefaultConfig(), time.Now)
-				if err != nil {
-					t.Error(err)
-					return
+		epochs := inRing(inTurn(nodes), func(owned flow.ShardSet, r Ring) *Epoch {
+			g := graph.Of(owned, graph.DefaultConfig())
+			aDay(g, calls)
+			w := Window{Ring: r, Families: []finding.Family{familyOf("emotet", 2, 50, 2002), familyOf("trickbot", 40, 0, 2001)}}
+			w.Freeze(g, nil)
+			return mustCompute(w, DefaultConfig())
+		})
+		texts := make([]string, nodes)
+		for self, e := range epochs {
+			for _, s := range e.Subjects {
+				if i := slices.IndexFunc(s.Findings, func(f finding.Finding) bool { return f.Kind == "family" }); i >= 0 {
+					texts[self] += fmt.Sprintln(s.Pseudonym[0], s.Findings[i])
 				}
-				for _, s := range e.Subjects {
-					if i := slices.IndexFunc(s.Findings, func(f finding.Finding) bool { return f.Kind == "family" }); i >= 0 {
-						texts[self] += fmt.Sprintln(s.Pseudonym[0], s.Findings[i])
-					}
-				}
-			})
+			}
 		}
-		members.Wait()
 		return texts
 	}
 	want := named(1)[0]

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -69,10 +68,6 @@ func FuzzRingMessages(f *testing.F) {
 // recordRing ranks an overlay, a star, a league's group and those of rules on two members. It returns the window
 // of the first, and what the second one sent.
 func recordRing(t testing.TB) (Window, [][]byte) {
-	owners, owned := make([]byte, flow.Shards), [2]flow.ShardSet{}
-	for s := range owners {
-		owners[s], owned[s%2][s] = byte(s%2), true
-	}
 	calls := star(12, 50, 2001, 1200, .03)
 	league := wire.LeagueGroup{Customers: 5, Operators: 2, All: 60, Links: 300, Expected: 3, Gain: 70}
 	for x := range 14 {
@@ -83,31 +78,28 @@ func recordRing(t testing.TB) (Window, [][]byte) {
 	}
 	var windows [2]Window
 	var messages [][]byte
-	var members sync.WaitGroup
-	at := newTable(2)
-	for self := range windows {
-		g, w := graph.Of(owned[self], graph.DefaultConfig()), &windows[self]
+	epochs := inRing(inTurn(2), func(owned flow.ShardSet, r Ring) *Epoch {
+		g, w := graph.Of(owned, graph.DefaultConfig()), &windows[r.Self]
 		aDay(g, calls)
 		g.Apply(1, attacks(10_000, 3))
 		g.Apply(1, sharedPeers())
 		w.Families = []finding.Family{familyOf("emotet", 6, 50, 2001)}
 		w.Freeze(g, nil)
 		w.Slice, w.End = 6_000_287, func(flow.Slice) time.Time { return time.Time{} }
-		w.League = wire.League{AtMS: int64(1 + self), Groups: []wire.LeagueGroup{league}}
-		w.Ring = Ring{Members: make([]wire.Member, 2), Owners: owners, Self: self, Seeds: map[string][]wire.Seed{"api": {{Host: clockHost(401)}, {Host: clockHost(30_000)}, {Host: clockHost(30_001)}, {Host: clockHost(30_002)}}}}
+		w.League = wire.League{AtMS: int64(1 + r.Self), Groups: []wire.LeagueGroup{league}}
+		w.Ring = r
+		w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(401)}, {Host: clockHost(30_000)}, {Host: clockHost(30_001)}, {Host: clockHost(30_002)}}}
 		w.Ring.Round = func(out [][]byte) ([][]byte, error) {
-			if self == 1 {
+			if r.Self == 1 {
 				messages = append(messages, bytes.Clone(out[0]))
 			}
-			return at.round(self)(out)
+			return r.Round(out)
 		}
-		members.Go(func() {
-			if e, err := Compute(*w, DefaultConfig(), time.Now); err != nil || len(e.Groups) < 6 {
-				t.Errorf("member %d: error %v, or fewer than 6 groups", self, err)
-			}
-		})
+		return mustCompute(*w, DefaultConfig())
+	})
+	if n := len(epochs[0].Groups); n < 6 {
+		t.Errorf("got %d groups, want 6 or more", n)
 	}
-	members.Wait()
 	return windows[0], messages
 }
 

@@ -1,9 +1,7 @@
 package epoch
 
 import (
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -29,36 +27,22 @@ func TestRingCountsVisitors(t *testing.T) {
 		}
 	}
 	seeds := map[string][]wire.Seed{"pop-1": {{Host: site, Role: wire.C2}, {Host: offline, Doubt: wire.Offline}}}
-	ring, meeting := Ring{Members: make([]wire.Member, nodes), Owners: make([]uint8, flow.Shards)}, newTable(nodes)
-	var owned [nodes]flow.ShardSet
-	for s := range flow.Shards {
-		ring.Owners[s] = uint8(s % nodes)
-		owned[s%nodes][s] = true
+	epochs := inRing(inTurn(nodes), func(owned flow.ShardSet, r Ring) *Epoch {
+		g := graph.Of(owned, graph.DefaultConfig())
+		g.Apply(1, contacts)
+		w := Window{Ring: r}
+		w.Freeze(g, func(*graph.View) map[string][]wire.Seed { return seeds })
+		return mustCompute(w, DefaultConfig())
+	})
+	for self, e := range epochs {
+		for _, s := range e.Subjects {
+			if f := s.Findings[0]; f.Weight >= finding.Convicts {
+				t.Errorf("node %d: got %+v, want only hints", self, f)
+			}
+		}
+		if len(e.Subjects) != visitors || len(e.Groups) != 1 || e.Groups[0].Kind != "popular-server" || len(e.Bots) > 0 {
+			t.Errorf("node %d: got %d subjects, the groups %+v and the known bots %v, want %d, one to review and none",
+				self, len(e.Subjects), e.Groups, e.Bots, visitors)
+		}
 	}
-	var running sync.WaitGroup
-	for self := range nodes {
-		running.Go(func() {
-			g := graph.Of(owned[self], graph.DefaultConfig())
-			g.Apply(1, contacts)
-			w := Window{Ring: ring}
-			w.Ring.Self = self
-			w.Ring.Round = meeting.round(self)
-			w.Freeze(g, func(*graph.View) map[string][]wire.Seed { return seeds })
-			e, err := Compute(w, DefaultConfig(), time.Now)
-			if err != nil {
-				t.Error(err)
-				return
-			}
-			for _, s := range e.Subjects {
-				if f := s.Findings[0]; f.Weight >= finding.Convicts {
-					t.Errorf("node %d: got %+v, want only hints", self, f)
-				}
-			}
-			if len(e.Subjects) != visitors || len(e.Groups) != 1 || e.Groups[0].Kind != "popular-server" || len(e.Bots) > 0 {
-				t.Errorf("node %d: got %d subjects, the groups %+v and the known bots %v, want %d, one to review and none",
-					self, len(e.Subjects), e.Groups, e.Bots, visitors)
-			}
-		})
-	}
-	running.Wait()
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -59,11 +58,7 @@ func TestProbesHideNothing(t *testing.T) {
 	compute := func(owned flow.ShardSet, r Ring) *Epoch {
 		g := graph.Of(owned, graph.DefaultConfig())
 		g.Apply(1, contacts)
-		e, err := Compute(Window{View: g.Freeze(), Ring: r}, DefaultConfig(), time.Now)
-		if err != nil {
-			panic(err) // the other members would wait for ever
-		}
-		return e
+		return mustCompute(Window{View: g.Freeze(), Ring: r}, DefaultConfig())
 	}
 	alone := compute(flow.AllShards(), Ring{})
 	for x := range edgeCustomers + edgeBots + edgeScanners {
@@ -73,19 +68,7 @@ func TestProbesHideNothing(t *testing.T) {
 			t.Errorf("host %d: suspect is %v", x, suspect)
 		}
 	}
-	const nodes = 3
-	owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
-	for s := range owners {
-		owners[s], owned[s%nodes][s] = byte(s%nodes), true
-	}
-	at, done := newTable(nodes), make(chan *Epoch)
-	for self := range nodes {
-		go func() {
-			done <- compute(owned[self], Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)})
-		}()
-	}
-	for range nodes {
-		e := <-done
+	for _, e := range inRing(inTurn(3), compute) {
 		if len(e.Groups) != 1 || len(alone.Groups) != 1 || e.Groups[0].Gain != alone.Groups[0].Gain {
 			t.Errorf("member %d has %d groups, a detector alone %d: want one with the same gain", e.Ring.Self, len(e.Groups), len(alone.Groups))
 		}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -44,6 +45,49 @@ func (t table) round(self int) func(out [][]byte) ([][]byte, error) {
 		}
 		return in, nil
 	}
+}
+
+// inTurn deals the shards to some nodes in turn, and returns the owner of each.
+func inTurn(nodes int) (owners []byte) {
+	for s := range flow.Shards {
+		owners = append(owners, byte(s%nodes))
+	}
+	return owners
+}
+
+// atRandom gives each shard to any of some nodes.
+func atRandom(rng *rand.Rand, nodes int) (owners []byte) {
+	for range flow.Shards {
+		owners = append(owners, byte(rng.IntN(nodes)))
+	}
+	return owners
+}
+
+// inRing runs a function on each node of a ring at once, and returns the epochs by node.
+func inRing(owners []byte, compute func(owned flow.ShardSet, r Ring) *Epoch) []*Epoch {
+	nodes := int(slices.Max(owners)) + 1
+	epochs := make([]*Epoch, nodes)
+	at := newTable(nodes)
+	var running sync.WaitGroup
+	for self := range nodes {
+		var owned flow.ShardSet
+		for s, owner := range owners {
+			owned[s] = int(owner) == self
+		}
+		r := Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)}
+		running.Go(func() { epochs[self] = compute(owned, r) })
+	}
+	running.Wait()
+	return epochs
+}
+
+// mustCompute computes an epoch. An error is a panic, because the other nodes would wait for ever.
+func mustCompute(w Window, cfg Config) *Epoch {
+	e, err := Compute(w, cfg, time.Now)
+	if err != nil {
+		panic(err)
+	}
+	return e
 }
 
 // told returns what an epoch says of the hosts that its member owns, and of all.
@@ -106,11 +150,7 @@ func TestRingIsOne(t *testing.T) {
 		}
 		cfg := cfg
 		cfg.MaxSuspects += 10 * r.Self // as while it is raised, one member after the other
-		e, err := Compute(w, cfg, time.Now)
-		if err != nil {
-			t.Error(err)
-		}
-		return e
+		return mustCompute(w, cfg)
 	}
 	for _, most := range []uint32{1 << 20, 40} {
 		whole := compute(most, flow.AllShards(), Ring{})
@@ -122,23 +162,8 @@ func TestRingIsOne(t *testing.T) {
 			t.Error("no group looks like file sharing, or nobody lists a bot")
 		}
 		for nodes := 2; nodes < 5; nodes++ {
-			owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
-			for s := range owners {
-				i := rng.IntN(nodes)
-				owners[s], owned[i][s] = byte(i), true
-			}
-			members, at, done := make([]wire.Member, nodes), newTable(nodes), make(chan *Epoch)
-			for self := range nodes {
-				go func() {
-					done <- compute(most, owned[self], Ring{Members: members, Owners: owners, Self: self, Round: at.round(self)})
-				}()
-			}
 			hosts, oneSided := 0, 0
-			for range nodes {
-				e := <-done
-				if t.Failed() {
-					continue
-				}
+			for _, e := range inRing(atRandom(rng, nodes), func(owned flow.ShardSet, r Ring) *Epoch { return compute(most, owned, r) }) {
 				own, got := told(e)
 				for i, line := range strings.Split(all, "\n") {
 					if have := strings.Split(got, "\n")[i]; have != line {

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -69,17 +68,13 @@ func attacks(first, n int) (contacts []flow.Contact) {
 	return contacts
 }
 
-func epochOf(t *testing.T, s flow.Slice, contacts []flow.Contact, owned flow.ShardSet, r Ring) *Epoch {
+func epochOf(s flow.Slice, contacts []flow.Contact, owned flow.ShardSet, r Ring) *Epoch {
 	g := graph.Of(owned, graph.DefaultConfig())
 	g.Apply(1, contacts)
 	w := Window{View: g.Freeze(), Slice: s, Ring: r, End: func(flow.Slice) time.Time { return time.Time{} }}
 	w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(50_000)}}}
 	w.Seeds = FindSeeds(w.View, w.Ring.Seeds)
-	e, err := Compute(w, DefaultConfig(), time.Now)
-	if err != nil {
-		t.Error(err)
-	}
-	return e
+	return mustCompute(w, DefaultConfig())
 }
 
 // 3,000 scanners are one open case, which continues with other scanners. Each victim has a case,
@@ -89,7 +84,7 @@ func TestRuleCases(t *testing.T) {
 	c := cases.New(288)
 	f := func(contacts []flow.Contact, want ...string) {
 		t.Helper()
-		e := epochOf(t, c.At+1, contacts, flow.AllShards(), Ring{})
+		e := epochOf(c.At+1, contacts, flow.AllShards(), Ring{})
 		c.Advance(&e.Result)
 		c.Rule(nil)
 		suspects := c.Annotate(&e.Result, e.Suspects...)
@@ -121,30 +116,16 @@ func TestRuleCases(t *testing.T) {
 func TestRulesOfRing(t *testing.T) {
 	withRules(t)
 	contacts, rng := attacks(0, 20), rand.New(rand.NewPCG(2, 9))
-	_, want := told(epochOf(t, 1, contacts, flow.AllShards(), Ring{}))
+	_, want := told(epochOf(1, contacts, flow.AllShards(), Ring{}))
 	if !strings.Contains(want, "flooding one victim") {
 		t.Fatalf("alone: got %s", want)
 	}
 	for nodes := 2; nodes < 4; nodes++ {
-		owners, owned := make([]byte, flow.Shards), make([]flow.ShardSet, nodes)
-		for s := range owners {
-			i := rng.IntN(nodes)
-			owners[s], owned[i][s] = byte(i), true
+		for self, e := range inRing(atRandom(rng, nodes), func(owned flow.ShardSet, r Ring) *Epoch { return epochOf(1, contacts, owned, r) }) {
+			if _, got := told(e); got != want {
+				t.Errorf("member %d of %d: got %.900s, want %.900s", self, nodes, got, want)
+			}
 		}
-		at := newTable(nodes)
-		var members sync.WaitGroup
-		for self := range nodes {
-			members.Go(func() {
-				e := epochOf(t, 1, contacts, owned[self], Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: at.round(self)})
-				if e == nil {
-					return
-				}
-				if _, got := told(e); got != want {
-					t.Errorf("member %d of %d: got %.900s, want %.900s", self, nodes, got, want)
-				}
-			})
-		}
-		members.Wait()
 	}
 }
 
