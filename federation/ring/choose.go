@@ -74,7 +74,7 @@ func (m *Machine) missed(p *peer, others []*peer) (sum time.Duration, fits bool)
 // most patience. That is also the answer if they never can work together.
 func (m *Machine) apart(a, b *peer) time.Duration {
 	switch {
-	case a.Shards != b.Shards || !neighbours(a.Release, b.Release):
+	case a.Shards != b.Shards || a.Release != b.Release:
 		return m.patience
 	case m.quiet(a) || m.quiet(b): // soon silent: it is not the other's fault
 		return 0

@@ -110,7 +110,7 @@ func fits(g wire.Greeting) error {
 	switch {
 	case g.Shards != flow.Shards:
 		return fmt.Errorf("detector %q at %s has %d shards and this node has %d: they cannot share a ring", g.Name, g.Address, g.Shards, flow.Shards)
-	case !neighbours(g.Release, Release):
+	case g.Release != Release:
 		return fmt.Errorf("detector %q at %s uses protocol version %d and this node uses %d: upgrade a ring one release at a time, and all its detectors together", g.Name, g.Address, g.Release, Release)
 	}
 	return nil

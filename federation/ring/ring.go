@@ -20,7 +20,7 @@ import (
 )
 
 // Release counts the forms that the messages between detectors have had.
-// Neighbouring ones work together: a form that the one before cannot read takes two numbers.
+// Only detectors with the same number work together. Raise it whenever a message gains or loses a field.
 const Release = 10
 
 // Event is what happened: a greeting was heard, one's own included, or a Close
@@ -148,8 +148,6 @@ func (m *Machine) greet(g wire.Greeting) error {
 	}
 	return fits(g)
 }
-
-func neighbours(a, b uint16) bool { return max(a, b)-min(a, b) <= 1 }
 
 // tick moves the clock on and forgets who is silent. After a pause all that this
 // detector knows of the others is old, and it begins anew.

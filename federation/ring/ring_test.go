@@ -277,6 +277,7 @@ func TestRefuses(t *testing.T) {
 		}
 	}
 	f("upgrade a ring one release at a time", func(g *wire.Greeting) { g.Release += 2 })
+	f("and all its detectors together", func(g *wire.Greeting) { g.Release-- })
 	f("they cannot share a ring", func(g *wire.Greeting) { g.Shards *= 2 })
 }
 
