@@ -34,14 +34,14 @@ func (c *Cases) Advance(r *result.Result) {
 // For returns the case of a group of the newest result, nil if the group has none.
 func (c *Cases) For(g *result.Group) *Case {
 	head := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(g.Members[:min(sampled, len(g.Members))])}
-	if g.Key != "" {
+	if g.IsRule() {
 		return c.Find(c.NumberOf(&head))
 	}
 	return c.OfGroup(&head)
 }
 
 // Annotate returns copies of some suspects of the newest result. Each copy has the number of the case
-// that the suspect's best group belongs to, and the time at which the suspect joined that case.
+// that the suspect's group belongs to, and the time at which the suspect joined that case.
 func (c *Cases) Annotate(r *result.Result, suspects ...result.Suspect) []result.Suspect {
 	caseOf := map[int]*Case{0: nil} // by the number of a group; 0 stands for none
 	copies := make([]result.Suspect, len(suspects))

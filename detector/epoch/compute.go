@@ -15,8 +15,8 @@ import (
 // what is freed when the last step is done.
 //
 // The nodes of a ring trust each other's findings, but a node with a bug or bad memory must not crash
-// the others, nor leave cases that cannot be saved. So each step checks the sizes, indexes and floats in
-// a message before it uses them, and a bad message ends the epoch. FuzzRingMessages finds missing checks.
+// the others, nor leave cases that cannot be saved. So each step checks the values in a message that could
+// do so, and a bad message ends the epoch. FuzzRingMessages finds missing checks.
 type computation struct {
 	*Epoch
 	cfg   Config // with the smallest MaxSuspects of all nodes, once they have counted the graph

@@ -55,29 +55,41 @@ func (e *computation) listedPeers(x graph.Vertex) (n int) {
 	return n
 }
 
-func (e *computation) peering(g *observedGroup, x graph.Vertex) (found result.Peering) {
-	if g.Key != "" || g.Centre() != nil {
+// peering returns how an own host takes part in a search's group without a centre.
+func (e *computation) peering(g *observedGroup, x graph.Vertex) result.Peering {
+	if g.facts.IsRule() || g.Centre() != nil {
 		return 0
 	}
+	var found result.Peering
 	for _, p := range e.View.Of(x) {
 		if !g.has(p.Vertex()) {
 			continue
 		}
-		if g.hasServers {
-			if l, calls := e.in.Link(x, p.Vertex()); !calls && l.Port != 0 {
-				return result.Serving
-			}
+		if g.hasServers && e.serves(x, p.Vertex()) {
+			return result.Serving
 		}
 		// Bots browse too, so a group can take in some of their web servers, and other visitors of these.
 		onlyVisits := p.Layer().Everyday() && !g.isOrdinary
-		if p.Has(graph.Out) && !onlyVisits { // bots keep sending to an address that a clean host has by now
-			found = min(found+1, result.ManyPartners)
+		// What a host receives does not count: bots keep sending to an address after it has a new holder.
+		if !p.Has(graph.Out) || onlyVisits {
+			continue
 		}
-		if found == result.ManyPartners && !g.hasServers {
+		if found == 0 {
+			found = result.OnePartner
+			continue
+		}
+		found = result.ManyPartners
+		if !g.hasServers { // no further link can change the answer
 			break
 		}
 	}
 	return found
+}
+
+// serves reports whether a peer connects to a port of a host.
+func (e *computation) serves(x, peer graph.Vertex) bool {
+	l, isClient := e.in.Link(x, peer)
+	return !isClient && l.Port != 0
 }
 
 // observedGroup is a draft with what the observation of each of its members needs to know.
@@ -161,7 +173,7 @@ func (e *computation) ownMembers(g *observedGroup) []result.Observed {
 	own := slices.DeleteFunc(slices.Clone(g.Members), func(m group.Member) bool { return !e.isOwn(m.Host) })
 	observed := make([]result.Observed, len(own))
 	parallel.For(len(own), runtime.GOMAXPROCS(0), func(_, i int) {
-		if x, ok := e.View.Find(own[i].Host); ok {
+		if x, ok := e.View.Find(own[i].Host); ok { // only a faulty node names a host that its owner lacks
 			observed[i] = e.observeMember(g, x)
 		}
 	})
@@ -201,7 +213,8 @@ func (e *computation) checkMembers(m membersMessage) error {
 	}
 	isInvalid := func(o result.Observed) bool {
 		hasRanks := round.InBounds(o.ClientRank, o.ServerRank, o.ClientShare, o.ServerShare)
-		return !hasRanks || o.Peering > result.Serving || o.LastSent > e.Slice
+		hasCounts := o.Partners >= 0 && o.ListedPeers >= 0
+		return !hasRanks || !hasCounts || o.Peering > result.Serving || o.LastSent > e.Slice
 	}
 	for i, members := range m.Groups {
 		if slices.ContainsFunc(members, isInvalid) {

@@ -36,6 +36,9 @@ type Group struct {
 	OutsideHosts *int `json:"outside_hosts,omitempty"`
 }
 
+// IsRule reports whether a rule made the group, and not a search.
+func (g *Group) IsRule() bool { return g.Key != "" }
+
 // SetCustomers records that n of the Hosts are customers, and the rest outside hosts.
 func (g *Group) SetCustomers(n int) {
 	outside := g.Hosts - n

@@ -13,7 +13,8 @@ type Member struct {
 	Generation flow.Generation
 	Listed     bool         // it is among [Result.Listed]
 	Role       finding.Role // its part if the group is a botnet
-	// Rank is its rank from the known bots of the group. It is zero if the group has too few.
+	// Rank is the PageRank that the host gets from the known bots of its group. It is zero unless the
+	// group has more known bots than chance explains.
 	Rank group.Rank
 	Observed
 }
@@ -21,23 +22,24 @@ type Member struct {
 // Observed is what only the node that owns a host can know of it, because only that node has all links
 // of the host. Package epoch sets the fields in members.go, and sends them to the other nodes.
 //
-// A [Suspect] embeds the facts of its best group. So a field with a JSON name appears in
-// /api/v1/suspects, and needs an entry under Suspect in docs/openapi.yaml.
+// A listed host outside all groups has only the ranks and Customer. A [Suspect] embeds the
+// fields of its first group. So a field with a JSON name appears in /api/v1/suspects, and needs an
+// entry under Suspect in docs/openapi.yaml.
 type Observed struct {
 	// ClientRank and ServerRank are multiples of the average host's rank.
 	ClientRank float64 `json:"client_rank"`
 	ServerRank float64 `json:"server_rank"`
-	// ClientShare and ServerShare are the parts of all hosts that have a rank at least as high.
+	// ClientShare and ServerShare are the fractions of all hosts that have a rank at least as high.
 	ClientShare float64 `json:"-"`
 	ServerShare float64 `json:"-"`
 	// Customer says that it is within the customer prefixes. It is false if none are known.
 	Customer bool `json:"-"`
 
-	// Partners counts the members that it is linked with.
+	// Partners counts the members that it is linked with, in either direction.
 	Partners int `json:"partners"`
 	// ListedPeers counts the listed hosts that it is linked with, in the group or not.
 	ListedPeers int `json:"-"`
-	// Peering is zero in the group of a rule, and in a group with a centre.
+	// Peering is not set in the group of a rule, nor in a group with a centre.
 	Peering Peering `json:"-"`
 
 	// Flow is the newest known flow that it sent in the group, and LastSent is the last slice in which it

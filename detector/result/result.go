@@ -23,13 +23,15 @@ type Result struct {
 	EndOf func(flow.Slice) time.Time
 	// CustomersKnown says that the window has a host within the customer prefixes.
 	CustomersKnown bool
-	// Groups have the surest botnet first, then the highest gain.
+	// Groups have the surest botnet first, then the highest gain. The order ignores the indicators that
+	// need the number of customers in a group.
 	Groups []Group
 	// Subjects are the customers with findings of rules, in canonical order.
 	Subjects []finding.Subject
 	// Listed are the listed hosts in the window, in a group or not, in canonical order.
 	Listed []Listed
-	// Centres are the servers that many hosts beacon to, in a group or not. The baseline learns them.
+	// Centres are the servers that many hosts beacon to, in a group or not. In the first week the
+	// cases remember them as usual.
 	Centres []group.Member
 }
 
@@ -64,7 +66,7 @@ func (r *Result) FeedsOf(h flow.Host) []string {
 // FindingOf returns the finding that puts a member into the group of a rule. It returns false for
 // the centre of the group, and in the group of a search.
 func (r *Result) FindingOf(g *Group, h flow.Host) (finding.Finding, bool) {
-	if g.Key == "" || h.Pseudonym == g.Centre {
+	if !g.IsRule() || h.Pseudonym == g.Centre {
 		return finding.Finding{}, false
 	}
 	i, found := slices.BinarySearchFunc(r.Subjects, h, func(s finding.Subject, h flow.Host) int { return s.Compare(h) })
@@ -79,6 +81,6 @@ func (r *Result) FindingOf(g *Group, h flow.Host) (finding.Finding, bool) {
 	return finding.Finding{}, false
 }
 
-// Self returns r. A type that embeds a Result has this method too, and can so be passed to a package
-// that does not import it.
+// Self returns r. An epoch embeds its result, and so has this method too. Package score therefore
+// accepts an epoch without importing package epoch.
 func (r *Result) Self() *Result { return r }

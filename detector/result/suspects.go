@@ -20,9 +20,9 @@ type Suspect struct {
 	Pseudonym string  `json:"pseudonym"`
 	Score     float64 `json:"score"` // the highest gain of its groups
 	BotScore  int     `json:"bot_score"`
-	// Observed is what was observed of the host in its best group.
+	// Observed is what was observed of the host in Group.
 	Observed
-	Group    int       `json:"cluster"`        // the number of its best group, from 1; 0 for none
+	Group    int       `json:"cluster"`        // the number of the first group that has it, from 1; 0 for none
 	Case     uint32    `json:"case"`           // the group's, 0 for none
 	Seed     bool      `json:"seed"`           // it is a listed host
 	Since    time.Time `json:"since,omitzero"` // when it joined the case
@@ -105,7 +105,7 @@ func (r *Result) membership(g *Group, m *Member) []string {
 		return []string{f.Text}
 	}
 	var part string
-	if g.Key != "" {
+	if g.IsRule() {
 		part = "is the server of " + finding.Plural(g.Links, "bot")
 	} else {
 		part = finding.English.Sprintf("linked to %d of the %d hosts in its group", m.Partners, len(g.Members))
@@ -116,8 +116,8 @@ func (r *Result) membership(g *Group, m *Member) []string {
 	return append([]string{part}, g.Evidence...)
 }
 
-// ListedBy says who lists known bots: ", listed by feodo, honeypot", "" if that is not
-// known.
+// ListedBy returns the end of a sentence about a listed host: ", listed by feodo, honeypot". It returns
+// "" if no feed is named.
 func ListedBy(feeds []string) string {
 	if len(feeds) == 0 {
 		return ""
