@@ -28,9 +28,10 @@ func newRoot() *cobra.Command {
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.AddCommand(traffic.NewCommand(), newRankCommand(), newMembersCommand(), newCollectorCommand(), newReceiveCommand(),
-		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newLeagueCommand(), newRingCommand(), newMemberCommand(), newOutageCommand(), newSampledCommand(), newBotCloudCommand())
+		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newRingCommand(), newMemberCommand(), newOutageCommand(), newSampledCommand(), newBotCloudCommand())
 	root.AddCommand(
 		newRetiredCommand("growth", "and measures nothing: use rank with --hosts and --links for each size"),
+		newRetiredCommand("league", "and measures nothing: go test ./collector/blind -run - -bench . measures what tokens cost"),
 		newRetiredCommand("convert", "and writes nothing: give the edge list itself to flowhound rank or detect"),
 	)
 	return root
