@@ -3,6 +3,7 @@ package truth
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // Table is the name of the label file about all captures of a directory.
@@ -23,11 +25,10 @@ const Table = "truth.tsv"
 // has lines "address label" and comments that start with #. Such a file is about one capture, which
 // gets the name "".
 func Read(path string) (map[string]*Truth, error) {
-	text, err := os.ReadFile(path)
+	lines, err := readLines(path)
 	if err != nil {
 		return nil, err
 	}
-	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
 	captures := map[string]*Truth{}
 	split := splitWords
 	if filepath.Base(path) == Table {
@@ -47,6 +48,18 @@ func Read(path string) (map[string]*Truth, error) {
 		}
 	}
 	return captures, nil
+}
+
+// readLines returns the lines of a text file, however a spreadsheet or Windows saved it.
+func readLines(path string) ([]string, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	saved, err := io.ReadAll(textfile.Text(in))
+	text := strings.ReplaceAll(string(saved), "\r\n", "\n")
+	return strings.Split(strings.TrimRight(text, "\n"), "\n"), err
 }
 
 // fields are the parts of a line in a label file.
@@ -80,7 +93,7 @@ func columnsOf(lines []string) (splitter, error) {
 		if len(columns) <= max(file, address, label) {
 			return nil, fmt.Errorf("%d columns, want %d", len(columns), len(header))
 		}
-		return &fields{columns[file], columns[address], columns[label]}, nil
+		return &fields{columns[file], strings.TrimSpace(columns[address]), strings.TrimSpace(columns[label])}, nil
 	}, nil
 }
 
@@ -90,7 +103,7 @@ func addLine(captures map[string]*Truth, split splitter, line string) error {
 		return err
 	}
 	hosts, err := parseHosts(f.hosts)
-	isNetworkOfBots := !hosts.IsSingleIP() && f.label != Harmless
+	isNetworkOfBots := !hosts.IsSingleIP() && Named(f.label).Class == Bot
 	if err != nil || isNetworkOfBots {
 		return fmt.Errorf("address %q: want an address, or a network that is harmless", f.hosts)
 	}

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 )
 
 // Class says whether a host is infected.
@@ -38,8 +39,8 @@ const Harmless = "harmless"
 
 // Named returns the label that a name in a label file stands for.
 func Named(name string) Label {
-	if name == Harmless {
-		return Label{Class: Benign, Name: name}
+	if strings.EqualFold(name, Harmless) {
+		return Label{Class: Benign, Name: Harmless}
 	}
 	return Label{Class: Bot, Name: name}
 }

@@ -45,6 +45,7 @@ func TestRead(t *testing.T) {
 		})
 	}
 	f("a.truth", "", "# who\r\n10.0.0.0/24 harmless\r\n\r\n 10.0.0.1\tmirai\r\n10.0.0.1 harmless\r\n2001:db8::1 kovter")
+	f(Table, "a", "\ufefffile\taddress\tlabel\r\na\t10.0.0.2\tHarmless \r\na\t10.0.0.1\tmirai\r\na\t2001:db8::1\tkovter\r\n")
 	f(Table, "a b.log", "label\tfile\taddress\tnote\n"+
 		"harmless\ta b.log\t10.0.0.0/24\n"+
 		"mirai\ta b.log\t10.0.0.1\t# a note\n"+
