@@ -102,6 +102,9 @@ func addLine(captures map[string]*Truth, split splitter, line string) error {
 	if f == nil {
 		return err
 	}
+	if f.label == "" {
+		return errors.New("the label is empty: want a family, or harmless")
+	}
 	hosts, err := parseHosts(f.hosts)
 	isNetworkOfBots := !hosts.IsSingleIP() && Named(f.label).Class == Bot
 	if err != nil || isNetworkOfBots {

@@ -65,6 +65,7 @@ func TestReadNamesTheBadLine(t *testing.T) {
 	f("a.truth", "10.0.0.1 a\nbot\n", "a.truth:2: want an address and its family")
 	f("a.truth", "# c\nmoon harmless\n", `a.truth:2: address "moon"`)
 	f("a.truth", "10.0.0.0/8 a\n", "a network that is harmless")
+	f(Table, header+"a.log\t10.0.0.1\t\n", "the label is empty")
 	f(Table, header, "a line for each host")
 	f(Table, "10.0.0.1 mirai\n10.0.0.2 mirai\n", "want the columns")
 	f(Table, header+"a.log\t10.0.0.1\n", "truth.tsv:2: 2 columns, want 3")
