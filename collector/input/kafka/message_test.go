@@ -105,6 +105,14 @@ func FuzzRead(f *testing.F) {
 	b := delimited(f, full())
 	f.Add(b)
 	f.Add([]byte{0})
+	icmp := full()
+	icmp.Proto, icmp.IcmpType = 1, 3
+	f.Add(delimited(f, icmp))
+	sampled := full()
+	sampled.Type = flowpb.FlowMessage_SFLOW_5
+	sampled.LayerStack = []flowpb.FlowMessage_LayerStack{flowpb.FlowMessage_Ethernet, flowpb.FlowMessage_IPv4}
+	sampled.LayerSize = []uint32{14, 20}
+	f.Add(delimited(f, sampled))
 	for range 20 {
 		b = bytes.Clone(b)
 		b[rand.New(rand.NewPCG(1, uint64(len(b)))).IntN(len(b))] ^= 0x55
@@ -120,9 +128,16 @@ func FuzzRead(f *testing.F) {
 		if fault == BadMessage {
 			t.Fatalf("goflow2 reads %+v", &pb)
 		}
-		if fault == Fine && (m.Record.Bytes != pb.Bytes || m.Record.Packets != pb.Packets || uint32(m.Record.SrcPort) != pb.SrcPort ||
-			uint32(m.Record.Proto) != pb.Proto || m.Record.Domain != pb.ObservationDomainId) {
-			t.Fatalf("got %+v, want %+v", m.Record, &pb)
+		if fault != Fine {
+			return
+		}
+		got := m.Record
+		lacksFrameHeader := got.Version == flow.VersionSFlow && got.Bytes < pb.Bytes
+		sameSize := got.Packets == pb.Packets && (got.Bytes == pb.Bytes || lacksFrameHeader)
+		hasICMPType := (got.Proto == 1 || got.Proto == 58) && pb.IcmpType != 0 // it replaces the ports
+		samePort := uint32(got.SrcPort) == pb.SrcPort || hasICMPType
+		if !sameSize || !samePort || uint32(got.Proto) != pb.Proto || got.Domain != pb.ObservationDomainId {
+			t.Fatalf("got %+v, want %+v", got, &pb)
 		}
 	})
 }
