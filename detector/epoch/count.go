@@ -15,6 +15,7 @@ type part struct {
 	Hosts, Links int // links that begin there
 	Bots         []flow.Host
 	Probers      []prober
+	WebPeers     []flow.Host
 	League       wire.League // the newest round that the node has heard of
 	MaxSuspects  int         // of the node's configuration
 }
@@ -36,6 +37,7 @@ func (e *computation) count() error {
 		e.Owned = append(e.Owned, p.Hosts)
 		e.Bots = append(e.Bots, p.Bots...)
 		e.takeProbers(p.Probers)
+		e.takeWebPeers(p.WebPeers)
 		e.cfg.MaxSuspects = min(e.cfg.MaxSuspects, p.MaxSuspects)
 		if p.League.AtMS > e.League.AtMS {
 			e.League = p.League
@@ -45,7 +47,7 @@ func (e *computation) count() error {
 }
 
 func (e *computation) ownPart() part {
-	own := part{Probers: e.findProbers(), League: e.League, MaxSuspects: e.cfg.MaxSuspects}
+	own := part{Probers: e.findProbers(), WebPeers: e.findWebPeers(), League: e.League, MaxSuspects: e.cfg.MaxSuspects}
 	for _, x := range e.Seeds {
 		if e.owns(x) {
 			own.Bots = append(own.Bots, e.View.Host(x))

@@ -36,3 +36,24 @@ func (e *computation) takeProbers(probers []prober) {
 		}
 	}
 }
+
+// findWebPeers notes which of the own hosts both connect to web ports and serve them, and returns them for
+// the other nodes.
+func (e *computation) findWebPeers() (own []flow.Host) {
+	e.in.IsWebPeer = make([]bool, e.View.Len())
+	for x := range e.View.OwnedVertices() {
+		if e.View.IsWebPeer(x) {
+			own = append(own, e.View.Host(x))
+		}
+	}
+	return own
+}
+
+// takeWebPeers notes the web peers of one node.
+func (e *computation) takeWebPeers(peers []flow.Host) {
+	for _, h := range peers {
+		if x, ok := e.View.Find(h); ok {
+			e.in.IsWebPeer[x] = true
+		}
+	}
+}

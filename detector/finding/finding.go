@@ -50,7 +50,9 @@ type Window struct {
 	Seeds   []graph.Vertex  // the known bots in View, ascending
 	Bots    []flow.Host     // the known bots on all nodes
 	Probing []graph.Probing // by vertex; nil if it is not known
-	League  wire.League     // what operators found together
+	// IsWebPeer is [graph.View.IsWebPeer] by vertex; nil if Probing is.
+	IsWebPeer []bool
+	League    wire.League // what operators found together
 	// ListedHosts are the hosts in View that a feed lists, ascending: the known bots, and those whose
 	// entries give only hints.
 	ListedHosts []graph.Vertex

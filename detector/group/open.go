@@ -26,14 +26,16 @@ func (s *scanner) scanOpen() []Group {
 	return append(groups, s.choose(hosts, islands)...)
 }
 
-// mixed reports whether some links between hosts that are in no group are in other layers than Open.
+// mixed reports whether hosts that are in no group have visits, or links with each other in other layers
+// than Open.
 func (s *scanner) mixed() bool {
 	for x := range graph.Vertex(s.len()) {
 		if s.taken.has(x) {
 			continue
 		}
 		for _, t := range s.layers.of(x) {
-			if t.layer != graph.Open && t.near > 0 && s.untaken(x, t.layer) > 0 {
+			hasVisits := t.layer == graph.Web && t.all > t.near
+			if hasVisits || t.layer != graph.Open && t.near > 0 && s.untaken(x, t.layer) > 0 {
 				return true
 			}
 		}

@@ -19,7 +19,7 @@ func TestWorldsApart(t *testing.T) {
 			src, dst = append(src, x), append(dst, networks*hosts+x)
 		}
 		v := graph.FromLinks(int(2*networks*hosts), src, dst)
-		for _, w := range reduce(&everything{Rows: v.Rows, peerIn: make([]uint8, v.Len())}, 1).worlds() {
+		for _, w := range reduce(&everything{visitsOf: new(graph.View).Visits, Rows: v.Rows, peerIn: make([]uint8, v.Len())}, 1).worlds() {
 			open, _ := newScanner(w.network, w.chance, 1, 1).open()
 			chances = append(chances, sums{volume: open.volume})
 		}

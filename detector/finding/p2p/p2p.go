@@ -31,11 +31,12 @@ func Kind(name, is string) finding.Kind {
 }
 
 // Find implements [finding.Search]. Scanners and their targets are so densely linked that they
-// hide every overlay, so it searches without probes.
+// hide every overlay, so it searches without probes. Web visits only count as traffic of their hosts,
+// and join none: they are most of the links, and the collector passes an uneven sample of them.
 func (Search) Find(w *finding.Window, found *finding.Result) (err error) {
 	v := w.View
 	if w.Probing != nil {
-		v = v.WithoutProbes(w.Probing)
+		v = v.ForSearch(w.Probing, w.IsWebPeer)
 	}
 	found.Result, err = group.Together(group.Input{View: v, Seeds: w.Seeds}, w.Ring)
 	return err

@@ -1,0 +1,40 @@
+package graph
+
+// IsWebPeer reports whether an owned host both connects to web ports and serves them.
+func (v *View) IsWebPeer(x Vertex) bool { return v.PeerIn(x)>>Web&1 != 0 }
+
+// ForSearch returns the view in which P2P groups are searched. It is [View.WithoutProbes], and has the links
+// to web ports only as counts ([View.Visits]), except those between two web peers. isWebPeer has each vertex's
+// [View.IsWebPeer], that of foreign ones as their owners tell it.
+func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
+	if v.marks == nil {
+		return v
+	}
+	isVisit := func(x Vertex, p Peer) bool {
+		return p.Layer() == Web && !(isWebPeer[x] && isWebPeer[p.Vertex()])
+	}
+	rest := v.where(func(x Vertex, i int, p Peer) Peer {
+		if isVisit(x, p) {
+			return 0
+		}
+		return remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()])
+	})
+	rest.visits = make([]uint32, v.Len())
+	for x := range v.OwnedVertices() {
+		for i, p := range v.Of(x) {
+			if isVisit(x, p) && remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()]) != 0 {
+				rest.visits[x]++
+			}
+		}
+	}
+	return rest
+}
+
+// Visits returns how many links of an owned host [View.ForSearch] left out as visits, as their client or
+// their server. It is 0 in any other view.
+func (v *View) Visits(x Vertex) uint32 {
+	if v.visits == nil {
+		return 0
+	}
+	return v.visits[x]
+}
