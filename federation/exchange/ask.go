@@ -3,6 +3,7 @@ package exchange
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"io"
 
 	"google.golang.org/grpc"
@@ -21,29 +22,90 @@ import (
 // at once, here or from the first Read. The caller ends ctx when it wants no
 // more.
 func (e *Exchange) Ask(ctx context.Context, member wire.Member, request []byte) (io.Reader, error) {
-	s, err := e.open(ctx, member, askStream)
+	c, err := e.connect(member)
+	if err != nil {
+		return nil, err
+	}
+	s, err := c.ask(ctx, request)
+	if err != nil {
+		c.close()
+		return nil, err
+	}
+	claim := context.AfterFunc(ctx, c.close)
+	return &response{reader: reader{stream: s}, connection: c, idle: &e.idle, claim: claim}, nil
+}
+
+// ask sends a request, and returns the stream of its answer.
+func (c *connection) ask(ctx context.Context, request []byte) (grpc.ClientStream, error) {
+	s, err := c.open(ctx, askStream, grpc.Peer(&c.peer))
 	if err != nil {
 		return nil, err
 	}
 	if err := s.SendMsg(request); err != nil && err != io.EOF { // Read tells why it ended
 		return nil, err
 	}
-	return &reader{stream: s}, s.CloseSend()
+	return s, s.CloseSend()
+}
+
+// response reads an answer, and keeps the connection if the answer is whole.
+type response struct {
+	reader
+	connection *connection
+	idle       *pool
+	claim      func() bool // true once, unless the caller's context has closed the connection
+}
+
+// Read implements io.Reader.
+func (r *response) Read(p []byte) (int, error) {
+	n, err := r.reader.Read(p)
+	if err == nil || !r.claim() {
+		return n, err
+	}
+	if err == io.EOF {
+		r.idle.put(r.connection)
+	} else {
+		r.connection.close()
+	}
+	return n, err
 }
 
 // Asker returns who asks, from the context that Config.Answer gets: by its certificate, nobody
 // where connections are not encrypted.
 func Asker(ctx context.Context) identity.ID {
-	if p, ok := peer.FromContext(ctx); ok {
-		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
-			return identity.Of(info.State)
-		}
+	state, isEncrypted := handshake(ctx)
+	if !isEncrypted {
+		return identity.ID{}
 	}
-	return identity.ID{}
+	return identity.Of(state)
+}
+
+// handshake returns the TLS state of the connection on which a stream came.
+func handshake(ctx context.Context) (state tls.ConnectionState, isEncrypted bool) {
+	p, ok := peer.FromContext(ctx)
+	if !ok {
+		return state, false
+	}
+	info, isEncrypted := p.AuthInfo.(credentials.TLSInfo)
+	return info.State, isEncrypted
+}
+
+// recheck refuses a stream whose sender has lost its right since the handshake.
+func (e *Exchange) recheck(s grpc.ServerStream) error {
+	state, isEncrypted := handshake(s.Context())
+	if !isEncrypted {
+		return nil
+	}
+	if e.cfg.Identity.Recheck(state, e.cfg.Admits) != nil { // the reason is for this node's log
+		return status.Error(codes.Unauthenticated, "bad certificate")
+	}
+	return nil
 }
 
 // answer handles another member's request.
 func (e *Exchange) answer(s grpc.ServerStream) error {
+	if err := e.recheck(s); err != nil {
+		return err
+	}
 	var request mem.Reader
 	if err := s.RecvMsg(&request); err != nil {
 		return err

@@ -7,7 +7,8 @@
 //
 // In each epoch a member opens one stream to each other member and only writes
 // to it. A stream that comes before its epoch has begun here waits unread, so
-// that gRPC's flow control holds its sender back.
+// that gRPC's flow control holds its sender back. Requests, which come every
+// second, reuse their connection.
 package exchange
 
 import (
@@ -19,7 +20,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
@@ -54,6 +54,7 @@ type Exchange struct {
 	server  *grpc.Server
 	refused [Refusals]atomic.Uint64
 	waiting chan struct{} // one for each stream whose meeting is awaited
+	idle    pool
 
 	mu     sync.Mutex    // guards what follows
 	newest *Meeting      // nil before the first
@@ -66,6 +67,8 @@ func New(cfg Config) *Exchange {
 		cfg.Admits = func(id identity.ID) bool { return id.Role == identity.Detector }
 	}
 	e := &Exchange{cfg: cfg, waiting: make(chan struct{}, maxWaiting), next: make(chan struct{})}
+	e.idle.maxAge = maxAge
+	e.idle.connections = map[wire.Member]*connection{}
 	e.server = grpc.NewServer(
 		grpc.Creds(cfg.credentials(cfg.Admits)),
 		grpc.ForceServerCodecV2(codec{}),
@@ -73,7 +76,7 @@ func New(cfg Config) *Exchange {
 		grpc.StaticStreamWindowSize(window),
 		grpc.StaticConnWindowSize(window),
 		grpc.ConnectionTimeout(handshakeTimeout),
-		grpc.MaxConcurrentStreams(1), // a connection; open makes one for each
+		grpc.MaxConcurrentStreams(1), // see connection
 		grpc.WaitForHandlers(true),
 	)
 	e.server.RegisterService(&service, e)
@@ -110,18 +113,21 @@ const (
 // Serve accepts the other members' connections until Stop, and closes l.
 func (e *Exchange) Serve(l net.Listener) error {
 	if err := e.server.Serve(l); err != grpc.ErrServerStopped { // Stop came first
+		e.server.Stop() // open connections must not suggest that this member can be reached
 		return err
 	}
 	return nil
 }
 
-// Stop ends the meeting and all streams that came. It may be called twice.
+// Stop ends the meeting, all streams that came, and the idle connections. It may be
+// called twice.
 func (e *Exchange) Stop() {
 	e.mu.Lock()
 	if e.newest != nil {
 		e.newest.Close()
 	}
 	e.mu.Unlock()
+	e.idle.close()
 	e.server.Stop()
 }
 
@@ -133,27 +139,17 @@ func (e *Exchange) Refused() (counts [Refusals]uint64) {
 	return counts
 }
 
-// open opens a stream to a member, on a connection of its own: one that was kept
-// could lead to a process that has died since.
+// open opens a stream to a member, on a connection of its own that ends with it.
 func (e *Exchange) open(ctx context.Context, to wire.Member, stream int, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-	conn, err := grpc.NewClient("passthrough:///"+to.Address,
-		grpc.WithTransportCredentials(e.cfg.credentials(func(id identity.ID) bool { return id.Name == to.Name && e.cfg.Admits(id) })),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxFrame)),
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},
-			MinConnectTimeout: 5 * time.Second,
-		}),
-		grpc.WithNoProxy(),
-	)
+	c, err := e.dial(to)
 	if err != nil {
 		return nil, err
 	}
-	desc := &service.Streams[stream]
-	s, err := conn.NewStream(ctx, desc, "/"+service.ServiceName+"/"+desc.StreamName, opts...)
+	s, err := c.open(ctx, stream, opts...)
 	if err != nil {
-		conn.Close()
+		c.close()
 		return nil, err
 	}
-	context.AfterFunc(s.Context(), func() { conn.Close() })
+	context.AfterFunc(s.Context(), c.close)
 	return s, nil
 }

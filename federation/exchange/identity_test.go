@@ -37,7 +37,7 @@ func invite(t *testing.T, dir string, id identity.ID, life time.Duration) *ident
 	return i
 }
 
-func authority(t *testing.T) string {
+func authority(t testing.TB) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := identity.Found(dir, identity.ID{Role: identity.Detector, Name: "a"}); err != nil {

@@ -15,6 +15,9 @@ import (
 
 // receive handles the stream of another member.
 func (e *Exchange) receive(s grpc.ServerStream) error {
+	if err := e.recheck(s); err != nil {
+		return err
+	}
 	said := func(key string) string { return strings.Join(metadata.ValueFromIncomingContext(s.Context(), key), ",") }
 	epoch, _ := strconv.ParseUint(said(epochKey), 10, 64) // if it is no number 0, which is older than any
 	m, err := e.await(s.Context(), epoch)

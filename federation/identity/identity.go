@@ -63,9 +63,10 @@ type Identity struct {
 	// invited; empty where it holds the log itself.
 	Log string
 
-	path    string
-	known   string // the file with the authorities from which others are accepted
-	refused refusals
+	path     string
+	known    string // the file with the authorities from which others are accepted
+	refused  refusals
+	accepted accepted
 }
 
 // Open reads the identity in a state directory. The error is fs.ErrNotExist where
@@ -157,14 +158,17 @@ func (i *Identity) TLS(admits func(ID) bool) *tls.Config {
 		// their SPIFFE ids, not by host names.
 		ClientAuth:         tls.RequestClientCert,
 		InsecureSkipVerify: true,
-		VerifyConnection: func(s tls.ConnectionState) error {
-			own, err := i.read()
-			if err != nil {
-				return err
-			}
-			return i.refused.note(own.verify(s.PeerCertificates, admits))
-		},
+		VerifyConnection:   func(s tls.ConnectionState) error { return i.check(s, admits) },
 	}
+}
+
+// check returns why the other end of a connection is refused, which it logs and counts.
+func (i *Identity) check(s tls.ConnectionState, admits func(ID) bool) error {
+	own, err := i.read()
+	if err != nil {
+		return err
+	}
+	return i.refused.note(own.verify(s.PeerCertificates, admits))
 }
 
 // Of returns who is at the other end of a connection with the settings of

@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"context"
 	"io"
 	"net"
 	"strings"
@@ -37,6 +38,7 @@ func Tap(t testing.TB, target string) (address string, wire *Wire) {
 				_ = from.Close()
 				continue
 			}
+			context.AfterFunc(t.Context(), func() { _ = from.Close() }) // a client may keep it open
 			tasks.Go(func() { wire.pass(to, from) })
 			tasks.Go(func() { wire.pass(from, to) })
 		}
