@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -53,9 +55,86 @@ func TestCheckpoint(t *testing.T) {
 	if state := stream.CachedInfo().State; state.Msgs != 4 || state.Bytes > 1000 {
 		t.Errorf("%d messages, %d bytes stay, want two small checkpoints", state.Msgs, state.Bytes)
 	}
-	if _, err := l.Save(limit(t), "cases", last, make([]byte, MaxBytes+1)); err == nil {
-		t.Error("too large: got no error")
+}
+
+// A checkpoint may be larger than a transaction. A writer that loses leaves nothing behind.
+func TestCheckpointInVolumes(t *testing.T) {
+	l := open(t, testConfig(t.TempDir()))
+	stored := func(what string, want uint64) {
+		t.Helper()
+		if got := checkpointInfo(t, l).State.Msgs; got != want {
+			t.Errorf("%s: got %d messages, want %d", what, got, want)
+		}
 	}
+	data := make([]byte, MaxBytes+partBytes+1)
+	_, _ = rand.NewChaCha8([32]byte{2}).Read(data)
+	last, err := l.Save(limit(t), "cases", 0, data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := l.Save(limit(t), "cases", 0, data); !errors.Is(err, wire.ErrConflict) {
+		t.Errorf("a second writer: got %v, want a conflict", err)
+	}
+	stored("after a conflict", MaxBytes/partBytes+3)
+	got, at, err := l.Load(limit(t), "cases")
+	if err != nil || at != last || !bytes.Equal(got, data) {
+		t.Errorf("got %d bytes, sequence %d, %v, want %d bytes, sequence %d", len(got), at, err, len(data), last)
+	}
+	if _, err := l.Save(limit(t), "cases", last, []byte("x")); err != nil {
+		t.Fatal(err)
+	}
+	stored("after a small one", 2)
+}
+
+func TestEndMarker(t *testing.T) {
+	f := func(marker string, want ...volume) {
+		t.Helper()
+		got, err := readEndMarker([]byte(marker), 100)
+		if !slices.Equal(got, want) || (err != nil) != (want == nil) {
+			t.Errorf("%q: got %v, %v, want %v", marker, got, err, want)
+		}
+	}
+	f("0", volume{100, 0})
+	f("3", volume{97, 3})
+	f("3 5+10 87+10", volume{5, 10}, volume{87, 10}, volume{97, 3})
+	for _, damaged := range []string{"", "100", "3 5", "3 0+1", "3 88+10", "3 5+10 5+10", "3 5+18446744073709551615"} {
+		f(damaged)
+	}
+}
+
+func checkpointInfo(t *testing.T, l *Log) *jetstream.StreamInfo {
+	t.Helper()
+	stream, err := l.js.Stream(limit(t), checkpointStream)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stream.CachedInfo()
+}
+
+// Checkpoints get as much room as the log, also in the stream of release 0.4.0, and never
+// less than they had.
+func TestCheckpointRoom(t *testing.T) {
+	cfg := testConfig(t.TempDir())
+	last := uint64(0)
+	f := func(log, want int64) {
+		t.Helper()
+		cfg.MaxBytes = log
+		l := open(t, cfg)
+		defer l.Close()
+		_, at, err := l.Load(limit(t), "cases")
+		if err != nil || at != last {
+			t.Fatalf("log of %d GiB: got sequence %d, %v, want %d", log>>30, at, err, last)
+		}
+		if last, err = l.Save(limit(t), "cases", last, []byte("x")); err != nil {
+			t.Fatal(err)
+		}
+		if got := checkpointInfo(t, l).Config.MaxBytes; got != want {
+			t.Errorf("log of %d GiB: got room for %d GiB, want %d", log>>30, got>>30, want>>30)
+		}
+	}
+	f(1<<30, 16<<30) // as 0.4.0 made it
+	f(200<<30, 200<<30)
+	f(20<<30, 200<<30)
 }
 
 // Whoever reads while others write gets one of the checkpoints, never a mixture.
@@ -143,7 +222,7 @@ func TestCheckpointBounds(t *testing.T) {
 	if _, err := ring.l.js.UpdateStream(limit(t), config); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ring.l.Save(limit(t), "cases", last, make([]byte, 5*partBytes)); err == nil || errors.Is(err, wire.ErrConflict) {
+	if _, err := ring.l.Save(limit(t), "cases", last, make([]byte, 5*partBytes)); err == nil || !strings.Contains(err.Error(), "limit of 2 MiB: raise log.max_bytes") {
 		t.Errorf("more than there is room for: got %v", err)
 	}
 	if got, at, err := ring.l.Load(limit(t), "cases"); err != nil || string(got) != "x" || at != last {

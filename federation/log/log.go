@@ -60,6 +60,7 @@ type Log struct {
 	gaps    gaps
 	high    highWater
 	frozen  atomic.Bool // this box's copy does not follow the leader
+	widened atomic.Bool // see widenOnce
 	times   patience
 	moving  sync.RWMutex // held by writes; all wait while the log changes over to a cluster
 

@@ -20,12 +20,16 @@ func (l *Log) checkServer() error {
 		return fmt.Errorf("log: the server accepts messages of at most %d bytes: set its max_payload to %d or more", l.conn.MaxPayload(), minPayload)
 	}
 	// Only the system account may ask a server for its settings.
-	ours := l.server != nil || l.conn.ConnectedServerName() == serverName || l.conn.ConnectedClusterName() == clusterName
-	if !ours && l.cfg.SyncAlways {
+	if !l.isOurs() && l.cfg.SyncAlways {
 		l.logger.Warn("cannot check that the NATS server syncs each write: by default a power cut loses up to 2 minutes of acknowledged messages",
 			"remedy", "set sync_interval: always in its jetstream block")
 	}
 	return nil
+}
+
+// isOurs reports whether the server is an embedded one, of this node or of another.
+func (l *Log) isOurs() bool {
+	return l.server != nil || l.conn.ConnectedServerName() == serverName || l.conn.ConnectedClusterName() == clusterName
 }
 
 // reserve makes the log's stream on a server elsewhere, which sets a stream's disk space

@@ -106,7 +106,8 @@ type LogConfig struct {
 	Listen string `yaml:"listen"`
 	// MaxBytes is the maximum disk space for the contact log, in bytes, at least 1 GiB. The oldest
 	// messages are deleted first. On a remote collector, it limits the size of the spool. A larger
-	// spool covers a longer outage. Default: 21474836480 (20 GiB).
+	// spool covers a longer outage. Checkpoints may take the same space again, and at least 16 GiB.
+	// Default: 21474836480 (20 GiB).
 	MaxBytes int64 `yaml:"max_bytes"`
 	// Sync calls fsync after every write to the contact log, so that acknowledged data survives a
 	// power loss. If you run your own NATS server, set `sync_interval: always` on that server

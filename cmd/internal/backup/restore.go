@@ -236,7 +236,7 @@ func (s *restore) importLog(ctx context.Context) (err error) {
 		if !ok {
 			return nil
 		}
-		data, err := io.ReadAll(io.LimitReader(content, log.MaxBytes+1)) // Save refuses that much
+		data, err := io.ReadAll(content)
 		if err == nil {
 			_, err = l.Save(ctx, name, 0, data)
 		}
