@@ -42,7 +42,7 @@ var (
 	descLimited       = desc("window_limited", "Set to 1 if the window lacks links that were evicted or refused because the graph was full, otherwise 0.")
 	descWindow        = desc("window_seconds", "Configured length of the window.")
 	descWindowHeld    = desc("window_held_seconds", "Time span of the traffic in the graph. It is shorter than the window after the first start, and while the oldest slices are evicted.")
-	descWindowVisits  = desc("window_visits_seconds", "Time span for which the graph still has all visits to popular web servers. These links are evicted first when the graph is full.")
+	descWindowVisits  = desc("window_visits_seconds", "Deprecated: use flowhound_detector_window_held_seconds, which has the same value.")
 	descHosts         = desc("hosts", "Hosts with at least one link in the window.")
 	descLinks         = desc("links", "Directed links in the window.")
 	descGraphBytes    = desc("graph_bytes", "Memory used to store the graph.")

@@ -41,8 +41,8 @@ type status struct {
 	WindowIncomplete bool
 	WindowLimited    bool
 	WindowHeld       time.Duration
-	WindowVisits     time.Duration
-	Waits            bool // for a Close that gives it shards
+	WindowVisits     time.Duration // Deprecated: it equals WindowHeld.
+	Waits            bool          // for a Close that gives it shards
 }
 
 // refresh copies the state for readers.
@@ -52,7 +52,7 @@ func (d *Detector) refresh() {
 		Following: true, Start: d.start, At: m.At, Lag: d.status.Load().Lag, Closed: m.Closed,
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
-		WindowVisits: time.Duration(d.state.HeldWithVisits()) * d.cfg.Slice,
+		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
 		Verdicts:     m.Verdicts,
 		Feeds:        m.Feeds,
 		Rules:        m.Rules,

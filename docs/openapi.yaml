@@ -2413,7 +2413,8 @@ components:
           description: The time span that the graph currently holds.
           type: number
         window_visits_seconds:
-          description: The part of that time span for which all connections to popular web servers are kept.
+          description: Equals window_held_seconds.
+          deprecated: true
           type: number
         position:
           description: The read position in the contact log.

@@ -138,6 +138,7 @@ func (s *slot[K]) contact(c *flow.Contact, baseMS int64) {
 	}
 	c.Rate, c.Opened, c.Burst, c.Skipped = s.rate, s.opened(called^1), flow.Burst{}, flow.Skipped{}
 	c.Traits = flow.Traits{LoggedIn: (s.flows[0]|s.flows[1])&lasts != 0 && flow.RemoteLogin(s.port)}
+	c.Folded = flow.Folded{}
 	if s.mayBurst() {
 		s.burst(c)
 	}

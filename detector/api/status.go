@@ -22,7 +22,7 @@ type Status struct {
 	WindowIncomplete    bool           `json:"window_incomplete"`
 	WindowLimited       bool           `json:"window_limited"`        // it is incomplete for want of memory
 	WindowHeldSeconds   float64        `json:"window_held_seconds"`   // what the graph spans, at most WindowSeconds
-	WindowVisitsSeconds float64        `json:"window_visits_seconds"` // the part of that with all visits to popular web servers
+	WindowVisitsSeconds float64        `json:"window_visits_seconds"` // Deprecated: it equals WindowHeldSeconds.
 	Position            uint64         `json:"position"`              // in the log
 	Lag                 uint64         `json:"lag"`                   // messages that follow
 	Collectors          []Collector    `json:"collectors"`

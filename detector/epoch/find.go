@@ -12,6 +12,7 @@ import (
 // prepare returns the searches, after those that need the chains have read them.
 func (e *computation) prepare() ([]finding.Search, error) {
 	e.in = finding.Window{View: e.View, Chains: e.Chains, Usual: e.Usual, Ring: &e.ring}
+	e.in.Activity = e.Activity
 	searches := all.Searches()
 	for _, s := range searches {
 		if p, ok := s.(finding.Preparer); ok {

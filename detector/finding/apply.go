@@ -39,6 +39,7 @@ func Apply(rules []Rule, w *Window) (Applied, error) {
 	if w.Activity == nil {
 		w.Activity = new(graph.Activity)
 	}
+	w.Activity = w.Activity.Renumbered(w.View)
 	if err := w.survey(); err != nil {
 		return Applied{}, err
 	}

@@ -49,7 +49,7 @@ type overview struct {
 // Customers returns the number of customers in the window, 0 if no prefixes are known.
 func (w *Window) Customers() int { return int(w.totals.Customers) }
 
-// Peers returns how many peers a host has on all nodes, up to 16,383.
+// Peers returns how many peers a host has on all nodes, up to 16,383. The clients of folded visits count.
 func (w *Window) Peers(x graph.Vertex) int { return int(w.servers[x] & mostPeers) }
 
 // Serves reports whether a host answered anybody. One that did is no dead address, whatever a
@@ -117,8 +117,8 @@ func (w *Window) survey() error {
 
 // surveyHost returns what is known of an owned host, and adds it to the totals.
 func (w *Window) surveyHost(x graph.Vertex, sum *totals) server {
-	s, c := server(min(w.View.Degree(x), uint32(mostPeers))), w.Activity.Counts(x)
-	if w.View.Has(x, graph.Serves) {
+	s, c := server(min(w.Activity.Peers(w.View, x), int(mostPeers))), w.Activity.Counts(x)
+	if w.Activity.Serves(w.View, x) {
 		s |= servesBit
 	}
 	if c.OneWay > 1 && manyOneWay(uint64(c.OneWay), uint64(c.TwoWay)) {

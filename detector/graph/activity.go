@@ -28,6 +28,9 @@ type Activity struct {
 	inboxes map[Vertex][]Inbound
 	counts  []Counts // by the number of the host
 	flows   *Flows
+
+	histories []History // by the number of the host
+	clients   []uint16  // by vertex
 }
 
 // newActivity returns one of some vertices, without their links.
@@ -39,6 +42,8 @@ func newActivity(v *View, hosts iter.Seq[Vertex]) *Activity {
 	}
 	a.hosts.count()
 	a.counts = make([]Counts, a.hosts.of(uint32(v.Len())))
+	a.histories = make([]History, len(a.counts))
+	a.clients = make([]uint16, v.Len())
 	return a
 }
 
@@ -105,6 +110,7 @@ type Counts struct {
 	// whether the replies were seen. With asymmetric routing many are one-way.
 	TwoWay, OneWay uint32
 	MailClients    uint32 // peers that it took SMTP connections from
+	Folded         uint32 // web servers that answered it, and have no link with it
 }
 
 // Has reports whether it is the activity of a host, too.
@@ -186,6 +192,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 		if a.watched.has(was) {
 			kept.watched.add(x)
 		}
+		kept.clients[x] = a.clients[was]
 		if !kept.hosts.has(uint32(x)) {
 			continue
 		}
@@ -201,11 +208,20 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 			}
 		}
 		kept.counts[kept.hosts.of(uint32(x))] = a.Counts(was)
+		kept.histories[kept.hosts.of(uint32(x))] = a.History(was)
 		if inbox := a.Inbox(was); inbox != nil {
 			kept.inboxes[x] = inbox
 		}
 	}
 	return kept
+}
+
+// Renumbered returns the activity with the hosts of v, which may be the view with fewer links.
+func (a *Activity) Renumbered(v *View) *Activity {
+	if a.view == v {
+		return a
+	}
+	return a.Settled(v, func(Vertex, Layer) bool { return false })
 }
 
 // vertexOf returns the activity's own number of a vertex of v.

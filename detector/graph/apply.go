@@ -36,6 +36,12 @@ func (g *Graph) applyGroup(gen flow.Generation, contacts []flow.Contact, batch [
 			g.await(gen, c)
 			continue
 		}
+		if c.Folded != (flow.Folded{}) {
+			g.noteFolded(c)
+		}
+		if c.OnlyCounts() {
+			continue
+		}
 		batch = append(batch, g.orient(c))
 		batch[len(batch)-1].gen = gen
 	}
@@ -66,7 +72,7 @@ func (g *Graph) admissible(c *flow.Contact) Reason {
 	switch {
 	case !g.owned[c.Local.Shard]:
 		return NotOwned
-	case c.Bits&(flow.BitOut|flow.BitIn) == 0:
+	case c.Bits&(flow.BitOut|flow.BitIn) == 0 && !c.OnlyCounts():
 		return Empty
 	case c.Local == c.Remote:
 		return SelfLink
@@ -120,7 +126,7 @@ func (g *Graph) note(r ref, l *lookup) {
 			p.seen[dir] = uint16(c.Slice)
 		}
 	}
-	if c.Bits&flow.BitAnswered != 0 {
+	if c.Bits&flow.BitAnswered != 0 || c.Folded.Answered {
 		p.bits |= answeredBit
 	}
 	if c.Traits.Private {

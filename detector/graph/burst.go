@@ -55,6 +55,11 @@ func (p *pair) preludeOf(c *flow.Contact, newest flow.Slice) prelude {
 	// Login attempts and the packets of an ACK flood look like a connection themselves.
 	looksConnected := c.Proto == tcp && c.Flags&flow.TCPAck != 0
 	before.session = before.recent && p.established() && !looksConnected
+	if c.Folded.Answered { // nobody knows how long ago that visit was, so it counts as recent
+		before.recent = true
+		before.syn = true
+		before.session = before.session || !looksConnected
+	}
 	return before
 }
 

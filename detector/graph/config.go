@@ -17,7 +17,7 @@ type Config struct {
 	// links stays, the same in whatever order they arrive.
 	MaxOutDegree uint32
 	// MaxLinks bounds the directed links of the whole graph; 0, the default,
-	// is no bound. Above it Expire forgets idle web visits, then the oldest slices. Within a
+	// is no bound. Above it Expire forgets the oldest slices. Within a
 	// slice there may be a quarter more; then no new pair of hosts enters.
 	MaxLinks uint64
 	// MaxBytes bounds the memory that the graph and its ranking need, likewise,
@@ -61,17 +61,19 @@ const (
 )
 
 // taken returns the share of the bounds that a graph takes, 1 for all of it.
-func (c *Config) taken(hosts, pairs, links uint64) (share float64) {
+func (c *Config) taken(hosts, pairs, links, foldedBytes uint64) (share float64) {
 	if c.MaxLinks > 0 {
 		share = float64(links) / float64(c.MaxLinks)
 	}
 	if c.MaxBytes > 0 {
-		share = max(share, float64(hostBytes*hosts+pairBytes*pairs)/float64(c.MaxBytes))
+		share = max(share, float64(hostBytes*hosts+pairBytes*pairs+foldedBytes)/float64(c.MaxBytes))
 	}
 	return share
 }
 
-func (g *Graph) taken() float64 { return g.cfg.taken(g.stats.Hosts, g.stats.Pairs, g.stats.Links) }
+func (g *Graph) taken() float64 {
+	return g.cfg.taken(g.stats.Hosts, g.stats.Pairs, g.stats.Links, g.stats.FoldedBytes)
+}
 
 // refuses returns why a contact may not begin a new pair, or Reasons if it may.
 func (g *Graph) refuses(c *flow.Contact) Reason {

@@ -16,15 +16,13 @@ import (
 // and forgets every direction of every link that was last seen before the
 // slice oldest, and the hosts that have no link left. A call with an older
 // slice than before does nothing. If more remains than the configuration
-// allows, it forgets idle visits to popular web servers, and then, while there is more than
-// one slice, goes on with the next slice. When a great part of the
+// allows, it goes on with the next slice while there is more than one. When a great part of the
 // graph has gone since its peak, memory goes back.
 func (g *Graph) Expire(oldest flow.Slice) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.endSlice()
 	g.expire(oldest, &g.stats.Expired)
-	g.thin()
 	for g.taken() > 1 && g.oldest < g.newest {
 		g.expire(g.oldest+1, &g.stats.Drops[LinkLimit])
 	}
@@ -86,6 +84,7 @@ func (g *Graph) expire(oldest flow.Slice, counter *uint64) {
 	}
 	g.oldest = oldest
 	g.newest = max(g.newest, oldest)
+	g.expireFolded()
 }
 
 // age takes the directions last seen before oldest from a pair whose due slice

@@ -39,12 +39,13 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 		}
 	})
 	a.flows = g.freezeFlows(v, n)
+	g.freezeFolded(a, n)
 	for _, x := range watched {
 		a.watched.add(x)
 	}
 	in := &gatherer{Activity: a, numbers: n, oldest: g.oldest, visited: newHostSet(v.Len())}
 	for x := range Vertex(v.Len()) {
-		if IsVisit(Web, int(v.Degree(x)), v.Has(x, Serves)) && !in.watched.has(x) {
+		if IsVisit(Web, a.Peers(v, x), a.Serves(v, x)) && !in.watched.has(x) {
 			in.visited.add(x)
 		}
 	}

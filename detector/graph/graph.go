@@ -26,7 +26,8 @@ type Graph struct {
 	pairs   [flow.Shards]pairs
 	due     map[flow.Slice][]ref // the pairs to look at when a slice expires
 	capped  map[ref]*cappedSource
-	waiting []waiting // see unsolicited.go
+	waiting []waiting                              // see unsolicited.go
+	folded  [flow.Shards]map[flow.Pseudonym]Folded // of the owned shards
 	// oldest is the oldest slice kept, newest the newest seen. Until the
 	// first contact or Expire, started is false and both are 0.
 	oldest, newest flow.Slice
@@ -68,6 +69,7 @@ func (g *Graph) Stats() Stats {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	s := g.stats
+	s.Bytes = s.FoldedBytes
 	for i := range g.hosts {
 		s.Bytes += g.hosts[i].bytes() + g.pairs[i].bytes()
 	}

@@ -29,6 +29,9 @@ func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 						kept.habits[h].add(number[x])
 					}
 				}
+				if v.folded != nil {
+					kept.folded = append(kept.folded, v.folded[x])
+				}
 				kept.peerIn = append(kept.peerIn, v.PeerIn(x))
 				kept.keys, kept.generations = append(kept.keys, v.Host(x).Pseudonym), append(kept.generations, v.Generation(x))
 			}

@@ -212,6 +212,13 @@ func copyOf(t interface{ Fatal(...any) }, saver *Saver, cfg Config) *Graph {
 			t.Fatal(err)
 		}
 	}
+	for s := range flow.Shards {
+		for _, host := range saver.Folded(nil, flow.Shard(s)) {
+			if err := r.Folded(flow.Shard(s), []SavedFolded{{host.Pseudonym, host.clone()}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
 	g, err := r.Graph()
 	if err != nil {
 		t.Fatal(err)

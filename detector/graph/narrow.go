@@ -22,5 +22,6 @@ func (g *Graph) Keep(owned flow.ShardSet) {
 			}
 		}
 	}
+	g.dropFolded()
 	g.compact()
 }

@@ -96,6 +96,7 @@ func (g *Graph) Join(part *Graph) {
 			}
 		}
 	}
+	g.joinFolded(part, had)
 	g.newest = max(g.newest, part.newest)
 	clear(g.capped) // built anew when a cap is reached
 }

@@ -34,7 +34,7 @@ var ErrTooLarge = errors.New("more than the memory allows")
 // announce returns an error if there is no room for as many hosts or pairs more.
 func (r *Restorer) announce(hosts, pairs int) error {
 	h, p := r.numHosts.Add(uint64(hosts)), r.numPairs.Add(uint64(pairs))
-	if r.g.cfg.taken(h, p, p) > roomToRestore {
+	if r.g.cfg.taken(h, p, p, 0) > roomToRestore {
 		return fmt.Errorf("%d hosts and %d pairs: %w", h, p, ErrTooLarge)
 	}
 	return nil

@@ -20,6 +20,7 @@ func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
 		return remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()])
 	})
 	rest.visits = make([]uint32, v.Len())
+	copy(rest.visits, v.folded)
 	for x := range v.OwnedVertices() {
 		for i, p := range v.Of(x) {
 			if isVisit(x, p) && remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()]) != 0 {
@@ -31,7 +32,7 @@ func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
 }
 
 // Visits returns how many links of an owned host [View.ForSearch] left out as visits, as their client or
-// their server. It is 0 in any other view.
+// their server, plus its folded visits. It is 0 in any other view.
 func (v *View) Visits(x Vertex) uint32 {
 	if v.visits == nil {
 		return 0

@@ -40,8 +40,11 @@ type Stats struct {
 	Expired  uint64 // directed links forgotten because the window moved on
 	Probes   uint64 // contacts from outside that the customer did not answer
 	Drops    [Reasons]uint64
-	// Thinned is the newest slice whose visits to popular web servers were forgotten for want of
-	// room, 0 for none.
+	// FoldedBytes is the memory of the counts of folded visits. It is a part of Bytes.
+	FoldedBytes uint64
+	// Thinned is always 0.
+	//
+	// Deprecated: the graph forgets no visits before their slice.
 	Thinned flow.Slice
 }
 

@@ -89,7 +89,7 @@ func TestVersion4(t *testing.T) {
 func TestVersions5To7(t *testing.T) {
 	g := graph.New(graph.DefaultConfig())
 	g.Expire(1000)
-	g.Apply(1, abuse())
+	g.Apply(1, append(abuse(), visits()))
 	g.Expire(1000)
 	b := write(t, []byte("positions"), g)
 	if *update {

@@ -132,8 +132,10 @@ func follows(last, k kind) bool {
 		return last == 0 || last == kindHeader
 	case kindWindow:
 		return last == kindHeader
-	case kindHosts, kindPairs, kindEnd:
-		return kindWindow <= last && last <= k && last != kindEnd
+	case kindHosts, kindPairs:
+		return kindWindow <= last && last <= k
+	case kindFolded, kindEnd:
+		return kindWindow <= last && last != kindEnd
 	}
 	return false
 }
@@ -151,6 +153,8 @@ func (r *reader) take(k kind, payload []byte, before uint32) (err error) {
 		r.restorer, err = graph.NewRestorer(r.cfg, r.window)
 	case kindHosts, kindPairs:
 		return r.collect(k, payload)
+	case kindFolded:
+		return r.folded(payload)
 	case kindEnd:
 		want := binary.LittleEndian.AppendUint64(nil, r.blocks)
 		if want = binary.LittleEndian.AppendUint32(want, before); string(want) != string(payload) {

@@ -23,11 +23,12 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Version is the version of the format that Write writes. Read also reads version 6, which had neither
+// Version is the version of the format that Write writes. Read also reads version 7, which had no
+// folded visits, version 6, which had neither
 // the marks of a pair nor the replies of a burst, version 5, which had no flows,
 // version 4, which had no openings, rates and details, version 3, which had neither customers nor
 // refusals, and version 2, which had no access chains either.
-const Version = 7
+const Version = 8
 
 // oldestVersion is the first that Read knows.
 const oldestVersion = 2
@@ -50,10 +51,11 @@ const (
 	kindHosts
 	kindPairs
 	kindEnd
+	kindFolded // between the pairs and the end
 )
 
 func (k kind) String() string {
-	names := [...]string{kindHeader: "header", kindWindow: "window", kindHosts: "hosts", kindPairs: "pairs", kindEnd: "end"}
+	names := [...]string{kindHeader: "header", kindWindow: "window", kindHosts: "hosts", kindPairs: "pairs", kindEnd: "end", kindFolded: "folded visits"}
 	if int(k) < len(names) && names[k] != "" {
 		return names[k]
 	}
@@ -146,4 +148,5 @@ func (w *writer) graph(saver *graph.Saver) {
 			return appendPairs(b, s, window.Oldest, pairs)
 		}
 	})
+	w.folded(saver, window.Oldest)
 }

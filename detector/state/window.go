@@ -8,9 +8,8 @@ import (
 // extent tells how much of the window a graph has. It is saved with the graph; in
 // the files of releases that did not, all slices are 0.
 type extent struct {
-	First   flow.Slice `json:",omitempty"` // the graph has no older slice
-	Lost    flow.Slice `json:",omitempty"` // the newest slice that lost links for want of room, 0 for none
-	Thinned flow.Slice `json:",omitempty"` // the newest slice that lost visits to popular web servers, 0 for none
+	First flow.Slice `json:",omitempty"` // the graph has no older slice
+	Lost  flow.Slice `json:",omitempty"` // the newest slice that lost links for want of room, 0 for none
 }
 
 // Held returns how many slices the graph spans, up to the newest closed one. It is less
@@ -23,11 +22,10 @@ func (s *State) Held() flow.Slice {
 	return s.Log.Closed - first + 1
 }
 
-// HeldWithVisits returns how many of the slices of [State.Held] have all their visits to
-// popular web servers.
-func (s *State) HeldWithVisits() flow.Slice {
-	return min(s.Held(), s.Log.Closed-min(s.extent.Thinned, s.Log.Closed))
-}
+// HeldWithVisits returns [State.Held].
+//
+// Deprecated: the graph forgets no visits before their slice.
+func (s *State) HeldWithVisits() flow.Slice { return s.Held() }
 
 // Limited reports whether the window lacks links that the graph evicted or refused
 // for want of room.
@@ -61,12 +59,10 @@ func (s *State) expire(p *Part, last flow.Slice) {
 	p.noteDrops(last)
 	p.Graph.Expire(s.oldest(last))
 	p.noteDrops(max(p.Graph.Oldest(), 1) - 1)
-	p.extent.Thinned = max(p.extent.Thinned, p.Graph.Stats().Thinned)
 }
 
 // joinExtent takes the worse of two extents: a graph has what all of its shards have.
 func (p *Part) joinExtent(other *Part) {
 	p.extent.First = max(p.extent.First, other.extent.First, other.Graph.Oldest())
 	p.extent.Lost = max(p.extent.Lost, other.extent.Lost)
-	p.extent.Thinned = max(p.extent.Thinned, other.extent.Thinned)
 }

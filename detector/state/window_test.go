@@ -110,27 +110,3 @@ func TestRefusedLinks(t *testing.T) {
 	w.pass(1, 1)
 	w.want("after it has left", 8, false)
 }
-
-// Visits to a popular web server go before any slice does, and a restart still tells of it.
-func TestVisitsGoFirst(t *testing.T) {
-	w := newWindowTest(t, 0)
-	w.cfg.Window = 40
-	w.restart(500)
-	for range 30 {
-		visits := make([]flow.Contact, 10)
-		for i := range visits {
-			w.hosts++
-			visits[i] = flow.Contact{Local: host(w.hosts, 1), Remote: host(0, 2), Slice: w.slice, Proto: 6, Port: 443, Bits: flow.BitOut | flow.BitIn | flow.BitAnswered}
-		}
-		w.close(visits)
-	}
-	w.follow(w.log)
-	w.want("after 600 links", 30, false)
-	got := w.HeldWithVisits()
-	if got < 20 || got > 25 {
-		t.Errorf("got all visits of %d slices, want 20 to 25: there is room for 25", got)
-	}
-	if w.restart(500); w.HeldWithVisits() != got {
-		t.Errorf("after a restart: got all visits of %d slices, want %d", w.HeldWithVisits(), got)
-	}
-}

@@ -103,6 +103,7 @@ type Encoder struct {
 	counts []byte          // the payload of their section
 	flows  []byte          // likewise
 	traits []byte          // likewise
+	folded []byte          // likewise
 }
 
 // Begin begins a batch of n contacts of shard s behind b. It panics when n is
@@ -117,7 +118,7 @@ func (e *Encoder) Begin(b []byte, s flow.Shard, n int, o Origin) {
 	b = binary.LittleEndian.AppendUint64(b, uint64(o.lastMS))
 	b = binary.LittleEndian.AppendUint32(b, uint32(o.slice))
 	end := len(b) + n*rowBytes
-	*e = Encoder{b: b[:end+n*markBytes], shard: s, origin: o, row: len(b), mark: end, end: end, counts: e.counts[:0], flows: e.flows[:0], traits: e.traits[:0]}
+	*e = Encoder{b: b[:end+n*markBytes], shard: s, origin: o, row: len(b), mark: end, end: end, counts: e.counts[:0], flows: e.flows[:0], traits: e.traits[:0], folded: e.folded[:0]}
 }
 
 // Add adds a contact as it is (end 0) or as its other end sees it (end 1). The
@@ -160,6 +161,9 @@ func (e *Encoder) Add(c *flow.Contact, end int) {
 	if c.Traits != (flow.Traits{}) {
 		e.traits = appendTraits(e.traits, e.mark-e.end, c.Traits)
 	}
+	if c.Folded != (flow.Folded{}) {
+		e.folded = appendFolded(e.folded, e.mark-e.end, &c.Folded)
+	}
 	if len(e.flows) > 0 {
 		e.flows = appendFlows(e.flows, c, end)
 	} else if c.OutFlow.Known() || c.InFlow.Known() || c.Listed { // the first one: those before have empty heads
@@ -187,6 +191,9 @@ func (e *Encoder) End() []byte {
 	}
 	if len(e.traits) > 0 {
 		b = appendSection(b, traitsSection, e.traits)
+	}
+	if len(e.folded) > 0 {
+		b = appendSection(b, foldedSection, e.folded)
 	}
 	return b
 }

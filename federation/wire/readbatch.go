@@ -90,6 +90,7 @@ func (r *rows) read(out []flow.Contact, shard flow.Shard) error {
 		o.Rate, o.Opened, o.Burst, o.Skipped = 0, false, flow.Burst{}, flow.Skipped{}
 		o.Listed, o.OutFlow, o.InFlow, o.Public = false, flow.LastFlow{}, flow.LastFlow{}, flow.Pseudonym{}
 		o.Traits = flow.Traits{}
+		o.Folded = flow.Folded{}
 		if w1&wide == 0 {
 			continue
 		}

@@ -24,6 +24,8 @@ const (
 	// traitsSection has, for each contact with traits, its place as u16, the amplifier's port as u16, and
 	// a byte with privateTrait and loggedInTrait.
 	traitsSection = 4
+	// foldedSection has the counts of visits that are not in the log, see folded.go.
+	foldedSection = 5
 
 	sectionHead = 1 + 4
 	markBytes   = 1
@@ -76,6 +78,7 @@ func appendSection(b []byte, kind byte, payload []byte) []byte {
 func readSections(out []flow.Contact, b []byte) error {
 	readers := [...]func([]flow.Contact, []byte) error{
 		marksSection - 1: readMarks, countsSection - 1: readCounts, flowsSection - 1: readFlows, traitsSection - 1: readTraits,
+		foldedSection - 1: readFolded,
 	}
 	for i, read := range readers {
 		if len(b) == 0 || int(b[0]) != i+1 {

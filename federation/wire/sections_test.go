@@ -104,7 +104,7 @@ func TestOtherSections(t *testing.T) {
 		}
 	}
 	section := func(kind byte, payload ...byte) []byte { return appendSection(nil, kind, payload) }
-	later := section(traitsSection+1, 1, 2, 3)
+	later := section(foldedSection+1, 1, 2, 3)
 	f("a later section", cs, marks, counts, later)
 	f("in place of the counts", stripped(cs, 1), marks, later)
 	f("alone", stripped(cs, 0), later)

@@ -106,6 +106,8 @@ type Contact struct {
 
 	// Traits are zero in contacts of releases until 30b91a3.
 	Traits Traits
+	// Folded is zero in those contacts too.
+	Folded Folded
 }
 
 // Traits are facts that only a collector can see, because they take addresses or single records. Most

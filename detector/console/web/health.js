@@ -33,7 +33,6 @@ const held = (d) => ["Window", `holds ${span(d.window_held_seconds)} of ${span(d
 
 const heldNote = (d) => {
   if (d.window_limited) return "links were dropped for lack of memory";
-  if (d.window_visits_seconds < d.window_held_seconds) return `visits to popular web servers are kept for only ${span(d.window_visits_seconds)}`;
   return d.window_held_seconds < d.window_seconds ? "still filling" : "";
 };
 

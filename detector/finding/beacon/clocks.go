@@ -176,7 +176,7 @@ func (s *Search) paced(of shape, shared *chain.Group, pairs []graph.Chain) group
 	g.Pairs = g.Pairs[:min(len(g.Pairs), group.MaxPairs)]
 	g.Clock = &group.Clock{
 		Centre: g.Members[place(centre)], Least: shared.Least, Most: shared.Most, Jitter: 1 / math.Sqrt(shared.Evenness),
-		Share: shared.Share, Others: int(s.View.Degree(centre)) - len(pairs), New: s.Usual != nil && !s.Usual(s.View.Host(centre)),
+		Share: shared.Share, Others: s.Activity.Peers(s.View, centre) - len(pairs), New: s.Usual != nil && !s.Usual(s.View.Host(centre)),
 	}
 	return g
 }

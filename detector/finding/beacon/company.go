@@ -119,7 +119,7 @@ func (s *Search) companyOf(g *group.Group) company {
 			c.ask(s.AbuseOf(g, x, s.subjects))
 			c.Swept = min(len(s.swept(x)), 1)
 			_, c.List = s.lists.Load(m.Host)
-		case g.Kind == Fan && s.View.Degree(x) >= popular:
+		case g.Kind == Fan && s.Peers(x) >= popular:
 			c.Popular++
 		}
 	}

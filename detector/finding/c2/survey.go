@@ -31,6 +31,9 @@ type usage struct {
 	Visitors int // use it as a web site
 	Unclear  int // use it on a web port, too briefly or too sparsely sampled to tell how
 	Earlier  int // used it before it was listed, and do not beacon
+	// Folded counts the customers whose visits to the host have no link: they came before it was listed. The
+	// host's owner tells them, with port 0.
+	Folded int
 	// Reviewed says that the server has a case of [Popular] already.
 	Reviewed bool
 }
@@ -42,7 +45,15 @@ func (u *usage) add(o usage) {
 	u.Visitors += o.Visitors
 	u.Unclear += o.Unclear
 	u.Earlier += o.Earlier
+	u.Folded += o.Folded
 	u.Reviewed = u.Reviewed || o.Reviewed
+}
+
+// addFolded adds clients that have no link. The collector would have kept a beacon.
+func (u *usage) addFolded(clients int) {
+	u.Clients += clients
+	u.Unclear += clients
+	u.Earlier += clients
 }
 
 const (
@@ -102,7 +113,7 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 	sums := usages{}
 	for node, told := range all {
 		for _, u := range told {
-			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Earlier) < 0 {
+			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Earlier, u.Folded) < 0 {
 				return nil, fmt.Errorf("member %d: a negative number of clients", node)
 			}
 			sums.add(u)
@@ -110,7 +121,10 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 	}
 	popular := popularServers{}
 	for _, u := range sums {
-		if s, ok := u.judge(w.Customers()); ok {
+		if flow.IsWeb(finding.TCP, u.Socket.Port) {
+			u.addFolded(sums[socket{Host: u.Socket.Host}].Folded)
+		}
+		if s, ok := u.judge(w.Customers()); ok && u.Clients > 0 {
 			popular[u.Socket] = s
 		}
 	}
@@ -151,6 +165,9 @@ func ownUsage(w *finding.Window) []usage {
 func shardUsage(w *finding.Window, s flow.Shard) usages {
 	sums := usages{}
 	for x, end := w.View.Shard(s); x < end; x++ {
+		if folded := w.Activity.FoldedClients(w.View, x); folded > 0 && w.IsListed(x) {
+			sums.add(usage{Socket: socket{Host: w.View.Host(x)}, Folded: folded})
+		}
 		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
 			continue
 		}

@@ -26,7 +26,8 @@ func checkDead(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	dead := links(w, x, func(l *graph.Outbound) bool {
 		return l.Flows >= listTries && w.IsDead(x, l) && w.Connections(x, l) >= listTries && !incidental(l)
 	})
-	if peers := int(w.View.Degree(x)); deadLinks*len(dead) < peers {
+	peers := int(w.View.Degree(x)) + int(w.Activity.Counts(x).Folded)
+	if deadLinks*len(dead) < peers {
 		dead = slices.DeleteFunc(dead, func(l graph.Outbound) bool {
 			return graph.LayerOf(l.Proto, l.Port) == graph.Web && w.Connections(x, &l) < uint64(peers/pageViews)
 		})

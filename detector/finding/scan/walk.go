@@ -44,7 +44,9 @@ func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(*graph.Out
 	k := &walk{excused: -perAnswered * s.unmatchedReplies(w, x)}
 	// Everybody has sessions on the web, so those say nothing about a P2P program.
 	sessionsExcuse := !graph.LayerOf(s.Proto, s.Port).Everyday()
+	folded := s.foldedVisits(w, x)
 	for slice := range finding.InOrder(s.links) {
+		k.addVisits(&folded, slice[0].First())
 		for i := range slice {
 			l := &slice[i]
 			switch {
@@ -67,6 +69,30 @@ func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(*graph.Out
 		k.endSlice(slice[0].First())
 	}
 	return k
+}
+
+// foldedVisits returns the answered connections that have no link. They are counted for all web services
+// together, so each of these gets them all.
+func (s *service) foldedVisits(w *finding.Window, x graph.Vertex) graph.History {
+	if !flow.IsWeb(s.Proto, s.Port) {
+		return graph.History{}
+	}
+	return w.Activity.History(x)
+}
+
+// addVisits takes the folded visits until a slice, and adds them as answered links.
+func (k *walk) addVisits(folded *graph.History, slice flow.Slice) {
+	earlier, inSlice := 0, 0
+	for v, ok := folded.TakeUntil(slice); ok; v, ok = folded.TakeUntil(slice) {
+		if v.Slice == slice {
+			inSlice = int(v.InSlice)
+		}
+		earlier += int(v.Servers)
+	}
+	earlier -= inSlice
+	k.points = max(k.points+perAnswered*earlier, 0)
+	k.points += perAnswered * inSlice
+	k.excused += earlier + inSlice
 }
 
 // mayBeReply reports whether the packets of a TCP link without flags may be the host's replies to its peer.

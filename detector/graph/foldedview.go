@@ -1,0 +1,81 @@
+package graph
+
+import "github.com/flowhound/flowhound/internal/flow"
+
+// History has the folded visits of a customer in the order of their slices. It is immutable.
+type History struct {
+	older []Visits // shared with the graph
+	last  Visits   // a copy, because the graph may add to it
+}
+
+// TakeUntil removes and returns the oldest visits, if they were told in a slice or before it.
+func (h *History) TakeUntil(s flow.Slice) (v Visits, ok bool) {
+	switch {
+	case len(h.older) > 0 && h.older[0].Slice <= s:
+		v, h.older = h.older[0], h.older[1:]
+		return v, true
+	case len(h.older) == 0 && h.last != (Visits{}) && h.last.Slice <= s:
+		v, h.last = h.last, Visits{}
+		return v, true
+	}
+	return Visits{}, false
+}
+
+// History returns the folded visits of a host.
+func (a *Activity) History(x Vertex) History {
+	if !a.hosts.has(uint32(x)) {
+		return History{}
+	}
+	return a.histories[a.hosts.of(uint32(x))]
+}
+
+// Clients returns how many clients the collectors have counted for an owned web server, those with a link
+// included. It is 0 unless visits to the server were folded. The activity may be nil.
+func (a *Activity) Clients(x Vertex) int {
+	if a == nil || int(x) >= len(a.clients) {
+		return 0
+	}
+	return int(a.clients[x])
+}
+
+// Peers returns how many peers an owned host has in a view, or its [Activity.Clients] if these are more.
+func (a *Activity) Peers(v *View, x Vertex) int { return max(int(v.Degree(x)), a.Clients(x)) }
+
+// FoldedClients returns how many of an owned host's [Activity.Peers] have no link with it.
+func (a *Activity) FoldedClients(v *View, x Vertex) int { return a.Peers(v, x) - int(v.Degree(x)) }
+
+// Serves reports whether an owned host has answered anybody, on a link of a view or in a folded visit.
+func (a *Activity) Serves(v *View, x Vertex) bool { return v.Has(x, Serves) || a.Clients(x) > 0 }
+
+// mostFolded bounds the visits of a customer in a view, so that forged counts overflow no degree.
+const mostFolded = 1 << 20
+
+// freezeFolded gives a new activity and its view the counts of their hosts.
+func (g *Graph) freezeFolded(a *Activity, n *numbers) {
+	a.view.folded = make([]uint32, a.view.Len())
+	inParallel(flow.Shards, func(s int) {
+		for name, f := range g.folded[s] {
+			local, ok := g.hosts[s].find(g.hashHost(&name), &name)
+			if ok {
+				x := n.of(makeRef(flow.Shard(s), local))
+				a.setFolded(x, &f)
+				a.view.folded[x] = min(a.Counts(x).Folded, mostFolded) + uint32(a.FoldedClients(a.view, x))
+			}
+		}
+	})
+}
+
+func (a *Activity) setFolded(x Vertex, f *Folded) {
+	a.clients[x] = f.clients()
+	if len(f.Visits) == 0 || !a.Has(x) {
+		return
+	}
+	host, last := a.hosts.of(uint32(x)), len(f.Visits)-1
+	a.histories[host] = History{older: f.Visits[:last], last: f.Visits[last]}
+	counts := &a.counts[host]
+	for _, v := range f.Visits {
+		counts.Folded = satAdd32(counts.Folded, v.Servers)
+		counts.TwoWay = satAdd32(counts.TwoWay, v.TwoWay)
+		counts.OneWay = satAdd32(counts.OneWay, v.OneWay)
+	}
+}
