@@ -88,6 +88,7 @@ pure:
     - "**/collector/template/*.go"
     - "**/collector/template/lru/*.go"
     - "**/collector/transition/*.go"
+    - "**/collector/visit/*.go"
     - "**/federation/wire/*.go"
     - "**/internal/cover/*.go"
     - "**/internal/flow/*.go"

@@ -119,7 +119,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,
-		full: make(chan struct{}, 1), asked: make(chan func(bool)), pipeline: intake.NewPipeline(rand.Uint64())}
+		full: make(chan struct{}, 1), asked: make(chan func(bool)), pipeline: intake.NewPipeline(rand.Uint64(), cfg.visits())}
 	c.flusher.clock = newOwnClock(deps.Now())
 	c.useCustomers(cfg)
 	if err := deps.Registerer.Register(c.metrics); err != nil {

@@ -1,8 +1,11 @@
 package collector
 
 import (
+	"hash/crc32"
 	"math/bits"
 	"runtime"
+
+	"github.com/flowhound/flowhound/collector/visit"
 )
 
 // The sizes of a collector that has enough memory: a worker's table, the queue,
@@ -50,6 +53,17 @@ func (c Config) sized() Config {
 		c.Queue = int(max(queue, 1))
 	}
 	return c
+}
+
+// visits returns the settings of the step that folds visits. Its tables may take three quarters of the
+// memory. They grow only with the customers, and leave far fewer contacts to wait for the log.
+func (c Config) visits() visit.Config {
+	return visit.Config{
+		KeepAll:   c.KeepVisits,
+		Window:    c.Window,
+		MaxBytes:  int(c.Memory / 4 * 3),
+		Collector: uint8(crc32.ChecksumIEEE([]byte(c.Name))),
+	}
 }
 
 // strangers returns the contacts that strangers may begin at one worker in the

@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/repeat"
+	"github.com/flowhound/flowhound/collector/visit"
 )
 
 const counter, gauge = prometheus.CounterValue, prometheus.GaugeValue
@@ -156,6 +157,11 @@ func (m *metrics) probes() {
 }
 
 func (m *metrics) contacts() {
+	m.labelled(counter, "visit_records_total", "Unsampled flow records between customers and outside web servers, by result: folded into counts, kept as possible evidence, or kept because the collector has no room to track them.", func(r *reading, set setter) {
+		for result, n := range r.visits {
+			set(float64(n), visit.Result(result).String())
+		}
+	}, "result")
 	m.add(counter, "contacts_total", "Contacts flushed from the collector's tables, each counted once.",
 		func(r *reading) float64 { return float64(r.contacts) })
 	m.add(counter, "committed_contacts_total", "Contacts written to the contact log, each counted twice: once for each of its two hosts.",

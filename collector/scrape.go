@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
+	"github.com/flowhound/flowhound/collector/visit"
 )
 
 // metrics reads the collector's counts when it is scraped; nothing on the path
@@ -46,6 +47,7 @@ type reading struct {
 	publish   publish.Stats
 	status    Status
 	probes    probe.Counts
+	visits    visit.Counts
 	contacts  uint64 // taken from the tables, one for each pair of hosts
 	merged    uint64 // flushes that the tables kept
 	waiting   int    // contacts, in flushes and in tables
@@ -80,6 +82,7 @@ func (c *Collector) read() *reading {
 	r.waiting = r.publish.QueuedContacts
 	c.flusher.mu.Lock()
 	r.contacts, r.merged = c.flusher.contacts, c.flusher.merged
+	r.visits = c.flusher.visitCounts
 	c.flusher.mu.Unlock()
 	if !c.running.Load() {
 		return r

@@ -6,6 +6,7 @@ import (
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/probe"
+	"github.com/flowhound/flowhound/collector/visit"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -20,10 +21,13 @@ type Pipeline struct {
 	// Customers are the customers in force. Any goroutine may replace them.
 	Customers atomic.Pointer[probe.Customers]
 	probes    *probe.Contacts
+	visits    *visit.Gate
 }
 
 // NewPipeline returns a pipeline whose Customers must be set before use. The seed keys its hashes.
-func NewPipeline(seed uint64) *Pipeline { return &Pipeline{probes: probe.NewContacts(seed)} }
+func NewPipeline(seed uint64, visits visit.Config) *Pipeline {
+	return &Pipeline{probes: probe.NewContacts(seed), visits: visit.New(visits, seed)}
+}
 
 // Hosts names the hosts of a flush, and reports whether a feed lists a host.
 type Hosts interface {
@@ -35,15 +39,27 @@ type Hosts interface {
 // contacts. split says that replies may reach another collector, see [probe.Contacts.SetSplit].
 func (p *Pipeline) Drain(dst []flow.Contact, hosts Hosts, split bool, tables ...*contact.Table) []flow.Contact {
 	p.probes.SetSplit(split)
-	keep := p.probes.Begin(p.Customers.Load(), hosts.Lists)
+	first, customers := len(dst), p.Customers.Load()
+	keep := p.probes.Begin(customers, hosts.Lists)
 	for _, table := range tables {
 		dst = table.DrainSome(dst, hosts, keep)
 	}
-	return p.probes.End(dst, hosts)
+	dst = p.probes.End(dst, hosts)
+	if !customers.Known() {
+		return dst
+	}
+	passed := p.visits.Fold(dst[first:])
+	return dst[:first+len(passed)]
 }
 
 // Counts returns what Drain has dropped until now. Only the goroutine that drains may call it.
 func (p *Pipeline) Counts() probe.Counts { return p.probes.Counts() }
+
+// Visits returns what became of the visits until now, on the same terms.
+func (p *Pipeline) Visits() visit.Counts { return p.visits.Counts() }
+
+// VisitBytes returns the memory in which visits are tracked, on the same terms.
+func (p *Pipeline) VisitBytes() int { return p.visits.Bytes() }
 
 // Table sums records into contacts, as [contact.Tables] does. Add must not keep its arguments.
 type Table interface {

@@ -39,5 +39,6 @@ var projectTerms = []word{
 	{Name: "Spool", Text: "The disk buffer in which a remote collector keeps contacts until it can forward them to the detector."},
 	{Name: "Subscriber", Text: "The person or account that used a customer address at a given time. FlowHound reports the address, port and time, which you look up in your RADIUS, DHCP or CGNAT logs."},
 	{Name: "Suspect", Text: "A host that is a member of a case. The command `flowhound suspects` shows these hosts, and also listed hosts."},
+	{Name: "Visit", Text: "A customer's answered connection to an outside web server. The collector folds ordinary visits into counts, so they are no links. See [Web visits](manual/customers.md#web-visits)."},
 	{Name: "Watch list", Text: "The customers with hints only, and a bot score from 1 to 49. The watch list raises no alert, although a case that contains these customers can."},
 }

@@ -51,6 +51,8 @@ type Config struct {
 	traffic.Edge
 	Setups   []Setup   `json:"-"` // default all
 	Progress io.Writer `json:"-"` // takes a line per setup
+
+	keepVisits bool // as collector.keep_visits
 }
 
 // DefaultConfig returns the measurement of `testbench edge`.
@@ -109,6 +111,7 @@ type Row struct {
 	Pairs       uint64 `json:"pairs"`
 	GraphBytes  uint64 `json:"graph_bytes"` // as the graph counts them against its memory
 	LogBytes    uint64 `json:"log_bytes"`   // of the batches
+	VisitBytes  uint64 `json:"visit_bytes"` // of the tables in which the collectors track visits
 	// ScannerPairs are those of one scanning customer, and C2Kept says that the link to its C2
 	// server is among them.
 	ScannerPairs int  `json:"scanner_pairs"`
@@ -120,11 +123,13 @@ type Row struct {
 	// had in memory until then, with the generator and earlier rows.
 	EpochWallSeconds float64 `json:"epoch_seconds"`
 	PeakBytes        uint64  `json:"peak_bytes"`
-	// HoursHeld is what the graph of an appliance with 8 GB spans in the end, and VisitHours the
-	// part of it that has all visits to popular web servers.
-	HoursHeld  float64 `json:"hours_held"`
+	// HoursHeld is what the graph of an appliance with 8 GB spans in the end.
+	HoursHeld float64 `json:"hours_held"`
+	// VisitHours equals HoursHeld.
+	//
+	// Deprecated: the graph forgets no visits before their slice.
 	VisitHours float64 `json:"visit_hours"`
-	// Fit is the number of subscribers whose day fits 8 GB with all visits, in proportion; 0 if
+	// Fit is the number of subscribers whose day fits 8 GB, in proportion; 0 if
 	// the graph has less than that.
 	Fit int `json:"subscribers_in_8_gb"`
 }
@@ -172,7 +177,7 @@ func (r *Result) row(s Setup) Row {
 // WriteTable writes what was found and what it cost, for a person.
 func (r *Result) WriteTable(w io.Writer) error {
 	found := [][]string{{"traffic", "infected customers found", "benign customers in cases", "cases of scan victims", "pairs of a scanning customer", "its C2 link"}}
-	cost := [][]string{{"traffic", "pairs", "graph, MB", "log, MB", "epoch: CPU s; s", "M records per CPU s", "peak, GB", "hours held; with all visits", "subscribers in 8 GB with all visits"}}
+	cost := [][]string{{"traffic", "pairs", "graph, MB", "log, MB", "collectors' visit tables, MB", "epoch: CPU s; s", "M records per CPU s", "peak, GB", "hours held", "subscribers in 8 GB"}}
 	for _, x := range r.Rows {
 		quiet := r.row(x.Setup.baseline())
 		size := func(bytes, base uint64) string {
@@ -190,9 +195,9 @@ func (r *Result) WriteTable(w io.Writer) error {
 			fit = fmt.Sprint(x.Fit)
 		}
 		found = append(found, []string{titles[x.Setup], fmt.Sprintf("%d of %d", x.Found, x.Infected), fmt.Sprint(x.Benign), fmt.Sprint(x.VictimCases), pairs, c2})
-		cost = append(cost, []string{titles[x.Setup], fmt.Sprint(x.Pairs), size(x.GraphBytes, quiet.GraphBytes), size(x.LogBytes, quiet.LogBytes),
+		cost = append(cost, []string{titles[x.Setup], fmt.Sprint(x.Pairs), size(x.GraphBytes, quiet.GraphBytes), size(x.LogBytes, quiet.LogBytes), size(x.VisitBytes, 0),
 			fmt.Sprintf("%.1f; %.1f", x.EpochSeconds, x.EpochWallSeconds), fmt.Sprintf("%.2f", float64(x.Records)/x.IngestSeconds/1e6),
-			fmt.Sprintf("%.1f", float64(x.PeakBytes)/1e9), fmt.Sprintf("%.1f; %.1f", x.HoursHeld, x.VisitHours), fit})
+			fmt.Sprintf("%.1f", float64(x.PeakBytes)/1e9), fmt.Sprintf("%.1f", x.HoursHeld), fit})
 	}
 	if err := report.Markdown(w, found, cost); err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/visit"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
@@ -58,7 +59,7 @@ func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names
 		router: router, names: names, ended: make(chan struct{}),
 		decoder:   decode.New(decode.Config{PartMS: flow.PartMS}),
 		exporters: exporters.New(new(exporters.List)),
-		intake:    intake.NewPipeline(c.Seed),
+		intake:    intake.NewPipeline(c.Seed, visit.Config{KeepAll: c.keepVisits}),
 		tables:    contact.NewTables(sizes, unlimited, 0, func() {}),
 		known:     seeds.NewKnown(log, "edge"),
 		publisher: publish.New(log, slog.New(slog.DiscardHandler), publish.Config{Collector: "edge", Queue: 1 << 30}),

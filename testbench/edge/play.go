@@ -91,10 +91,10 @@ func play(ctx context.Context, c Config, n *traffic.Network, s Setup) (Row, erro
 	}
 	stats := log.graph.Stats()
 	row.Hosts, row.Pairs, row.LogBytes = stats.Hosts, stats.Pairs, log.bytes
-	row.GraphBytes = hostBytes*stats.Hosts + pairBytes*stats.Pairs
+	row.GraphBytes = hostBytes*stats.Hosts + pairBytes*stats.Pairs + stats.FoldedBytes
 	row.HoursHeld = hoursSince(log.graph.Oldest(), last)
-	row.VisitHours = min(row.HoursHeld, hoursSince(stats.Thinned+1, last))
-	if row.VisitHours == 24 && row.GraphBytes > 0 {
+	row.VisitHours = row.HoursHeld
+	if row.HoursHeld == 24 && row.GraphBytes > 0 {
 		row.Fit = int(graphMemory * float64(c.Subscribers) / float64(row.GraphBytes))
 	}
 	begun, clock := cpu(), time.Now()
@@ -154,6 +154,9 @@ func (row *Row) ingest(ctx context.Context, c Config, n *traffic.Network, names 
 			last = now
 		}
 		row.IngestSeconds += cpu() - begun
+	}
+	for _, p := range collectors {
+		row.VisitBytes += uint64(p.intake.VisitBytes())
 	}
 	return last, nil
 }

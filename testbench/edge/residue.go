@@ -29,6 +29,7 @@ const fullScanRate = 16_384
 func PlayResidue(ctx context.Context, subscribers int) (*Residue, error) {
 	c := DefaultConfig()
 	c.Subscribers, c.ScanRate = subscribers, c.ScanRate*min(1, float64(subscribers)/fullScanRate)
+	c.keepVisits = true // a residue has no counts, so the links stand for them
 	n, err := c.network()
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/intake"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/visit"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -54,7 +55,7 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 	a := &appliance{
 		flushMS: collector.DefaultConfig().Flush.Milliseconds(), sliceMS: slice.Milliseconds(),
 		routers: routers, feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
-		pipeline: intake.NewPipeline(0), table: newTable(), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
+		pipeline: intake.NewPipeline(0, visit.Config{KeepAll: cfg.KeepVisits}), table: newTable(), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
 	}
 	a.pipeline.Customers.Store(routers.customers)
 	a.lane = a.pipeline.NewLane(intake.Config{

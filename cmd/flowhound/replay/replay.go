@@ -39,6 +39,7 @@ type Config struct {
 	Dedup        collector.Dedup // as collector.dedup
 	Ignore       []netip.Prefix  // as collector.ignore
 	KeepLoopback bool            // as collector.keep_loopback
+	KeepVisits   bool            // as collector.keep_visits
 	RatesGiven   bool            // the source knows each record's sampling rate, also where it is 1
 	// Late lets the records of some exporters arrive so long after their flows end, as where routers have
 	// different timeouts.

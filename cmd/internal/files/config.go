@@ -101,6 +101,7 @@ func (f *graphFlags) replayConfig(feeds seeds.Lists) replay.Config {
 	cfg := replay.Config{
 		Customers: f.customers, Feeds: feeds, Exempt: f.exempt, Transition: f.transition, Slice: f.slice,
 		Dedup: settings.Dedup, Ignore: plainPrefixes(settings.Ignore), KeepLoopback: settings.KeepLoopback, RatesGiven: f.sampling > 0,
+		KeepVisits: settings.KeepVisits,
 	}
 	if f.appliance != nil {
 		cfg.Exporters = f.appliance.exporters

@@ -1,0 +1,50 @@
+package visit
+
+import (
+	"math"
+	"slices"
+)
+
+// popular is the number of clients from which a server is no longer rare, as the detector has it.
+const popular = 20
+
+// milestones are the numbers of clients that the log learns of even if no visit passes. Rules ask for the
+// first two.
+var milestones = []uint16{popular, 100, 1000}
+
+// server counts the customers that a web server has answered.
+type server struct {
+	clients, former uint16 // in this period and in the one before; they saturate
+	isFolded        bool   // a visit was left out
+	isAwaited       bool   // it has failed a customer, and looks dead until the log has an answer
+}
+
+// known returns its clients in the time of one window.
+func (s *server) known() uint16 { return max(s.clients, s.former) }
+
+func (s *server) addClient() {
+	if s.clients < math.MaxUint16 {
+		s.clients++
+	}
+}
+
+// foldClient notes that the first visit of a new client is left out, and reports whether the log must learn
+// the number of clients.
+func (s *server) foldClient() (isNews bool) {
+	isStillPopular := s.clients == 1 && s.former >= popular // the count of the period before expires soon
+	isNews = s.isAwaited || isStillPopular || slices.Contains(milestones, s.clients)
+	s.isFolded = true
+	s.isAwaited = false
+	return isNews
+}
+
+// tell gives a contact the number of clients, unless the graph has them all.
+func (s *server) tell(v *visit, collector uint8) {
+	if s.isFolded && s.known() > 0 {
+		v.Folded.Clients = s.known()
+		v.Folded.Collector = collector
+	}
+}
+
+// begin begins a period.
+func (s *server) begin() { s.former, s.clients = s.clients, 0 }
