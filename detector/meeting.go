@@ -3,7 +3,6 @@ package detector
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/exchange"
@@ -16,13 +15,12 @@ const roundPatience = longStep / 2
 
 var errSilent = fmt.Errorf("another detector did not respond for %v", roundPatience)
 
-// rank ranks a window together with the other members that its Close names. Each round begins
-// a step of the worker.
-func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg epoch.Config, worker *worker) (*epoch.Epoch, error) {
+// meet returns a window with the ring that its Close names, and a function that ends the meeting. That takes
+// the error of the work, and waits for the other members only without one. Each round begins a step of the
+// worker.
+func (m *members) meet(ctx context.Context, w epoch.Window, c wire.Close, worker *worker) (_ epoch.Window, end func(error)) {
 	self := m.place(c)
 	meeting := m.exchange.Meet(w.Close, c.Members, self)
-	defer meeting.Close()
-	worker.begin("ranking", longStep)
 	round := rounds(meeting, self, len(c.Members))
 	w.Ring = epoch.Ring{Members: c.Members, Owners: c.Owners, Self: self, Release: m.release, Seeds: w.Ring.Seeds}
 	w.Ring.Round = func(out [][]byte) ([][]byte, error) {
@@ -32,17 +30,19 @@ func (m *members) rank(ctx context.Context, w epoch.Window, c wire.Close, cfg ep
 		defer cancel()
 		return round(ctx, out)
 	}
-	e, err := epoch.Compute(w, cfg, time.Now)
-	if err != nil {
-		return nil, err
+	slice := w.Slice
+	return w, func(failure error) {
+		defer meeting.Close()
+		if failure != nil {
+			return
+		}
+		worker.idle()
+		ctx, cancel := context.WithTimeoutCause(ctx, roundPatience, errSilent)
+		defer cancel()
+		if err := meeting.Finish(ctx); err != nil && len(c.Members) > 1 {
+			m.logger.Warn("another detector may not have completed this epoch", "err", err, "slice", slice)
+		}
 	}
-	worker.idle()
-	ctx, cancel := context.WithTimeoutCause(ctx, roundPatience, errSilent)
-	defer cancel()
-	if err := meeting.Finish(ctx); err != nil && len(c.Members) > 1 {
-		m.logger.Warn("another detector may not have completed this epoch", "err", err, "slice", w.Slice)
-	}
-	return e, nil
 }
 
 // rounds returns the rounds of a meeting, in which each member sends one message to

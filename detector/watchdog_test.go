@@ -106,7 +106,9 @@ func TestSilentMember(t *testing.T) {
 		m := &members{self: wire.Member{Name: "a"}, exchange: exchange.New(exchange.Config{})}
 		defer m.exchange.Stop()
 		c := wire.Close{Members: []wire.Member{m.self, {Name: "b", Address: "no address"}}, Owners: make([]byte, flow.Shards)}
-		_, err := m.rank(t.Context(), epoch.Window{View: graph.FromLinks(2, nil, nil)}, c, epoch.DefaultConfig(), new(worker))
+		w, end := m.meet(t.Context(), epoch.Window{View: graph.FromLinks(2, nil, nil)}, c, new(worker))
+		_, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+		end(err)
 		if !errors.Is(err, errSilent) {
 			t.Errorf("got %v, want %v", err, errSilent)
 		}

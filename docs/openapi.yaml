@@ -920,7 +920,7 @@ components:
     Epoch:
       description: A summary of one epoch.
       type: object
-      required: [slice, end, ranked, seq, full, without, hosts, links, suspects, left_out, clusters, seeds, supersteps, delta, seconds]
+      required: [slice, end, ranked, searched, seq, full, without, hosts, links, suspects, left_out, clusters, seeds, supersteps, delta, seconds]
       properties:
         slice:
           description: The number of the newest slice in the epoch.
@@ -932,6 +932,10 @@ components:
           format: date-time
         ranked:
           description: The time when the results were published.
+          type: string
+          format: date-time
+        searched:
+          description: The end of the slice in which the groups were found. In a large graph it is up to half an hour before `end`.
           type: string
           format: date-time
         seq:

@@ -160,3 +160,23 @@ func TestHintRaisesNoAlarm(t *testing.T) {
 	g.Scanners = 7
 	f(finding.Likely, finding.Likely)
 }
+
+// Epochs that repeat one search call nobody. A second search does, and its epochs keep the alarm up.
+func TestAlarmNeedsTwoSearches(t *testing.T) {
+	c := New(day)
+	f := func(searchedAt flow.Slice, want finding.Level) {
+		t.Helper()
+		g := group("abcd")
+		g.SearchedAt = searchedAt
+		c.Step(c.At+1, []Group{g}, nil)
+		if level, _ := c.Calls(c.Find(1)); level != want {
+			t.Errorf("slice %d with the search of %d: got %s, want %s", c.At, searchedAt, level, want)
+		}
+	}
+	for range 6 {
+		f(1, finding.Harmless)
+	}
+	for range 6 {
+		f(6, finding.Unclear)
+	}
+}

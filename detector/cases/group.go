@@ -25,6 +25,8 @@ type Group struct {
 	Feeds []string `json:",omitempty"`
 	// Centre is the host that all others are linked with, zero if the kind has none.
 	Centre flow.Pseudonym `json:",omitzero"`
+	// SearchedAt is the slice of the search that found it, 0 for the group of a rule.
+	SearchedAt flow.Slice `json:",omitzero"`
 }
 
 // Role returns the name that the kind has for a host, "" unless it is the centre.

@@ -63,6 +63,9 @@ func (c *Cases) Annotate(r *result.Result, suspects ...result.Suspect) []result.
 // NewGroup returns a group of a result in the form in which a case keeps it.
 func NewGroup(r *result.Result, g *result.Group) Group {
 	kept := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(g.Members), Ports: ports(g)}
+	if !g.IsRule() {
+		kept.SearchedAt = r.SearchedAt
+	}
 	for _, p := range g.Pairs {
 		kept.Pairs = append(kept.Pairs, p.Members)
 	}

@@ -19,26 +19,39 @@ import (
 // do so, and a bad message ends the epoch. FuzzRingMessages finds missing checks.
 type computation struct {
 	*Epoch
-	cfg   Config // with the smallest MaxSuspects of all nodes, once they have counted the graph
-	ring  round.Ring
-	in    finding.Window // what the detections read
-	flows *graph.Flows   // of the Activity, which is freed before the groups are known
+	cfg     Config // with the smallest MaxSuspects of all nodes, once they have counted the graph
+	cadence Cadence
+	ring    round.Ring
+	in      finding.Window // what the detections read
+	flows   *graph.Flows   // of the Activity, which is freed before the groups are known
+
+	searchedAt []flow.Slice // by node, the newest search that it has for this epoch; 0 for none
+	due        *Search      // that is to follow the epoch, or nil
 }
 
-// Compute ranks a window, together with the other members of a ring. It reads the
+// Compute ranks a window and searches it, together with the other members of a ring. It reads the
 // clock only to measure its stages.
 func Compute(w Window, cfg Config, clock func() time.Time) (*Epoch, error) {
+	e, _, err := ComputeAt(Cadence{}, w, cfg, clock)
+	return e, err
+}
+
+// ComputeAt is [Compute] with a cadence. If a search is due after the epoch, it returns that too. All nodes
+// must then run it, and give its result to their next epochs in [Window.Earlier].
+func ComputeAt(cadence Cadence, w Window, cfg Config, clock func() time.Time) (*Epoch, *Search, error) {
 	defer w.hold()()
 	e := &Epoch{Window: w, Took: map[string]time.Duration{}}
-	c := &computation{Epoch: e, cfg: cfg, ring: w.Ring.round(), flows: w.Activity.Flows()}
+	c := &computation{Epoch: e, cfg: cfg, cadence: cadence, ring: w.Ring.round(), flows: w.Activity.Flows()}
+	c.ring.Leader = cadence.Leader(w.Slice, c.ring.Members)
 	if err := c.run(clock); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	e.Ring.Round = nil
 	e.Ring.Seeds = nil
 	e.Usual = nil
-	debug.FreeOSMemory() // of the search, before the next window takes its own
-	return e, nil
+	e.Earlier = nil
+	debug.FreeOSMemory() // before the next window takes its own
+	return e, c.due, nil
 }
 
 // run takes the steps of an epoch.
@@ -47,38 +60,34 @@ func (e *computation) run(clock func() time.Time) error {
 	begin := clock()
 	finish := func(stage string) {
 		now := clock()
-		e.Took[stage] = now.Sub(begin)
+		e.Took[stage] += now.Sub(begin)
 		begin = now
 	}
-	searches, err := e.prepare()
-	if err != nil {
-		return err
-	}
-	finish("chain")
+	search := e.newSearch()
 	if err := e.agree(); err != nil {
 		return err
 	}
 	if err := e.count(); err != nil {
 		return err
 	}
-	ruled, err := e.applyRules(searches)
+	ruled, err := e.applyRules(search)
 	if err != nil {
 		return err
 	}
 	finish("rules")
+	if err := e.takeSearched(search, clock); err != nil {
+		return err
+	}
+	finish("group")
+	e.Took["chain"] = search.chainsTook
+	e.Took["group"] -= search.chainsTook
+	profile.Stage("rank")
 	if err := e.rank(e.cfg.Damping); err != nil {
 		return err
 	}
-	// The ranking's memory goes back to the system: what comes next has arrays of
-	// other sizes, which do not fit into what is left free between others.
-	debug.FreeOSMemory()
 	finish("rank")
 	profile.Stage("group")
-	found, err := e.find(searches, ruled)
-	if err != nil {
-		return err
-	}
-	drafts, err := e.gatherFacts(found)
+	drafts, err := e.gatherFacts(e.groups(ruled))
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ type part struct {
 	Probers      []prober
 	WebPeers     []flow.Host
 	League       wire.League // the newest round that the node has heard of
+	SearchedAt   flow.Slice  // of the newest search that it has for this epoch, 0 for none
 	MaxSuspects  int         // of the node's configuration
 }
 
@@ -36,6 +37,7 @@ func (e *computation) count() error {
 		e.Links += p.Links
 		e.Owned = append(e.Owned, p.Hosts)
 		e.Bots = append(e.Bots, p.Bots...)
+		e.searchedAt = append(e.searchedAt, p.SearchedAt)
 		e.takeProbers(p.Probers)
 		e.takeWebPeers(p.WebPeers)
 		e.cfg.MaxSuspects = min(e.cfg.MaxSuspects, p.MaxSuspects)
@@ -48,6 +50,7 @@ func (e *computation) count() error {
 
 func (e *computation) ownPart() part {
 	own := part{Probers: e.findProbers(), WebPeers: e.findWebPeers(), League: e.League, MaxSuspects: e.cfg.MaxSuspects}
+	own.SearchedAt = e.ownEarlier().At
 	for _, x := range e.Seeds {
 		if e.owns(x) {
 			own.Bots = append(own.Bots, e.View.Host(x))

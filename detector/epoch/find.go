@@ -2,59 +2,69 @@ package epoch
 
 import (
 	"cmp"
+	"runtime/debug"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/group"
 )
 
-// prepare returns the searches, after those that need the chains have read them.
-func (e *computation) prepare() ([]finding.Search, error) {
-	e.in = finding.Window{View: e.View, Chains: e.Chains, Usual: e.Usual, Ring: &e.ring}
-	e.in.Activity = e.Activity
-	searches := all.Searches()
-	for _, s := range searches {
-		if p, ok := s.(finding.Preparer); ok {
-			if err := p.Prepare(&e.in); err != nil {
-				return nil, err
-			}
-		}
-	}
-	e.Chains, e.in.Chains, e.in.View = nil, nil, nil // the members may agree on another view
-	return searches, nil
+// newSearch returns the search of the window, which takes over the chains.
+func (e *computation) newSearch() *Search {
+	chained := finding.Window{View: e.View, Chains: e.Chains, Activity: e.Activity, Usual: e.Usual, Ring: &e.ring}
+	e.Chains = nil
+	return &Search{slice: e.Slice, chained: chained, hold: e.hold}
 }
 
-// applyRules judges single hosts, once the members have agreed on the window. It frees the activity
-// once the searches have read it, and returns the groups of the rules.
-func (e *computation) applyRules(searches []finding.Search) ([]group.Group, error) {
+// applyRules judges single hosts, once the members have agreed on the window. It hands the activity over to
+// the search, and returns the groups of the rules.
+func (e *computation) applyRules(search *Search) ([]group.Group, error) {
+	e.in.Ring, e.in.Usual = &e.ring, e.Usual
 	e.in.View, e.in.Hosts, e.in.Seeds, e.in.Bots, e.in.League = e.View, e.Hosts, e.Seeds, e.Bots, e.League
 	e.in.Activity, e.in.End, e.in.Exempt, e.in.Feeds = e.Activity, e.End, e.Rules, e.feeds
 	e.in.Families, e.in.Verdicts, e.Families, e.Verdicts = e.Families, e.Verdicts, nil, finding.Verdicts{}
 	applied, err := finding.Apply(sortedRules(), &e.in)
 	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
-	for _, s := range searches {
-		if r, ok := s.(finding.Reader); ok && err == nil {
-			err = r.Read(&e.in, applied.Subjects)
-		}
-	}
-	e.Subjects, e.Activity, e.in.Activity = applied.Subjects, nil, nil
+	e.Subjects = applied.Subjects
+	search.in = e.in
+	search.subjects = applied.Subjects
+	e.Activity = nil
+	e.in.Activity = nil
 	return applied.Groups, err
 }
 
-// find runs the searches, and returns their groups and those of the rules.
-func (e *computation) find(searches []finding.Search, ruled []group.Group) ([]group.Group, error) {
-	var found finding.Result
-	for _, s := range searches {
-		if err := s.Find(&e.in, &found); err != nil {
-			return nil, err
-		}
+// takeSearched sets Searched to the result of a recent search, and notes whether the next one is due. If
+// there is no recent one, it searches now.
+func (e *computation) takeSearched(search *Search, clock func() time.Time) (err error) {
+	if e.Searched, err = e.earlierSearch(); err != nil {
+		return err
 	}
-	e.Centres = found.Servers
-	e.scores = found.Add(e.View, ruled)
+	if e.Searched == nil {
+		e.Searched, err = search.run(clock)
+		// The search's memory goes back to the system: what comes next has arrays of
+		// other sizes, which do not fit into what is left free between others.
+		debug.FreeOSMemory()
+		return err
+	}
+	if e.cadence.period(e.Slice) > e.cadence.period(e.Searched.At) {
+		e.due = search
+		return nil
+	}
+	*search = Search{} // it holds much memory
+	return nil
+}
+
+// groups returns the groups of the searches and those of the rules, and scores their hosts.
+func (e *computation) groups(ruled []group.Group) []group.Group {
+	e.SearchedAt = e.Searched.At
+	e.Centres = e.Searched.Centres
+	searched := group.NewResult(e.View, group.Located(e.View, e.Searched.Groups))
+	e.scores = searched.Add(e.View, ruled)
 	groups := e.scores.Groups
 	e.scores.Groups = nil
-	return groups, nil
+	return groups
 }
 
 // sortedRules returns all rules by name, so that their order in package all changes no result.

@@ -28,24 +28,18 @@ import (
 
 // Whatever another member sends in a round, the epoch ends with an error or with a result that the
 // cases can take, save and read again, and that the API can show. The other member is a recording
-// of a real one, with one message corrupted.
+// of a real one, with one message corrupted. It is the leader for every second seed.
 func FuzzRingMessages(f *testing.F) {
 	withRules(f)
 	all.Rules = append(all.Rules, likeness.Rule)
-	w, messages := recordRing(f)
-	var rounds []int // of the supersteps, which are all alike, only the first
-	for i, m := range messages {
-		if i == 0 || decodeAny(m) != nil || len(m) != len(messages[i-1]) {
-			rounds = append(rounds, i)
-		}
-	}
-	for seed := range uint64(peer.Size(3, 1) * len(rounds)) {
+	recordings := []recording{recordRing(f, 0), recordRing(f, 1)}
+	for seed := range uint64(peer.Size(2, 1) * 2 * len(recordings[0].rounds)) {
 		f.Add(seed)
 	}
-	f.Add(uint64(747)) // fewer known bots than are listed
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		rng, w, told := rand.New(rand.NewPCG(seed, 0)), w, slices.Clone(messages)
-		at := rounds[seed%uint64(len(rounds))]
+		r := recordings[seed%2]
+		rng, w, told := rand.New(rand.NewPCG(seed, 0)), r.window, slices.Clone(r.messages)
+		at := r.rounds[seed/2%uint64(len(r.rounds))]
 		told[at] = corrupt(rng, told[at])
 		w.Ring.Round = func([][]byte) ([][]byte, error) {
 			if len(told) == 0 {
@@ -65,9 +59,15 @@ func FuzzRingMessages(f *testing.F) {
 	})
 }
 
-// recordRing ranks an overlay, a star, a league's group and those of rules on two members. It returns the window
-// of the first, and what the second one sent.
-func recordRing(t testing.TB) (Window, [][]byte) {
+// recording is the window of the first of two members, and what the second one sent.
+type recording struct {
+	window   Window
+	messages [][]byte
+	rounds   []int // worth corrupting: of the supersteps, which are all alike, only the first
+}
+
+// recordRing ranks an overlay, a star, a league's group and those of rules on two members.
+func recordRing(t testing.TB, leader flow.Slice) recording {
 	calls := star(12, 50, 2001, 1200, .03)
 	league := wire.LeagueGroup{Customers: 5, Operators: 2, All: 60, Links: 300, Expected: 3, Gain: 70}
 	for x := range 14 {
@@ -85,7 +85,7 @@ func recordRing(t testing.TB) (Window, [][]byte) {
 		g.Apply(1, sharedPeers())
 		w.Families = []finding.Family{familyOf("emotet", 6, 50, 2001)}
 		w.Freeze(g, nil)
-		w.Slice, w.End = 6_000_287, func(flow.Slice) time.Time { return time.Time{} }
+		w.Slice, w.End = 6_000_288+leader, func(flow.Slice) time.Time { return time.Time{} }
 		w.League = wire.League{AtMS: int64(1 + r.Self), Groups: []wire.LeagueGroup{league}}
 		w.Ring = r
 		w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(401)}, {Host: clockHost(30_000)}, {Host: clockHost(30_001)}, {Host: clockHost(30_002)}}}
@@ -100,7 +100,14 @@ func recordRing(t testing.TB) (Window, [][]byte) {
 	if n := len(epochs[0].Groups); n < 6 {
 		t.Errorf("got %d groups, want 6 or more", n)
 	}
-	return windows[0], messages
+	r := recording{window: windows[0], messages: messages}
+	for i, m := range messages {
+		isNew := i == 0 || decodeAny(m) != nil || len(m) != len(messages[i-1])
+		if isNew && len(m) > 0 {
+			r.rounds = append(r.rounds, i)
+		}
+	}
+	return r
 }
 
 // sharedPeers returns the sampled packets of 12 hosts, each to 10 of 30 peers.
@@ -119,7 +126,7 @@ func sharedPeers() (contacts []flow.Contact) {
 // a type that another package does not export.
 var messageTypes = []any{
 	chain.Paces{}, []group.Group{}, []uint64{}, []int{}, opening{}, part{}, factsMessage{}, membersMessage{},
-	[]group.Pair{}, []struct{ Asked, Scan, Mail int }{},
+	[]group.Member{}, []group.Pair{}, []struct{ Asked, Scan, Mail int }{},
 	[]struct {
 		Rule        int
 		Key         string

@@ -192,11 +192,8 @@ func TestOtherRelease(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := Ring{Members: make([]wire.Member, 2), Owners: make([]byte, flow.Shards), Release: 10}
-			r.Round = func(out [][]byte) ([][]byte, error) {
-				if _, isOpening := decodeAny(out[1]).(*opening); isOpening {
-					return [][]byte{nil, encodeGob(other)}, nil
-				}
-				return out, nil // the other node has no chains either
+			r.Round = func([][]byte) ([][]byte, error) {
+				return [][]byte{nil, encodeGob(other)}, nil
 			}
 			_, err := Compute(Window{View: network(), Ring: r}, DefaultConfig(), time.Now)
 			if err == nil || !strings.Contains(err.Error(), "member 1: it runs another release") {

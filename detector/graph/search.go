@@ -1,5 +1,7 @@
 package graph
 
+import "slices"
+
 // IsWebPeer reports whether an owned host both connects to web ports and serves them.
 func (v *View) IsWebPeer(x Vertex) bool { return v.PeerIn(x)>>Web&1 != 0 }
 
@@ -7,11 +9,12 @@ func (v *View) IsWebPeer(x Vertex) bool { return v.PeerIn(x)>>Web&1 != 0 }
 // to web ports only as counts ([View.Visits]), except those between two web peers. isWebPeer has each vertex's
 // [View.IsWebPeer], that of foreign ones as their owners tell it.
 func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
-	if v.marks == nil {
+	isWeb := func(p Peer) bool { return p.Layer() == Web }
+	if v.marks == nil && !slices.ContainsFunc(v.Peers, isWeb) { // as with an edge list
 		return v
 	}
 	isVisit := func(x Vertex, p Peer) bool {
-		return p.Layer() == Web && !(isWebPeer[x] && isWebPeer[p.Vertex()])
+		return isWeb(p) && !(isWebPeer[x] && isWebPeer[p.Vertex()])
 	}
 	rest := v.where(func(x Vertex, i int, p Peer) Peer {
 		if isVisit(x, p) {

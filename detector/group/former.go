@@ -85,12 +85,20 @@ func (m *Machine) Step(e Event) (r Ready, err error) {
 			return r, err
 		}
 		if len(out) > 1 {
-			r.Send = &Message{From: m.self, Round: n, Payload: out[(m.self+1)%len(out)]}
+			r.Send = &Message{From: m.self, Round: n, Payload: out[m.addressee()]}
 		}
 		r.More = !done && m.steps.Ready()
 	}
 	r.Done = m.done
 	return r, nil
+}
+
+// addressee returns a node whose message will do for all. Node 0 is the leader, which is told everything.
+func (m *Machine) addressee() int {
+	if m.self == 0 {
+		return 1
+	}
+	return 0
 }
 
 // Result returns the groups. It panics before Ready.Done.

@@ -125,7 +125,7 @@ func TestRingAgreesWithOneMember(t *testing.T) {
 			t.Fatalf("%s: no group", name)
 		}
 		members := newMembers(c.members, contacts, seeds, rng)
-		bytes, err := together(members, func(*round.Ring) {})
+		bytes, err := together(members, func(r *round.Ring) { r.Leader = i % c.members })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -176,6 +176,9 @@ func TestBadMessages(t *testing.T) {
 	f := func(at int, want string, change func(message []byte) []byte) {
 		t.Helper()
 		_, err := together(newMembers(2, contacts, nil, rand.New(rand.NewPCG(1, 1))), func(ring *round.Ring) {
+			if at == 1 { // only the leader gets the links
+				ring.Leader = 1
+			}
 			exchange, n := ring.Exchange, 0
 			ring.Exchange = func(out [][]byte) ([][]byte, error) {
 				if ring.Self == 0 && n == at {
@@ -200,6 +203,7 @@ func TestBadMessages(t *testing.T) {
 	f(1, "links of member 0: host 134217727 of", func(b []byte) []byte { copy(b[4:], appendNumber(nil, uint32(graph.Out.At(1<<27-1)))); return b })
 	f(1, "links of member 0: layer 7 of 7", func(b []byte) []byte { copy(b[4:], "\xff\xff\xff\xff"); return b })
 	f(2, "member 0", cut)
+	f(3, "member 0", cut)
 }
 
 // Programs that carry the messages themselves find the same groups, also if messages come

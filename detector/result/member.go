@@ -11,7 +11,7 @@ import (
 type Member struct {
 	flow.Host
 	Generation flow.Generation
-	Listed     bool         // it is among [Result.Listed]
+	Listed     bool         // it was among [Result.Listed] when the group was found
 	Role       finding.Role // its part if the group is a botnet
 	// Rank is the PageRank that the host gets from the known bots of its group. It is zero unless the
 	// group has more known bots than chance explains.

@@ -21,6 +21,9 @@ type Result struct {
 	// the window has no times, as with an edge list.
 	At    flow.Slice
 	EndOf func(flow.Slice) time.Time
+	// SearchedAt is the last slice of the window in which the searches found their groups. In a large
+	// graph it is before At. What is known of the members is that of At.
+	SearchedAt flow.Slice
 	// CustomersKnown says that the window has a host within the customer prefixes.
 	CustomersKnown bool
 	// Groups have the surest botnet first, then the highest gain. The order ignores the indicators that

@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/round"
 )
 
-// network is what all nodes know after gather. Clients and peers are in canonical order.
+// network is what the leader knows after gather. Clients and peers are in canonical order.
 type network struct {
 	clients []client
 	peers   []group.Member
@@ -28,7 +28,7 @@ type census struct {
 	Links             int
 }
 
-// offer is what a node tells first: its customers that are searched, and their peers.
+// offer is what a node tells the leader first: its customers that are searched, and their peers.
 type offer struct {
 	Clients []client
 	Peers   []group.Member
@@ -44,27 +44,34 @@ type rest struct {
 // fewLinks is [bipartite.Rest.Least], in a network with so many links.
 const fewLinks = 20_000
 
-// gather makes one network of the customers of all nodes, in two rounds.
+// gather makes one network of the customers of all nodes, in three rounds. The other nodes than the leader
+// get an empty one.
 func gather(c *collection) (*network, error) {
 	own, left := c.offer()
-	offers, err := round.Gather(c.Ring, own)
-	if err == nil {
-		err = round.CheckOthers(c.Ring, offers, offer.check)
-	}
+	offers, err := round.Collect(c.Ring, own)
 	if err != nil {
-		return nil, fmt.Errorf("shared peers: %w", err)
+		return nil, err
+	}
+	if err := round.CheckOthers(c.Ring, offers, offer.check); err != nil {
+		return nil, err
 	}
 	n, err := join(offers)
+	if err != nil {
+		return nil, err
+	}
+	peers, err := round.Announce(c.Ring, c.Ring.Leader, n.peers, func([]group.Member) error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	rests, err := round.Collect(c.Ring, c.rest(peers, left))
 	if err != nil || len(n.clients) == 0 {
 		return n, err
 	}
 	n.lacksReturnPaths = c.knowsCustomers() && c.LacksReturnPaths()
-	rests, err := round.Gather(c.Ring, c.rest(n.peers, left))
-	for layer := 0; layer < layers && err == nil; layer++ {
-		n.graphs[layer], err = n.graph(layer, rests)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("shared peers: %w", err)
+	for layer := range layers {
+		if n.graphs[layer], err = n.graph(layer, rests); err != nil {
+			return nil, err
+		}
 	}
 	return n, nil
 }

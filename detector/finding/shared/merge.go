@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/bipartite"
-	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -21,7 +20,7 @@ type overlay struct {
 
 // merge returns the groups that other searches found with those of this one, so that one botnet is one
 // group.
-func (n *network) merge(w *finding.Window, found []group.Group) group.Result {
+func (n *network) merge(found []group.Group) []group.Group {
 	overlays, starts := n.overlays(found)
 	var groups []group.Group
 	candidates := n.candidates(starts)
@@ -30,21 +29,20 @@ func (n *network) merge(w *finding.Window, found []group.Group) group.Result {
 		g := n.group(&c)
 		isNew, replaces := n.settle(&g, &c, overlays)
 		if replaces || isNew && stands(n, &c, g.Shared) {
-			locate(w, &g)
 			groups = append(groups, g)
 		}
 	}
 	for _, o := range overlays {
 		if !o.replaced {
-			groups = append(groups, n.explain(w, &o))
+			groups = append(groups, n.explain(&o))
 		}
 	}
-	return group.NewResult(w.View, groups)
+	return groups
 }
 
 // explain returns an overlay as it is, or as a group of this search if it is a P2P program or moves data.
 // No candidate stands for a few customers, nor for the players of a game, whose links are all bulk.
-func (n *network) explain(w *finding.Window, o *overlay) group.Group {
+func (n *network) explain(o *overlay) group.Group {
 	if !o.edge {
 		return *o.Group
 	}
@@ -53,7 +51,6 @@ func (n *network) explain(w *finding.Window, o *overlay) group.Group {
 	if !movesData(g.Shared) && !isP2P(g.Shared) || covered(&g, o.Group) < leastCovered {
 		return *o.Group
 	}
-	locate(w, &g)
 	return g
 }
 
@@ -127,13 +124,4 @@ func covered(g, other *group.Group) float64 {
 		}
 	}
 	return float64(n) / float64(max(1, len(other.Pairs)))
-}
-
-// locate finds the members of a group in this node's view.
-func locate(w *finding.Window, g *group.Group) {
-	for _, m := range g.Members {
-		if x, ok := w.View.Find(m.Host); ok {
-			g.Hosts = append(g.Hosts, x)
-		}
-	}
 }

@@ -4,15 +4,19 @@
 // It reads only what customers send, in three steps:
 //
 //  1. PageRank from the known bots, computed across the ring, finds the customers near them (seeds.go).
-//  2. The nodes exchange the links of those, and of all whose links are sampled or one-way (gather.go).
+//  2. The nodes send their leader the links of those, and of all whose links are sampled or one-way (gather.go).
 //     Where every packet is seen, package p2p needs no help.
-//  3. Communities of these grow into groups (find.go), which replace the overlays that they
+//  3. On the leader, communities of these grow into groups (find.go), which replace the overlays that they
 //     explain (merge.go).
 package shared
 
 import (
+	"fmt"
+
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/p2p"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/round"
 )
 
 // Name is the name of the kind.
@@ -42,14 +46,23 @@ func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
 		return err
 	}
 	s.network, err = gather(&collection{Window: w, seeds: known, near: near})
-	return err
+	if err != nil {
+		return fmt.Errorf("shared peers: %w", err)
+	}
+	return nil
 }
 
 // Find implements [finding.Search].
 func (s *Search) Find(w *finding.Window, found *finding.Result) error {
+	groups := group.Portable(found.Groups)
 	if len(s.clients) > 0 {
-		found.Result = s.merge(w, found.Groups)
+		groups = s.merge(groups)
 	}
 	s.network = nil
+	groups, err := round.Announce(w.Ring, w.Ring.Leader, groups, group.Check)
+	if err != nil {
+		return fmt.Errorf("shared peers: %w", err)
+	}
+	found.Result = group.NewResult(w.View, group.Located(w.View, groups))
 	return nil
 }

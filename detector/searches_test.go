@@ -1,0 +1,84 @@
+package detector
+
+import (
+	"testing"
+
+	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// largeConfig takes every graph for a large one.
+func largeConfig() Config {
+	cfg := testConfig()
+	cfg.LargeLinks = 0
+	return cfg
+}
+
+// rankedAt waits until a detector has published the epoch of a Close, and returns it.
+func rankedAt(t *testing.T, d *Detector, close uint64) *published {
+	t.Helper()
+	wait(t, "the slice to be ranked", func() bool {
+		e := d.newest.Load()
+		return e != nil && e.Close == close
+	})
+	return d.newest.Load()
+}
+
+// In a large graph an epoch takes the groups of the last search. A detector that is restarted before and
+// after each epoch has the same bits as one that runs on.
+func TestRestartKeepsSearch(t *testing.T) {
+	liveLog, restartedLog := newMemLog(), newMemLog()
+	live := boot(t, liveLog, t.TempDir(), largeConfig())
+	dir := t.TempDir()
+	searched := map[flow.Slice]bool{}
+	for _, m := range scenario(16).Entries() {
+		liveLog.put(t, m.Message)
+		restartedLog.put(t, m.Message)
+		if m.Key != wire.CloseKey {
+			continue
+		}
+		want := rankedAt(t, live, m.Seq)
+		searched[want.Searched.At] = true
+		for range 2 {
+			d := boot(t, restartedLog, dir, largeConfig())
+			if got := rankedAt(t, d, m.Seq); got.Searched.At != want.Searched.At {
+				t.Fatalf("slice %d: got the search of %d, want that of %d", want.Slice, got.Searched.At, want.Searched.At)
+			}
+			if got, want := scores(t, d), scores(t, live); got != want {
+				t.Fatalf("got other scores\n%.300s\nwant\n%.300s", got, want)
+			}
+			stop(t, d)
+		}
+	}
+	// The slices 1002 and 1014 begin periods, but are closed together with the next one.
+	if len(searched) != 3 || !searched[1000] || !searched[1003] || !searched[1008] {
+		t.Errorf("got the searches of %v, want those of 1000, 1003 and 1008", searched)
+	}
+	if len(live.newest.Load().Groups) == 0 {
+		t.Error("the botnet is in no group")
+	}
+}
+
+// A checkpoint of the searches that is damaged, or of another release, is not used, and is replaced.
+func TestUnusableSearches(t *testing.T) {
+	l := newMemLog()
+	if _, err := l.Save(t.Context(), searchesCheckpoint, 0, []byte("damaged")); err != nil {
+		t.Fatal(err)
+	}
+	first := searches{log: l, release: 1}
+	if kept, err := first.before(t.Context(), 7); err == nil || len(kept) > 0 {
+		t.Errorf("damaged: got %d searches and error %v, want only an error", len(kept), err)
+	}
+	unaware := searches{log: l, release: 1}
+	unaware.keep(&epoch.Searched{At: 6})
+	if err := unaware.save(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for release, want := range map[uint16]int{1: 1, 2: 0} {
+		s := searches{log: l, release: release}
+		if kept, err := s.before(t.Context(), 7); err != nil || len(kept) != want {
+			t.Errorf("release %d: got %d searches and error %v, want %d", release, len(kept), err, want)
+		}
+	}
+}
