@@ -34,6 +34,7 @@ func (c *candidate) uses(port finding.Service) bool {
 func (n *network) candidates(more [][]int32) (all []candidate) {
 	for layer, g := range n.graphs {
 		s := search{network: n, Walker: g.NewWalker(), layer: layer, taken: make([]bool, len(n.clients))}
+		s.touchesSeed = n.touchingSeeds(layer)
 		// Rare peers show small groups, and popular ones dense groups.
 		starts := slices.Concat(g.Communities(8), g.Communities(256))
 		if layer == open {
@@ -53,6 +54,8 @@ type search struct {
 	layer int
 	taken []bool // by client: it is in a candidate
 	found []candidate
+
+	touchesSeed []bool // see [network.touchingSeeds]
 }
 
 // addPorts adds the customers of each unusual port, with those that share their peers.
@@ -197,12 +200,23 @@ func (n *network) arePartial(members []int32) bool {
 func (s *search) hasSeeds(members []int32) bool {
 	seeds := 0
 	for _, c := range members {
-		k := &s.clients[c]
-		if k.Sources != 0 || slices.ContainsFunc(k.Links, func(l link) bool { return s.peers[l.Peer].Seed && l.layer() == s.layer }) {
+		if s.touchesSeed[c] {
 			seeds++
 		}
 	}
 	return seeds >= leastSeeds
+}
+
+// touchingSeeds returns, by client, whether it is a known bot or has one as a peer in a layer.
+func (n *network) touchingSeeds(layer int) []bool {
+	leadsToSeed := func(l link) bool { return l.layer() == layer && n.peers[l.Peer].Seed }
+	touches := make([]bool, len(n.clients))
+	for c := range n.clients {
+		k := &n.clients[c]
+		isSeed := k.Sources != 0
+		touches[c] = isSeed || slices.ContainsFunc(k.Links, leadsToSeed)
+	}
+	return touches
 }
 
 // isSeeded reports whether more of some clients are known bots than chance explains.
