@@ -45,8 +45,9 @@ func infected(t *testing.T) []flow.Record {
 	return slices.Collect(n.Records(traffic.Span{FromMS: now - 60_000, ToMS: now}))
 }
 
-// groupsOf returns what detect's searches find in a file, a line for each group. It says nothing else but
-// said, and weaknesses. Rules are left out: they need TCP flags, which not all formats have.
+// groupsOf returns the dense groups that detect's searches find in a file, a line for each. It says nothing else
+// but said, and weaknesses. Rules are left out: they need TCP flags, which not all formats have. So are swarms
+// of file sharers: the flags decide which links are probes, and a few links decide who is in a swarm.
 func groupsOf(t *testing.T, path, said string) string {
 	t.Helper()
 	var out, log strings.Builder
@@ -57,6 +58,7 @@ func groupsOf(t *testing.T, path, said string) string {
 	var found struct {
 		Groups []struct {
 			Key     string
+			Links   int
 			Members []any
 		}
 	}
@@ -67,7 +69,8 @@ func groupsOf(t *testing.T, path, said string) string {
 	}
 	text := ""
 	for _, g := range found.Groups {
-		if g.Key != "" {
+		isSwarm := g.Links < 5*len(g.Members) // the bots have 20 links each, and file sharers 3
+		if g.Key != "" || isSwarm {
 			continue
 		}
 		for i, m := range g.Members {
