@@ -33,8 +33,12 @@ func TestScanningChangesLittle(t *testing.T) {
 		if 100*x.Found < 95*quiet.Found || x.VictimCases > 0 || x.Benign > quiet.Benign || !x.C2Kept {
 			t.Errorf("%s: got %+v, want 95 %% of %d found, no victims, no more benign customers, the C2 link", x.Setup, x, quiet.Found)
 		}
-		if s != NoPrefixes && (10*x.GraphBytes > 11*quiet.GraphBytes || 10*x.LogBytes > 11*quiet.LogBytes) {
-			t.Errorf("%s: graph %d and log %d bytes, want at most a tenth more than %d and %d", s, x.GraphBytes, x.LogBytes, quiet.GraphBytes, quiet.LogBytes)
+		// Web visits, which were most of both sizes, are folded. So the bound is per record of scanning.
+		scanRecords := x.Records - quiet.Records
+		grows := x.GraphBytes > quiet.GraphBytes+2*scanRecords || x.LogBytes > quiet.LogBytes+4*scanRecords
+		if s != NoPrefixes && grows {
+			t.Errorf("%s: graph %d and log %d bytes, want at most 2 and 4 more for each of %d records than %d and %d",
+				s, x.GraphBytes, x.LogBytes, scanRecords, quiet.GraphBytes, quiet.LogBytes)
 		}
 	}
 }
