@@ -95,7 +95,7 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/league", a.getLeague)
 	a.handle(Admin, "POST /api/v1/league", a.postLeague)
 	a.handle(Read, "GET /api/v1/overview", a.shared(a.getOverview))
-	a.handle(Read, "GET /api/v1/infected", a.shared(a.getInfected))
+	a.handle(Read, "GET /api/v1/infected", a.getInfected)
 	a.handle(Read, "GET /api/v1/suspects", a.shared(a.getSuspects))
 	a.handle(Read, "GET /api/v1/hosts/{pseudonym}", a.getHost)
 	for _, all := range streams {

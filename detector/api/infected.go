@@ -1,6 +1,10 @@
 package api
 
 import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"io"
 	"net/http"
 	"slices"
 
@@ -39,11 +43,23 @@ type ListedHost struct {
 	Standing
 }
 
+// maxSharedPage is the longest page that is kept for other readers, in hosts of some 500 bytes.
+// A longer one would take the room of all other answers.
+const maxSharedPage = 20_000
+
 func (a *API) getInfected(w http.ResponseWriter, r *http.Request) error {
 	s, err := readSelection(r)
 	if err != nil {
 		return err
 	}
+	render := func(w http.ResponseWriter, _ *http.Request) error { return a.renderInfected(w, s) }
+	if s.top > maxSharedPage {
+		return render(w, r)
+	}
+	return a.shared(render)(w, r)
+}
+
+func (a *API) renderInfected(w http.ResponseWriter, s selection) error {
 	e, recent := a.detector.Epoch()
 	if e == nil {
 		return errNoEpoch
@@ -51,7 +67,37 @@ func (a *API) getInfected(w http.ResponseWriter, r *http.Request) error {
 	answer := a.customers().page(s)
 	answer.Epoch = recent[0]
 	answer.FeedWarning = a.detector.Feeds().Warning
-	return writeJSON(w, answer)
+	w.Header().Set("Content-Type", "application/json")
+	_ = answer.write(w) // a reader that went away is no error of ours
+	return nil
+}
+
+// write encodes the page host by host: the reader gets the first bytes at once, and the
+// encoding is never in memory whole.
+func (p Infected) write(w io.Writer) error {
+	hosts := p.Hosts
+	p.Hosts = []ListedHost{}
+	empty, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	const end = "]}" // Hosts is the last field
+	b := bufio.NewWriterSize(w, 64<<10)
+	_, _ = b.Write(bytes.TrimSuffix(empty, []byte(end))) // a bufio.Writer repeats its first error
+	for i := range hosts {
+		host, err := json.Marshal(&hosts[i])
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			_ = b.WriteByte(',')
+		}
+		if _, err := b.Write(host); err != nil {
+			return err
+		}
+	}
+	_, _ = b.WriteString(end + "\n")
+	return b.Flush()
 }
 
 // page returns the customers that are selected.

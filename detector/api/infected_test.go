@@ -1,7 +1,10 @@
 package api
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"slices"
@@ -65,6 +68,20 @@ func TestSelection(t *testing.T) {
 	f("state=quiet")
 	f("watch=true")
 	f("offset=9")
+}
+
+// A page that is written host by host has the bytes of one that is encoded whole.
+func TestPageInPieces(t *testing.T) {
+	for _, n := range []int{0, 1, 1000} {
+		page := someScanners(n).page(selected(t, "top=1000"))
+		var got, want bytes.Buffer
+		if err := errors.Join(page.write(&got), json.NewEncoder(&want).Encode(page)); err != nil {
+			t.Fatal(err)
+		}
+		if got.String() != want.String() {
+			t.Errorf("%d hosts: got %.300s, want %.300s", n, &got, &want)
+		}
+	}
 }
 
 // No query makes a page fail, or longer than the list.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/exporters"
@@ -15,15 +16,12 @@ import (
 type Appliance interface {
 	// Get decodes the JSON answer for a path into v.
 	Get(ctx context.Context, path string, v any) error
+	// Open returns an answer of any length, which the caller closes.
+	Open(ctx context.Context, method, path string, body io.Reader) (io.ReadCloser, error)
 }
 
-const (
-	pageSize = 20_000 // hosts: some 10 MB
-	// silentAfter is when an exporter counts as silent, as for the alert FlowHoundExporterSilent.
-	silentAfter = 5 * time.Minute
-)
-
-var errListChanged = errors.New("the infected list changed while it was read")
+// silentAfter is when an exporter counts as silent, as for the alert FlowHoundExporterSilent.
+const silentAfter = 5 * time.Minute
 
 // reading is what the appliance says at one time.
 type reading struct {
@@ -69,25 +67,6 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	}
 	r.blind, err = whyBlind(ctx, a, &s)
 	return r, err
-}
-
-// readList returns all pages of one epoch's list.
-func readList(ctx context.Context, a Appliance) (list api.Infected, err error) {
-	for first := true; first || len(list.Hosts) < list.Total; first = false {
-		var page api.Infected
-		if err := a.Get(ctx, fmt.Sprintf("/api/v1/infected?top=%d&offset=%d", pageSize, len(list.Hosts)), &page); err != nil {
-			return list, err
-		}
-		if first {
-			list = page
-			continue
-		}
-		if page.Epoch.Seq != list.Epoch.Seq || page.Total != list.Total || len(page.Hosts) == 0 {
-			return list, errListChanged
-		}
-		list.Hosts = append(list.Hosts, page.Hosts...)
-	}
-	return list, nil
 }
 
 func readHarmless(ctx context.Context, a Appliance) (map[uint32]bool, error) {

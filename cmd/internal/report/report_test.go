@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/netip"
 	"os"
@@ -51,6 +52,12 @@ func (s *script) Get(_ context.Context, path string, v any) error {
 	}
 	text, err := json.Marshal(answer)
 	return errors.Join(err, json.Unmarshal(text, v))
+}
+
+func (s *script) Open(ctx context.Context, _, path string, _ io.Reader) (io.ReadCloser, error) {
+	var answer json.RawMessage
+	err := s.Get(ctx, path, &answer)
+	return io.NopCloser(bytes.NewReader(answer)), err
 }
 
 // bench is a key holder's machine with two outputs, of which the directory of "late" is missing.

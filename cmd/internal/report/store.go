@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sort"
 	"syscall"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
@@ -50,10 +51,11 @@ type queued struct {
 
 // after returns the events of a queue that follow a sequence number.
 func after(queue []queued, seq uint64) []queued {
-	if i := slices.IndexFunc(queue, func(q queued) bool { return q.Seq > seq }); i >= 0 {
-		return queue[i:]
+	i := sort.Search(len(queue), func(i int) bool { return queue[i].Seq > seq })
+	if i == len(queue) {
+		return nil
 	}
-	return nil
+	return queue[i:]
 }
 
 func (s Store) path(name string) string { return filepath.Join(string(s), name) }
