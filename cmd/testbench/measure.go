@@ -25,12 +25,17 @@ func measures(cmd *cobra.Command, measure func(ctx context.Context) (figures, er
 		if err != nil {
 			return err
 		}
-		if *output == cli.JSON {
-			return cli.PrintJSON(cmd.OutOrStdout(), f)
-		}
-		return f.WriteTable(cmd.OutOrStdout())
+		return printFigures(cmd, *output, f)
 	}
 	return cmd
+}
+
+// printFigures prints figures in a format.
+func printFigures(cmd *cobra.Command, format cli.Format, f figures) error {
+	if format == cli.JSON {
+		return cli.PrintJSON(cmd.OutOrStdout(), f)
+	}
+	return f.WriteTable(cmd.OutOrStdout())
 }
 
 // interruptible returns a context that Ctrl-C ends. The second one ends the process.

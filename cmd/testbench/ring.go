@@ -29,9 +29,13 @@ With --faults it injects faults into a ring of three instead, in an order that t
 determines. Nodes are killed, stopped and restarted, messages between them are lost, disks
 fill up or fail to sync, snapshots are damaged, and clocks are set to 1970. After each round
 of faults, the nodes must give the same results as a single detector without faults.
-This needs strace, and either root or unprivileged user namespaces.`,
-		Example: "  testbench ring --nodes 1,2,3,5,8 --hosts 100000 --botnet kademlia\n  testbench ring --faults 20 --hosts 20000",
-		Args:    cobra.NoArgs,
+This needs strace, and either root or unprivileged user namespaces.
+
+` + capacityHelp,
+		Example: "  testbench ring --nodes 1,2,3,5,8 --hosts 100000 --botnet kademlia\n  testbench ring --faults 20 --hosts 20000\n" +
+			"  testbench ring --subscribers 30000 --hours 6 --members 1,3,6 --program bin/flowhound\n" +
+			"  testbench ring --subscribers 1000000 --sampling 1000 --hours 24 --members 3",
+		Args: cobra.NoArgs,
 	}
 	c := ring.DefaultConfig()
 	cmd.Flags().IntSliceVar(&c.Nodes, "nodes", c.Nodes, "`numbers` of detectors")
@@ -43,6 +47,7 @@ This needs strace, and either root or unprivileged user namespaces.`,
 	cmd.Flags().BoolVar(&c.Boxes, "boxes", false, "with --faults: replicate the contact log on all three nodes")
 	isolated := cmd.Flags().Bool("isolated", false, "this process has its own network namespace")
 	_ = cmd.Flags().MarkHidden("isolated")
+	capacity := addCapacityFlags(cmd)
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		self, err := os.Executable()
@@ -52,6 +57,13 @@ This needs strace, and either root or unprivileged user namespaces.`,
 		c.Self = []string{self, "member"}
 		if err := c.Validate(); err != nil {
 			return fmt.Errorf("ring: %w", err)
+		}
+		if capacity.given(cmd) {
+			measured, err := capacity.measure(cmd, c)
+			if err != nil {
+				return err
+			}
+			return printFigures(cmd, *output, measured)
 		}
 		if *faults > 0 && !*isolated {
 			return replace(namespace.Isolated(append(append([]string{self}, os.Args[1:]...), "--isolated")...))

@@ -61,9 +61,6 @@ func DefaultConfig() Config {
 		Edge: traffic.DefaultEdge(), Setups: slices.Clone(Setups), Progress: io.Discard}
 }
 
-// hostsPerSubscriber is that of the background isp.
-const hostsPerSubscriber = 20
-
 // Validate reports what cannot be measured.
 func (c Config) Validate() error {
 	if c.Subscribers < 50 || c.Subscribers > 800_000 {
@@ -85,7 +82,7 @@ func (c Config) Validate() error {
 
 // network draws the network, as its edge sees it.
 func (c Config) network() (*traffic.Network, error) {
-	background, err := traffic.Background("isp", hostsPerSubscriber*c.Subscribers)
+	background, err := traffic.ISP(c.Subscribers)
 	if err != nil {
 		return nil, err
 	}

@@ -44,6 +44,10 @@ type pipeline struct {
 	names     *pseudonym.Permuter
 	publisher *publish.Publisher
 	ended     chan struct{} // closed when the publisher has
+	over      flow.Slice    // the newest slice that the next flush ends, 0 for none
+	// While merging is set, a flush is not written but kept in merged, and the next one adds to it.
+	merging bool
+	merged  *publish.Flush
 }
 
 func startPipeline(ctx context.Context, c Config, prefixes []netip.Prefix, names *pseudonym.Permuter, log publish.Log) (*pipeline, error) {
@@ -125,14 +129,22 @@ func (p *pipeline) flush(ctx context.Context, nowMS int64) error {
 
 	hosts, done := p.known.Watch(p.names)
 	defer done()
-	table, _, _ := p.tables.Swap(0)
+	table, _, _ := p.tables.Swap(p.over)
 	defer p.tables.GiveBack(table)
-	f := p.publisher.Take()
+	if p.merged == nil {
+		p.merged = p.publisher.Take()
+	}
+	f := p.merged
 	f.Generation = generation
+	f.Ended = p.over
 	f.AtMS = nowMS
-	f.Records = table.Records()
+	f.Records += table.Records()
 	f.Grow(table.Len())
 	f.Contacts = p.intake.Drain(f.Contacts, hosts, p.exporters.Split(nowMS), table)
+	if p.merging {
+		return ctx.Err()
+	}
+	p.merged = nil
 	written := make(chan struct{})
 	f.Waiting = append(f.Waiting, func(bool) { close(written) })
 	p.publisher.Push(f)

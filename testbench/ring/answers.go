@@ -44,25 +44,37 @@ func (r *ring) answers(ctx context.Context, n *traffic.Network, line *Line) erro
 
 // hashes returns the SHA-256 of all scores, and of all cases with their members.
 func (m *member) hashes(ctx context.Context) (scores, cases string, err error) {
-	b, err := m.read(ctx, "/api/v1/scores")
-	if err != nil {
+	if scores, err = m.hashScores(ctx); err != nil {
 		return "", "", err
 	}
-	sum := sha256.Sum256(b)
-	scores = hex.EncodeToString(sum[:])
+	cases, err = m.hashCases(ctx)
+	return scores, cases, err
+}
+
+// hashScores returns the SHA-256 of all scores.
+func (m *member) hashScores(ctx context.Context) (string, error) {
+	all := sha256.New()
+	if err := m.download(ctx, "/api/v1/scores", all); err != nil {
+		return "", err
+	}
+	return hex.EncodeToString(all.Sum(nil)), nil
+}
+
+// hashCases returns the SHA-256 of all cases with their members.
+func (m *member) hashCases(ctx context.Context) (string, error) {
 	var list api.Cases
 	if err := m.get(ctx, "cases?top=1000000", &list); err != nil {
-		return "", "", err
+		return "", err
 	}
 	all := sha256.New()
 	for _, c := range list.Cases {
 		b, err := m.read(ctx, "/api/v1/cases/"+strconv.Itoa(int(c.Number))+"?top=1000000")
 		if err != nil {
-			return "", "", err
+			return "", err
 		}
 		all.Write(b)
 	}
-	return scores, hex.EncodeToString(all.Sum(nil)), nil
+	return hex.EncodeToString(all.Sum(nil)), nil
 }
 
 // compare holds the suspects against the truth.

@@ -117,6 +117,18 @@ func (c Config) Infect(f botnet.Family, share float64) Config {
 	return c
 }
 
+// ISP returns the background isp with a number of subscribers. It has 20 hosts for each, or as many
+// as the address plan can hold.
+func ISP(subscribers int) (Config, error) {
+	const hostsPerSubscriber = 20
+	c, err := Background("isp", min(hostsPerSubscriber*subscribers, maxHosts))
+	if err != nil || c.Hosts < maxHosts {
+		return c, err
+	}
+	c.internal = float64(subscribers) / maxHosts
+	return c, c.Validate()
+}
+
 // What the address plan of [Network.Addr] can hold.
 const (
 	maxHosts       = 1 << 24

@@ -30,6 +30,9 @@ type Edge struct {
 	Web float64 `json:"web"`
 	// Sampling says that the routers see one packet in so many; 0 and 1 mean all.
 	Sampling int `json:"sampling"`
+	// Sparse draws only those web connections and probes that can have a sampled packet. The records
+	// have the same distribution, but are other ones.
+	Sparse bool `json:"-"`
 }
 
 // DefaultEdge returns an unsampled edge with the background scanning that a public address gets.
@@ -90,7 +93,7 @@ func (e Edge) Steps(n *Network, s Span) iter.Seq2[int64, []flow.Record] {
 		// Each part has its own chance, so that one can be left out and the others stay.
 		var out []flow.Record
 		part := func(i uint64) *tap {
-			return &tap{n: n, rng: rand.New(rand.NewPCG(n.seed, i)), sampling: uint64(e.Sampling), out: &out}
+			return &tap{n: n, rng: rand.New(rand.NewPCG(n.seed, i)), sampling: uint64(e.Sampling), sparse: e.Sparse, out: &out}
 		}
 		calls, web, inbound, outbound := part(1), part(2), part(3), part(4)
 		next, stop := iter.Pull(n.Records(s))
@@ -135,6 +138,11 @@ type tap struct {
 	rng      *rand.Rand
 	sampling uint64
 	out      *[]flow.Record
+
+	sparse bool
+	// firstSampled is the number of the first sampled packet among those that the event at hand has
+	// yet to emit, from 1. It is 0 if chance decides on each.
+	firstSampled uint64
 }
 
 // count returns how often something happens in a step that happens so often in a day.
@@ -182,7 +190,7 @@ func (t *tap) emit(whole *flow.Record) {
 		*t.out = append(*t.out, *whole)
 		return
 	}
-	if t.rng.Float64() >= -math.Expm1(float64(whole.Packets)*math.Log1p(-1/float64(n))) {
+	if !t.samples(whole.Packets) {
 		return
 	}
 	r, size := *whole, whole.Bytes/whole.Packets
@@ -204,7 +212,7 @@ func (t *tap) emit(whole *flow.Record) {
 // both chosen by Zipf's law.
 func (t *tap) browse(s Span, daily float64) {
 	const favourites, servers = 1000, 1e6
-	for range t.count(s, daily*float64(t.n.v4.subscribers)) {
+	for range t.events(s, daily*float64(t.n.v4.subscribers), webPackets) {
 		host := t.rng.Uint32N(t.n.v4.subscribers)
 		favourite := uint64(math.Exp(math.Log(favourites) * t.rng.Float64()))
 		rank := math.Exp(math.Log(servers) * float64(mix(uint64(host)<<32|favourite, t.n.seed)>>11) / (1 << 53))

@@ -70,7 +70,7 @@ func (e Edge) ScanningCustomers(n *Network) (hosts []uint32) {
 func (t *tap) scan(s Span, probes float64) {
 	first, addresses := uint32(scanners4+sweepers), t.n.v4.subscribers
 	for _, c := range scannerClasses {
-		for range t.count(s, probes/usualProbes*c.daily*float64(c.sources)*float64(addresses)) {
+		for range t.events(s, probes/usualProbes*c.daily*float64(c.sources)*float64(addresses), probePackets) {
 			from, to := first+t.rng.Uint32N(c.sources), subscribers4+t.rng.Uint32N(addresses)
 			h := mix(uint64(from), 0)
 			r := t.syn(from, to, scannedPorts[h%uint64(len(scannedPorts))], t.within(s))
