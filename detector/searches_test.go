@@ -16,11 +16,11 @@ func largeConfig() Config {
 }
 
 // rankedAt waits until a detector has published the epoch of a Close, and returns it.
-func rankedAt(t *testing.T, d *Detector, close uint64) *published {
+func rankedAt(t *testing.T, d *Detector, seq uint64) *published {
 	t.Helper()
 	wait(t, "the slice to be ranked", func() bool {
 		e := d.newest.Load()
-		return e != nil && e.Close == close
+		return e != nil && e.Close == seq
 	})
 	return d.newest.Load()
 }
