@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -36,8 +37,14 @@ func TestDemoFindsTheBotnet(t *testing.T) {
 			t.Errorf("%s is left: %v", r.Appliance.StateDir, err)
 		}
 	}()
-	if !r.Found || r.TPR < .99 || r.FPR > .01 || r.Bots != 120 || r.Hosts != 12_000 {
-		t.Errorf("TPR %v, FPR %v, %d bots, %d hosts, found %v: want the 120 bots of 12000", r.TPR, r.FPR, r.Bots, r.Hosts, r.Found)
+	if !r.Found || r.TPR < .99 || r.Bots != 120 || r.Hosts != 12_000 {
+		t.Errorf("TPR %v, %d bots, %d hosts, found %v: want the 120 bots of 12000", r.TPR, r.Bots, r.Hosts, r.Found)
+	}
+	for _, c := range r.Cases {
+		isSwarm := c.FileSharing && c.Level == finding.Harmless
+		if !isSwarm && c.Bots < c.Hosts {
+			t.Errorf("case %d is %q with %d bots of %d hosts, want only bots, or harmless file sharing", c.Number, c.Level, c.Bots, c.Hosts)
+		}
 	}
 	all := func(n int) Share { return Share{Hosts: n, Infected: n} }
 	if c := r.Customers; !maps.Equal(c.Singles, map[string]Share{"scan": all(3), "spam": all(2), "c2": all(3)}) ||

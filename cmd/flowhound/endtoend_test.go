@@ -46,7 +46,20 @@ func smallISP(t *testing.T, hosts int) *traffic.Network {
 // seconds, and the size of its graph.
 func ispDay(t *testing.T) (records []flow.Record, hosts, links int) {
 	t.Helper()
-	n, now := smallISP(t, 2000), time.Now().UnixMilli()
+	return dayOf(smallISP(t, 2000))
+}
+
+// dayWithOneCase is ispDay without its file sharers, whose swarm is a case of its own.
+func dayWithOneCase(t *testing.T) (records []flow.Record, hosts, links int) {
+	t.Helper()
+	n := smallISP(t, 2000)
+	n.Calls = slices.DeleteFunc(n.Calls, func(c traffic.Call) bool { return c.Kind == traffic.Share })
+	return dayOf(n)
+}
+
+// dayOf returns a network's flow records of the last seconds, and the size of its graph.
+func dayOf(n *traffic.Network) (records []flow.Record, hosts, links int) {
+	now := time.Now().UnixMilli()
 	records = oneServicePerPair(slices.Collect(n.Records(traffic.Span{FromMS: now - 10_000, ToMS: now})))
 	src, dst := n.Links()
 	seen := map[uint32]bool{}
@@ -398,7 +411,7 @@ func containsWord(text []byte, word string) bool {
 
 // The commands that ask a running appliance show it to people and programs.
 func TestAsking(t *testing.T) {
-	records, hosts, links := ispDay(t)
+	records, hosts, links := dayWithOneCase(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
 	ask := func(args ...string) string {

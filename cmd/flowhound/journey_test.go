@@ -42,7 +42,7 @@ func TestJourney(t *testing.T) {
 	}
 	j := &journey{Browser: peer.Browse(t), t: t, dir: t.TempDir()}
 	defer j.start()()
-	records, _, _ := ispDay(t)
+	records, _, _ := dayWithOneCase(t)
 	router := &appliance{t: t, udp: netip.MustParseAddrPort(j.app.Collector().Listening()[0])}
 	for hours := 0; !j.alarmed(); hours++ {
 		if hours == 6 { // two rankings in a row raise the alarm

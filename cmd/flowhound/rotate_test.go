@@ -14,7 +14,7 @@ import (
 // A judged case keeps its number and its verdict when the keys rotate, while its
 // hosts are in the graph by both names.
 func TestCasesSurviveRotation(t *testing.T) {
-	records, hosts, links := ispDay(t)
+	records, hosts, links := dayWithOneCase(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
 	a.send(t.Context(), "127.0.0.4", slices.Values(records))
