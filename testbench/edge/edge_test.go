@@ -57,3 +57,23 @@ func TestValidate(t *testing.T) {
 	f(`row "loud"`, func(c *Config) { c.Setups = []Setup{"loud"} })
 	f("probes per address and day: -1", func(c *Config) { c.Probes = -1 })
 }
+
+// In these small networks the botnet and the swarms have most links on high ports, and some hosts in common.
+func TestBotnetBesideSwarms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays two hours four times, about 6 s")
+	}
+	for seed := range uint64(4) {
+		c := DefaultConfig()
+		c.Subscribers, c.Hours, c.Share = 1024, 2, .03
+		c.Seed = seed + 2
+		c.Setups = []Setup{Quiet}
+		r, err := Measure(t.Context(), c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if x := r.Rows[0]; x.Infected < 20 || x.Found < x.Infected || x.Benign > 0 {
+			t.Errorf("seed %d: found %d of %d bots and %d benign customers, want all bots and nobody else", c.Seed, x.Found, x.Infected, x.Benign)
+		}
+	}
+}
