@@ -50,6 +50,9 @@ func (d *Detector) due(now time.Time) (c wire.Close, ok bool) {
 		c, ok = wire.Close{Slice: m.Closed, Offset: m.Clock.Offset()}, true
 	}
 	c.Members, c.Owners, c.Once = next.Members, next.Owners, true
+	if len(c.Members) > 1 {
+		c.Oldest = min(next.Oldest, c.Slice)
+	}
 	return c, ok && len(c.Members) > 0
 }
 

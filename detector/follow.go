@@ -37,7 +37,7 @@ func (d *Detector) follow(ctx context.Context, done chan<- struct{}) {
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	beside.Go(func() { d.watchdog.run(ctx) })
-	beside.Go(func() { d.members.run(ctx, max(1, d.cfg.Memory), d.rankedSlice) })
+	beside.Go(func() { d.members.run(ctx, d.ownGreeting) })
 	defer d.awaitRanking()
 	defer d.state.Wait()
 	for d.followShards(ctx); ctx.Err() == nil; d.followShards(ctx) {

@@ -15,9 +15,13 @@ import (
 // greetEvery is how often a detector greets the others.
 const greetEvery = time.Second
 
-// run serves the others and greets them until ctx is done. The weight says how much
-// of the graph this detector can take, ranked which slice it has ranked last.
-func (m *members) run(ctx context.Context, weight uint64, ranked func() flow.Slice) {
+// ownGreeting returns the fields of a greeting that tell of the detector's graph.
+func (d *Detector) ownGreeting() wire.Greeting {
+	return wire.Greeting{Weight: max(1, d.cfg.Memory), Ranked: d.rankedSlice(), Oldest: d.status.Load().OldestThatFits}
+}
+
+// run serves the others and greets them until ctx is done. It completes the greetings that own returns.
+func (m *members) run(ctx context.Context, own func() wire.Greeting) {
 	if m.alone() {
 		return
 	}
@@ -33,11 +37,16 @@ func (m *members) run(ctx context.Context, weight uint64, ranked func() flow.Sli
 	tick := time.NewTicker(greetEvery)
 	defer tick.Stop()
 	for ctx.Err() == nil {
-		err := m.log.Greet(wire.Greeting{
-			Member: m.self, Weight: weight, Reaches: m.reach(ctx), Release: m.release, Shards: flow.Shards,
-			Ranked: ranked(), Leaves: m.leaves.Load(), AtMS: time.Now().UnixMilli(),
-		})
-		if err != nil {
+		reaches := m.reach(ctx)
+		now := time.Now()
+		g := own()
+		g.Member = m.self
+		g.Reaches = reaches
+		g.Release = m.release
+		g.Shards = flow.Shards
+		g.Leaves = m.leaves.Load()
+		g.AtMS = now.UnixMilli()
+		if err := m.log.Greet(g); err != nil {
 			m.logger.Debug("cannot send a heartbeat", "err", err)
 		}
 		select {

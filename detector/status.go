@@ -43,6 +43,7 @@ type status struct {
 	WindowHeld       time.Duration
 	WindowVisits     time.Duration // Deprecated: it equals WindowHeld.
 	Waits            bool          // for a Close that gives it shards
+	OldestThatFits   flow.Slice    // see [wire.Greeting.Oldest]
 }
 
 // refresh copies the state for readers.
@@ -61,6 +62,7 @@ func (d *Detector) refresh() {
 		Waits:        d.state.Owned() == flow.ShardSet{},
 		Collectors:   []api.Collector{},
 	}
+	s.OldestThatFits = d.state.OldestThatFits(d.foreignLinks())
 	for _, name := range m.Names() {
 		src := m.Collectors[name]
 		if m.Gone(src) {

@@ -49,6 +49,9 @@ const (
 	pairBytes = 124
 )
 
+// gatheredLinkBytes is what a link of another node takes, at most, on the node that searches for groups.
+const gatheredLinkBytes = 12
+
 // Shares of the bounds of Config. At 1 Expire begins to forget slices early, so
 // that the next slice finds room. Until then new pairs go on to enter, those that
 // only strangers tell of as long as there is plenty.
@@ -61,18 +64,26 @@ const (
 )
 
 // taken returns the share of the bounds that a graph takes, 1 for all of it.
-func (c *Config) taken(hosts, pairs, links, foldedBytes uint64) (share float64) {
+func (c *Config) taken(hosts, pairs, links, otherBytes uint64) (share float64) {
 	if c.MaxLinks > 0 {
 		share = float64(links) / float64(c.MaxLinks)
 	}
 	if c.MaxBytes > 0 {
-		share = max(share, float64(hostBytes*hosts+pairBytes*pairs+foldedBytes)/float64(c.MaxBytes))
+		share = max(share, float64(hostBytes*hosts+pairBytes*pairs+otherBytes)/float64(c.MaxBytes))
 	}
 	return share
 }
 
 func (g *Graph) taken() float64 {
 	return g.cfg.taken(g.stats.Hosts, g.stats.Pairs, g.stats.Links, g.stats.FoldedBytes)
+}
+
+// Taken returns the share of its bounds that the graph takes while it is searched together with so many
+// links of other nodes: 1 for all of it, 0 without bounds.
+func (g *Graph) Taken(foreignLinks uint64) float64 {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	return g.cfg.taken(g.stats.Hosts, g.stats.Pairs, g.stats.Links, g.stats.FoldedBytes+gatheredLinkBytes*foreignLinks)
 }
 
 // refuses returns why a contact may not begin a new pair, or Reasons if it may.

@@ -35,6 +35,14 @@ func (g *Graph) Expire(oldest flow.Slice) {
 	g.join()
 }
 
+// Evict forgets the slices before oldest for want of room. [Graph.Expire] must follow.
+func (g *Graph) Evict(oldest flow.Slice) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.endSlice()
+	g.expire(oldest, &g.stats.Drops[LinkLimit])
+}
+
 // EndSlice is [Graph.Expire] for a graph without a window and without bounds: it forgets nothing,
 // and takes no longer than the calls of the slice need.
 func (g *Graph) EndSlice() {

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -59,6 +60,37 @@ func (s *State) expire(p *Part, last flow.Slice) {
 	p.noteDrops(last)
 	p.Graph.Expire(s.oldest(last))
 	p.noteDrops(max(p.Graph.Oldest(), 1) - 1)
+}
+
+// evict forgets the slices for which a node of the ring has no room.
+func (s *State) evict(c wire.Close) {
+	s.noteDrops(c.Slice)
+	s.Graph.Evict(c.Oldest)
+	s.noteDrops(c.Oldest - 1)
+}
+
+// fillTo is the share of its bounds that a node of a ring fills. With the rest, a slice can be larger
+// than the others before the node must evict on its own.
+const fillTo = 0.95
+
+// OldestThatFits returns the oldest slice that the graph should keep at the next Close, 0 if it has room
+// for all that it holds. foreignLinks are those that only other nodes of the ring have.
+func (s *State) OldestThatFits(foreignLinks uint64) flow.Slice {
+	held := float64(s.Held())
+	taken := s.Graph.Taken(foreignLinks)
+	if held == 0 || taken == 0 {
+		return 0
+	}
+	next := s.Log.Closed + 1
+	oldest := s.Graph.Oldest()
+	slicesThatFit := max(1, held*fillTo/taken)
+	if slicesThatFit < held+1 {
+		oldest = max(oldest, next+1-flow.Slice(slicesThatFit))
+	}
+	if oldest <= s.oldest(next) {
+		return 0
+	}
+	return oldest
 }
 
 // joinExtent takes the worse of two extents: a graph has what all of its shards have.

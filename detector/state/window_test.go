@@ -110,3 +110,36 @@ func TestRefusedLinks(t *testing.T) {
 	w.pass(1, 1)
 	w.want("after it has left", 8, false)
 }
+
+// A node asks for a shorter window before it is full, and after a flood for the one that it has left.
+func TestOldestThatFits(t *testing.T) {
+	w := newWindowTest(t, 100)
+	f := func(when string, want flow.Slice) {
+		t.Helper()
+		if got := w.OldestThatFits(0); got != want {
+			t.Errorf("%s: got slice %d, want %d", when, got, want)
+		}
+	}
+	f("at the start", 0)
+	w.pass(3, 20)
+	f("with room for a fourth slice", 0)
+	w.pass(1, 20)
+	f("without room for a fifth", 1001)
+	w.pass(1, 40)
+	w.pass(1, 1)
+	f("after it has evicted on its own", 1003)
+}
+
+// The node that searches holds the links of the others too, so they take of its memory.
+func TestForeignLinksTakeRoom(t *testing.T) {
+	w := newWindowTest(t, 0)
+	w.cfg.Graph.MaxBytes = 100_000
+	w.restart(0)
+	w.pass(4, 20)
+	if got := w.OldestThatFits(0); got != 0 {
+		t.Errorf("alone: got slice %d, want the whole window", got)
+	}
+	if got := w.OldestThatFits(6000); got != 1002 {
+		t.Errorf("with 6000 foreign links: got slice %d, want 1002", got)
+	}
+}

@@ -21,7 +21,7 @@ import (
 
 // Release counts the forms that the messages between detectors have had.
 // Only detectors with the same number work together. Raise it whenever a message gains or loses a field.
-const Release = 10
+const Release = 11
 
 // Event is what happened: a greeting was heard, one's own included, or a Close
 // was read.
@@ -38,6 +38,8 @@ type Ready struct {
 	// the others are.
 	Members []wire.Member
 	Owners  []byte
+	// Oldest is the oldest slice for which all members have room, 0 if the whole window fits.
+	Oldest flow.Slice
 	// Again asks for another Close of the newest closed slice at once, the same
 	// but for Members and Owners: an owner was lost before there was a result.
 	Again bool
@@ -201,12 +203,24 @@ func (m *Machine) Ready(now time.Time) (r Ready) {
 		weights[i], ranked = p.Weight, max(ranked, p.Ranked)
 	}
 	r.Members, r.Owners = next, place(m.newest, next, weights)
+	r.Oldest = m.oldestThatFits(peers)
 	lost := slices.ContainsFunc(m.newest.Members, func(old wire.Member) bool {
 		p := m.peers[old.Name]
 		return !slices.Contains(next, old) && (p == nil || !p.Leaves) // who leaves ranks until the next slice
 	})
 	r.Again = lost && ranked < m.newest.Slice
 	return r
+}
+
+// oldestThatFits returns the oldest slice for which all of some peers have room. A newcomer has no
+// say: it may still hold the graph that it had alone.
+func (m *Machine) oldestThatFits(peers []*peer) (oldest flow.Slice) {
+	for _, p := range peers {
+		if m.owned[p.Name] > 0 {
+			oldest = max(oldest, p.Oldest)
+		}
+	}
+	return oldest
 }
 
 // staying returns the peers that do not leave, or all if none would stay.

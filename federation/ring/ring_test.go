@@ -315,3 +315,23 @@ func TestLeaves(t *testing.T) {
 	h.wait(1)
 	h.want("b", false)
 }
+
+// The window begins where the fullest owner needs it to. A newcomer's own graph does not shorten it.
+func TestOldestThatFits(t *testing.T) {
+	h := newHall(t, "ab")
+	f := func(when string, want flow.Slice) {
+		t.Helper()
+		h.wait(4)
+		if r, _ := h.next(); r.Oldest != want {
+			t.Errorf("%s: got slice %d, want %d", when, r.Oldest, want)
+		}
+	}
+	f("with room", 0)
+	h.greetings[0].Oldest = 7
+	h.greetings[1].Oldest = 9
+	f("with two full nodes", 9)
+	h.enter("c", "c:1").Oldest = 20
+	f("with a full newcomer", 9)
+	h.close(21)
+	f("when it has shards", 20)
+}

@@ -97,6 +97,9 @@ type Close struct {
 	// Once says that the members look for contacts of their hosts in the batches
 	// of all shards. Those of release ec259b1 do not, see [FormerRing].
 	Once bool `json:"once,omitempty"`
+	// Oldest, unless 0, is the slice with which the window begins, because a member has no room for
+	// more. Every reader forgets the slices before it, so that all have the same window.
+	Oldest flow.Slice `json:"oldest,omitempty"`
 }
 
 // Member is a detector of the ring.
@@ -114,6 +117,9 @@ const maxOffset = 1<<32 - 1
 func (c Close) valid() bool {
 	alone := len(c.Members) == 0 && len(c.Owners) == 0
 	if len(c.Without) > MaxWithout || c.Offset < -maxOffset || c.Offset > maxOffset || !alone && len(c.Owners) != flow.Shards {
+		return false
+	}
+	if c.Oldest > c.Slice {
 		return false
 	}
 	for i, m := range c.Members {

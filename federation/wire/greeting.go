@@ -24,6 +24,9 @@ type Greeting struct {
 	Shards  uint16   `json:"shards"`  // of the host graph
 	// Ranked is the newest slice with a result, 0 before the first.
 	Ranked flow.Slice `json:"ranked"`
+	// Oldest is the oldest slice for which the detector has room at the next Close, 0 if the whole
+	// window fits.
+	Oldest flow.Slice `json:"oldest,omitempty"`
 	// Leaves asks the others to take all shards over: the detector is to be stopped.
 	Leaves bool  `json:"leaves,omitempty"`
 	AtMS   int64 `json:"at_ms"` // the detector's clock, Unix milliseconds
