@@ -31,8 +31,8 @@ type status struct {
 	Ingest           ingest.Stats
 	Graph            graph.Stats
 	Collectors       []api.Collector
-	WrongClocks      []string // names of collectors
-	Seeds            []api.Seed
+	WrongClocks      []string               // names of collectors
+	Seeds            map[string][]wire.Seed // by source
 	Feeds            map[string][]wire.Feed // by collector
 	Verdicts         []ingest.Verdict
 	Rules            map[string]wire.Rules
@@ -55,6 +55,7 @@ func (d *Detector) refresh() {
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
 		Verdicts:     m.Verdicts,
+		Seeds:        maps.Clone(m.Seeds),
 		Feeds:        m.Feeds,
 		Rules:        m.Rules,
 		Renamed:      m.Renamed.Now,
@@ -75,14 +76,6 @@ func (d *Detector) refresh() {
 		})
 		if !fits {
 			s.WrongClocks = append(s.WrongClocks, name)
-		}
-	}
-	for _, source := range slices.Sorted(maps.Keys(m.Seeds)) {
-		for _, seed := range m.Seeds[source] {
-			s.Seeds = append(s.Seeds, api.Seed{
-				Pseudonym: seed.Host.Pseudonym.Text(seed.Generation), Source: source, Host: seed.Host,
-				Feed: seed.Feed, Role: seed.Role, Port: seed.Port, Family: seed.Family, Doubt: seed.At(time.Now()).Doubt,
-			})
 		}
 	}
 	old := d.status.Swap(s)
@@ -172,7 +165,7 @@ func (d *Detector) Status() api.Status {
 		Hosts: s.Graph.Hosts, Links: s.Graph.Links, Contacts: s.Ingest.Contacts, Late: s.Ingest.Late,
 		Missing: s.Ingest.Missing, WindowIncomplete: s.WindowIncomplete,
 		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(), WindowVisitsSeconds: s.WindowVisits.Seconds(),
-		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: len(s.Seeds),
+		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: s.countSeeds(),
 		Gaps: s.Ingest.Missing, Positions: map[string]uint64{"log": s.At},
 	}
 	if err != nil {
@@ -214,21 +207,32 @@ func (d *Detector) Cases() *cases.Cases {
 }
 
 // Seeds implements [api.Detector].
-func (d *Detector) Seeds() []api.Seed {
+func (d *Detector) Seeds() (all []api.Seed) {
 	s := d.status.Load()
-	names := make([]wire.Name, len(s.Seeds))
-	for i, seed := range s.Seeds {
-		names[i].Pseudonym, names[i].Generation, _ = flow.ParsePseudonym(seed.Pseudonym) // it was made from one
+	now := time.Now()
+	var names []wire.Name
+	for _, source := range slices.Sorted(maps.Keys(s.Seeds)) {
+		for _, seed := range s.Seeds[source] {
+			names = append(names, wire.Name{Pseudonym: seed.Host.Pseudonym, Generation: seed.Generation})
+			all = append(all, api.Seed{
+				Pseudonym: seed.Host.Pseudonym.Text(seed.Generation), Source: source, Host: seed.Host,
+				Feed: seed.Feed, Role: seed.Role, Port: seed.Port, Family: seed.Family, Doubt: seed.At(now).Doubt,
+			})
+		}
 	}
 	others := ingest.OtherNames(s.Renamed, slices.Values(names))
-	if others == nil {
-		return s.Seeds
-	}
-	all := slices.Clone(s.Seeds)
 	for i, n := range names {
 		for _, other := range others[n] {
 			all[i].Others = append(all[i].Others, flow.Host{Shard: all[i].Host.Shard, Pseudonym: other.Pseudonym})
 		}
 	}
 	return all
+}
+
+// countSeeds returns the number of entries of all sources.
+func (s *status) countSeeds() (n int) {
+	for _, seeds := range s.Seeds {
+		n += len(seeds)
+	}
+	return n
 }

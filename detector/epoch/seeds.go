@@ -1,10 +1,13 @@
 package epoch
 
 import (
+	"crypto/sha256"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -13,19 +16,51 @@ import (
 // duplicates. A seed whose shard is not known is looked up by its pseudonym.
 func FindSeeds(v *graph.View, sources map[string][]wire.Seed) []graph.Vertex {
 	var found []graph.Vertex
+	var missed []flow.Pseudonym
 	for _, seeds := range sources {
 		for _, s := range seeds {
-			x, ok := v.Find(s.Host)
-			if !ok {
-				x, ok = v.FindPseudonym(s.Host.Pseudonym)
-			}
-			if ok {
+			if x, ok := v.Find(s.Host); ok {
 				found = append(found, x)
+			} else {
+				missed = append(missed, s.Host.Pseudonym)
 			}
 		}
 	}
+	found = append(found, v.FindPseudonyms(missed)...)
 	slices.Sort(found)
 	return slices.Compact(found)
+}
+
+// digest is the SHA-256 of the seeds of all sources.
+type digest [sha256.Size]byte
+
+func digestOf(sources map[string][]wire.Seed) digest {
+	hash := sha256.New()
+	for _, source := range slices.Sorted(maps.Keys(sources)) {
+		m := wire.Seeds{Source: source, Hosts: sources[source]}.Message()
+		hash.Write([]byte(m.Key))
+		hash.Write(m.Payload)
+	}
+	return digest(hash.Sum(nil))
+}
+
+// agreeOnSeeds takes the seeds that any node has heard of. It has the digest of each node's seeds, and
+// takes a round only if they differ.
+func (e *computation) agreeOnSeeds(digests []digest) (err error) {
+	heard := []map[string][]wire.Seed{e.Ring.Seeds}
+	if allSame := len(slices.Compact(digests)) == 1; !allSame {
+		if heard, err = round.Gather(&e.ring, e.Ring.Seeds); err != nil {
+			return err
+		}
+	}
+	e.Seeds = nil
+	for _, sources := range heard {
+		e.Seeds = append(e.Seeds, FindSeeds(e.View, sources)...)
+	}
+	slices.Sort(e.Seeds)
+	e.Seeds = slices.Compact(e.Seeds)
+	e.takeFeeds(heard...)
+	return nil
 }
 
 // feeds has the entries of each known bot, ascending. Each has the name of its list as Feed.

@@ -1,0 +1,43 @@
+package graph
+
+import (
+	"encoding/binary"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// FindPseudonyms returns the vertices of those pseudonyms that the view has, ascending. It takes one pass
+// over the hosts, where [View.FindPseudonym] searches every shard for each pseudonym.
+func (v *View) FindPseudonyms(pseudonyms []flow.Pseudonym) (found []Vertex) {
+	if len(pseudonyms) == 0 {
+		return nil
+	}
+	wanted := make(map[flow.Pseudonym]bool, len(pseudonyms))
+	maybe := newHostSet(filterBits) // spares most hosts the map
+	for i := range pseudonyms {
+		wanted[pseudonyms[i]] = true
+		maybe.add(filterBit(&pseudonyms[i]))
+	}
+	for x := range Vertex(v.Len()) {
+		p := v.pseudonym(x)
+		if maybe.has(filterBit(&p)) && wanted[p] {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+// filterBits is the size of a filter that fits the processor's cache.
+const filterBits = 1 << 20
+
+// filterBit returns the place of a pseudonym in a filter.
+func filterBit(p *flow.Pseudonym) Vertex { return Vertex(binary.BigEndian.Uint32(p[12:]) % filterBits) }
+
+// pseudonym returns that of [View.Host].
+func (v *View) pseudonym(x Vertex) (p flow.Pseudonym) {
+	if v.keys != nil {
+		return v.keys[x]
+	}
+	binary.BigEndian.PutUint32(p[12:], uint32(x))
+	return p
+}
