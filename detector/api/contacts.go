@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
@@ -111,12 +112,14 @@ func (a *API) answerContacts(number uint32, w io.Writer) error {
 type company struct {
 	*epoch.Epoch
 	former map[flow.Pseudonym][]flow.Pseudonym // see [cases.Cases.Former]
+	vertex map[flow.Pseudonym]graph.Vertex     // of the members and former members, under all their names
 	in     map[graph.Vertex]bool
 	centre map[graph.Vertex]bool // the server of a star or the caller of a fan
 }
 
 func newCompany(e *epoch.Epoch, known *cases.Cases, x *cases.Case) *company {
-	c := &company{e, known.Former(), make(map[graph.Vertex]bool, len(x.Members)), map[graph.Vertex]bool{}}
+	c := &company{Epoch: e, former: known.Former(), in: make(map[graph.Vertex]bool, len(x.Members)), centre: map[graph.Vertex]bool{}}
+	c.locate(slices.Concat[[]cases.Member](x.Members, x.Former))
 	for _, m := range x.Members {
 		for _, v := range c.vertices(m.Host.Pseudonym) {
 			c.in[v] = true
@@ -128,11 +131,24 @@ func newCompany(e *epoch.Epoch, known *cases.Cases, x *cases.Case) *company {
 	return c
 }
 
+// locate sets vertex for some hosts.
+func (c *company) locate(members []cases.Member) {
+	var names []flow.Pseudonym
+	for _, m := range members {
+		names = append(names, m.Host.Pseudonym)
+		names = append(names, c.former[m.Host.Pseudonym]...)
+	}
+	c.vertex = make(map[flow.Pseudonym]graph.Vertex, len(names))
+	for _, v := range c.View.FindPseudonyms(names) {
+		c.vertex[c.View.Host(v).Pseudonym] = v
+	}
+}
+
 // vertices returns what a host is in the graph: nothing if it has left the window, and
 // several while it has contacts under names of earlier keys.
 func (c *company) vertices(p flow.Pseudonym) (found []graph.Vertex) {
 	for _, name := range append([]flow.Pseudonym{p}, c.former[p]...) {
-		if v, ok := c.View.FindPseudonym(name); ok {
+		if v, ok := c.vertex[name]; ok {
 			found = append(found, v)
 		}
 	}

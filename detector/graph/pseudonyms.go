@@ -6,12 +6,23 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// FindPseudonyms returns the vertices of those pseudonyms that the view has, ascending. It takes one pass
-// over the hosts, where [View.FindPseudonym] searches every shard for each pseudonym.
+// FindPseudonyms returns the vertices of those pseudonyms that the view has, in any order. For many
+// pseudonyms it is much faster than [View.FindPseudonym], which searches every shard.
 func (v *View) FindPseudonyms(pseudonyms []flow.Pseudonym) (found []Vertex) {
-	if len(pseudonyms) == 0 {
-		return nil
+	const hostsPerLookup = 10_000 // a pass over so many takes as long as to search all shards once
+	if len(pseudonyms) > v.Len()/hostsPerLookup {
+		return v.scanFor(pseudonyms)
 	}
+	for _, p := range pseudonyms {
+		if x, ok := v.FindPseudonym(p); ok {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+// scanFor finds pseudonyms in one pass over the hosts.
+func (v *View) scanFor(pseudonyms []flow.Pseudonym) (found []Vertex) {
 	wanted := make(map[flow.Pseudonym]bool, len(pseudonyms))
 	maybe := newHostSet(filterBits) // spares most hosts the map
 	for i := range pseudonyms {
