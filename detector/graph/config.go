@@ -49,6 +49,12 @@ const (
 	pairBytes = 124
 )
 
+// Bounds of every graph, whatever its memory: with roomWithinSlice, a view can still number it.
+const (
+	mostHosts = 100_000_000
+	mostPairs = 1_500_000_000
+)
+
 // gatheredLinkBytes is what a link of another node takes, at most, on the node that searches for groups.
 const gatheredLinkBytes = 12
 
@@ -65,8 +71,9 @@ const (
 
 // taken returns the share of the bounds that a graph takes, 1 for all of it.
 func (c *Config) taken(hosts, pairs, links, otherBytes uint64) (share float64) {
+	share = max(float64(hosts)/mostHosts, float64(pairs)/mostPairs)
 	if c.MaxLinks > 0 {
-		share = float64(links) / float64(c.MaxLinks)
+		share = max(share, float64(links)/float64(c.MaxLinks))
 	}
 	if c.MaxBytes > 0 {
 		share = max(share, float64(hostBytes*hosts+pairBytes*pairs+otherBytes)/float64(c.MaxBytes))
@@ -79,7 +86,7 @@ func (g *Graph) taken() float64 {
 }
 
 // Taken returns the share of its bounds that the graph takes while it is searched together with so many
-// links of other nodes: 1 for all of it, 0 without bounds.
+// links of other nodes: 1 for all of it.
 func (g *Graph) Taken(foreignLinks uint64) float64 {
 	g.mu.RLock()
 	defer g.mu.RUnlock()

@@ -129,6 +129,12 @@ func (a *appliance) flush() {
 	}
 }
 
+// overflowed reports whether the graph has refused pairs for want of room.
+func (a *appliance) overflowed() bool {
+	drops := a.graph.Stats().Drops
+	return drops[graph.LinkLimit]+drops[graph.Full] > 0
+}
+
 // result ends the open slice and freezes the graph.
 func (a *appliance) result() (r Result) {
 	a.flush()

@@ -124,6 +124,9 @@ func RunExports(cfg Config, source Exports) (r Result, err error) {
 		return r, err
 	}
 	r = a.result()
+	if a.overflowed() {
+		return Result{}, errors.New("the input has more hosts or pairs than one graph can hold: analyse a shorter period")
+	}
 	r.Spoofed = routers.spoofed
 	r.Weaknesses = routers.weaknesses()
 	r.Rules = exemptions(r.View, cfg.Exempt)
