@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"time"
 
@@ -45,6 +46,9 @@ func DefaultCapacityConfig() CapacityConfig {
 	}
 }
 
+// memoryLimit is the form of GOMEMLIMIT.
+var memoryLimit = regexp.MustCompile(`^[1-9][0-9]*([KMGT]iB|B)?$`)
+
 // Validate reports what cannot be measured.
 func (c CapacityConfig) Validate() error {
 	switch {
@@ -58,6 +62,8 @@ func (c CapacityConfig) Validate() error {
 		return fmt.Errorf("%d slices: want 1 to 288", c.Slices)
 	case c.Sampling < 1 || c.Sampling > 1_000_000:
 		return fmt.Errorf("sampling rate %d: want 1 to 1000000", c.Sampling)
+	case c.Memory != "" && !memoryLimit.MatchString(c.Memory):
+		return fmt.Errorf("memory %q: want a size such as 512MiB or 8GiB", c.Memory)
 	}
 	return Config{Nodes: c.Nodes}.Validate()
 }

@@ -79,3 +79,14 @@ func TestCapacityShares(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestCapacityMemory(t *testing.T) {
+	c := DefaultCapacityConfig()
+	c.Subscribers = 100
+	for size, isValid := range map[string]bool{"": true, "8GiB": true, "1000000": true, "lots": false, "8GB": false} {
+		c.Memory = size
+		if err := c.Validate(); (err == nil) != isValid {
+			t.Errorf("%q: got error %v, want valid: %v", size, err, isValid)
+		}
+	}
+}
