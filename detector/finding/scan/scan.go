@@ -30,15 +30,22 @@ const (
 const weight, hintWeight = 85, 30
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	services := candidates(w, x)
+	if services := candidates(w, x); len(services) > 0 { // sorting allocates, and most hosts have none
+		hit = strongest(w, x, services)
+	}
+	if hit.Weight == 0 && !w.SeesReplies(x) {
+		return pings(w, x)
+	}
+	return hit
+}
+
+// strongest returns the hit with the highest weight among those of a host's services.
+func strongest(w *finding.Window, x graph.Vertex, services map[finding.Service]*service) (hit finding.Hit) {
 	for _, s := range slices.SortedFunc(maps.Keys(services), finding.Service.Compare) {
 		found := judge(w, x, services[s])
 		if found.Weight > hit.Weight || found.Weight == hit.Weight && found.Count > hit.Count {
 			hit = found
 		}
-	}
-	if hit.Weight == 0 && !w.SeesReplies(x) {
-		return pings(w, x)
 	}
 	return hit
 }
