@@ -61,7 +61,8 @@ func (l *link) layer() int {
 type collection struct {
 	*finding.Window
 	*seeds
-	near map[graph.Vertex]bool
+	near   vertexSet
+	shared vertexSet // see [peerSets]
 }
 
 // links returns a customer's links that may lead to peers of a P2P program, appended to room.
@@ -91,8 +92,7 @@ func (c *collection) links(x graph.Vertex, room []link) []link {
 
 // shareable reports whether other customers may have a link's peer too.
 func (c *collection) shareable(l *link) bool {
-	n := c.Peers(graph.Vertex(l.Peer))
-	return n > 1 && n <= mostClients
+	return c.shared.has(graph.Vertex(l.Peer))
 }
 
 // knowsCustomers reports whether those who are judged are customers. Without prefixes that holds if
@@ -104,16 +104,17 @@ func (c *collection) partial(x graph.Vertex) bool {
 	return c.LacksReplies(x) || slices.ContainsFunc(c.Activity.Links(x), func(l graph.Outbound) bool { return l.Rate > 0 })
 }
 
-// client returns a customer with those of its links that are searched, and which layers these are.
+// client returns a customer with those of its links that are searched, and which layers these are. It does
+// not say who the customer is: most have no such link.
 func (c *collection) client(x graph.Vertex, links []link) (k client, searched [layers]bool) {
-	k = client{Member: c.Member(x), Sources: c.of[x], Via: c.via[x]}
 	hasPort, unseen := false, false
 	if c.knowsCustomers() {
 		k.Partial = c.partial(x)
 		unseen = k.Partial || c.LacksReturnPaths()
 		k.Port, hasPort = ownPort(links)
 	}
-	searched = [layers]bool{open: unseen || hasPort || c.near[x], web: c.near[x]}
+	isNear := c.near.has(x)
+	searched = [layers]bool{open: unseen || hasPort || isNear, web: isNear}
 	bulk, more := 0, leastPartners
 	for _, l := range links {
 		if l.Bulk {
@@ -131,7 +132,7 @@ func (c *collection) client(x graph.Vertex, links []link) (k client, searched [l
 			k.Untold++
 		}
 	}
-	k.Mover = bulk >= moverLinks*c.days(x)
+	k.Mover = bulk >= moverLinks && bulk >= moverLinks*c.days(x)
 	slices.SortFunc(k.Links, func(a, b link) int { return cmp.Compare(a.Peer, b.Peer) })
 	return k, searched
 }

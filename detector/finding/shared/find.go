@@ -35,13 +35,17 @@ func (n *network) candidates(more [][]int32) (all []candidate) {
 	for layer, g := range n.graphs {
 		s := search{network: n, Walker: g.NewWalker(), layer: layer, taken: make([]bool, len(n.clients))}
 		s.touchesSeed = n.touchingSeeds(layer)
-		// Rare peers show small groups, and popular ones dense groups.
-		starts := slices.Concat(g.Communities(8), g.Communities(256))
 		if layer == open {
 			s.addPorts()
-			starts = append(starts, more...)
 		}
-		s.addGrown(starts)
+		if s.mayFindWorthy() {
+			// Rare peers show small groups, and popular ones dense groups.
+			starts := slices.Concat(g.Communities(8), g.Communities(256))
+			if layer == open {
+				starts = append(starts, more...)
+			}
+			s.addGrown(starts)
+		}
 		all = append(all, s.found...)
 	}
 	return all
@@ -187,6 +191,20 @@ func (s *search) worthy(members []int32) bool {
 		return false
 	}
 	return s.layer == open && len(members) >= leastAlone && s.areUnseen(members) || s.hasSeeds(members)
+}
+
+// mayFindWorthy reports whether any set of clients can be [search.worthy].
+func (s *search) mayFindWorthy() bool {
+	seeds := 0
+	anyPartial := false
+	for c := range s.clients {
+		if s.touchesSeed[c] {
+			seeds++
+		}
+		anyPartial = anyPartial || s.clients[c].Partial
+	}
+	anyUnseen := s.lacksReturnPaths || anyPartial
+	return s.layer == open && anyUnseen || seeds >= leastSeeds
 }
 
 // areUnseen reports whether package p2p may miss a group of some clients. It needs the replies on most links.

@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/huge"
 )
 
 // network is what the leader knows after gather. Clients and peers are in canonical order.
@@ -80,7 +81,11 @@ func gather(c *collection) (*network, error) {
 type leftOut struct {
 	degrees        []uint16 // by vertex; nil if there is no link
 	clients, links int
+	pending        []int32 // the peers of links that are not in degrees yet
 }
+
+// pendingLinks is how many links are counted at a time, so that their cache misses overlap.
+const pendingLinks = 1024
 
 // offer returns the offer of this node, and what it leaves out.
 func (c *collection) offer() (o offer, left [layers]leftOut) {
@@ -98,6 +103,8 @@ func (c *collection) offer() (o offer, left [layers]leftOut) {
 			o.Census.Movers++
 		}
 		if len(k.Links) > 0 {
+			k.Member = c.Member(x)
+			k.Sources, k.Via = c.of[x], c.via[x]
 			k.Seed, k.Customer = k.Sources.has(listed), c.Customers() > 0
 			o.Clients = append(o.Clients, k)
 		}
@@ -106,6 +113,9 @@ func (c *collection) offer() (o offer, left [layers]leftOut) {
 				left[layer].add(c, links, layer)
 			}
 		}
+	}
+	for layer := range left {
+		left[layer].countPending(c.View)
 	}
 	o.Peers = c.name(o.Clients)
 	return o, left
@@ -124,14 +134,24 @@ func (o *leftOut) add(c *collection, links []link, layer int) {
 	before := o.links
 	for _, l := range links {
 		if l.layer() == layer && !l.Bulk && c.shareable(&l) {
-			if o.degrees == nil {
-				o.degrees = make([]uint16, c.View.Len())
-			}
-			o.degrees[l.Peer]++
+			o.pending = append(o.pending, l.Peer)
 			o.links++
 		}
 	}
 	o.clients += min(1, o.links-before)
+	if len(o.pending) >= pendingLinks {
+		o.countPending(c.View)
+	}
+}
+
+func (o *leftOut) countPending(v *graph.View) {
+	if o.degrees == nil && len(o.pending) > 0 {
+		o.degrees = huge.Make[uint16](v.Len())
+	}
+	for _, peer := range o.pending {
+		o.degrees[peer]++
+	}
+	o.pending = o.pending[:0]
 }
 
 // name returns the peers of some clients, and lets their links point into that list.

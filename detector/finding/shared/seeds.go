@@ -1,6 +1,7 @@
 package shared
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
@@ -99,7 +100,7 @@ const (
 
 // near returns the own customers that PageRank from the seeds reaches best, for their degree. The walk
 // ignores the direction of links, or it would end at the first outside peer.
-func (s *seeds) near(w *finding.Window) (map[graph.Vertex]bool, error) {
+func (s *seeds) near(w *finding.Window, peers *peerSets) (vertexSet, error) {
 	var from [2][]graph.Vertex // what people say, and what the rules do
 	for x, set := range s.of {
 		if set.has(listed) || set.has(confirmed) {
@@ -113,14 +114,14 @@ func (s *seeds) near(w *finding.Window) (map[graph.Vertex]bool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seeds: %w", err)
 	}
-	near := map[graph.Vertex]bool{}
+	near := newVertexSet(w.View)
 	var v *graph.View
 	for i, own := range from {
 		if sum(all, i) < leastSeeds {
 			continue
 		}
 		if v == nil {
-			v = w.View.UndirectedWhere(func(x graph.Vertex, p graph.Peer) bool { return walkable(w, x, p) })
+			v = w.View.UndirectedWhere(peers.walkable)
 		}
 		p := rank.Params{Damping: damping, Iterations: supersteps, Tolerance: 1e-5, DanglingW: true, Weights: []rank.Weight{{Seeds: own, Lambda: 1}}}
 		ranks, err := rank.Together(v, p, w.Ring)
@@ -141,43 +142,74 @@ func sum(all [][]int, i int) (n int) {
 	return n
 }
 
-// walkable reports whether a link may lead from one bot to another. Both of its nodes say the same.
-func walkable(w *finding.Window, x graph.Vertex, p graph.Peer) bool {
-	if p.Layer() != graph.Open && p.Layer() != graph.Web {
-		return false
+// The histogram of ranks for each link has perOctave bins for each halving.
+const (
+	perOctave = 4
+	bins      = 40 * perOctave
+)
+
+// binOf returns the bin of an owned host, 0 for the highest ranks, and bins if the host is not to be searched.
+func binOf(w *finding.Window, x graph.Vertex, rank float64, links int) int {
+	if links == 0 || rank <= 0 || !judged(w, x) {
+		return bins
 	}
-	a, b := w.Peers(x), w.Peers(p.Vertex())
-	return min(a, b) > 1 && max(a, b) <= mostClients && (p.Layer() == graph.Open || !w.IsVisit(p) && !w.IsVisit(p.At(x)))
+	if sendsNothing := !w.Activity.Empty() && len(w.Activity.Links(x)) == 0; sendsNothing {
+		return bins
+	}
+	bin := int(-perOctave * math.Log2(rank/float64(links)))
+	return min(max(0, bin), bins)
 }
 
 // addNearest adds the customers with the highest rank for each link, until all nodes together have
-// nearLinks links. The nodes agree on the limit by a histogram of these ranks.
-func addNearest(near map[graph.Vertex]bool, w *finding.Window, v *graph.View, ranks []float64) error {
-	const perOctave, octaves = 4, 40
-	place := func(x graph.Vertex) int {
-		if v.Degree(x) == 0 || !judged(w, x) || len(w.Activity.Links(x)) == 0 && !w.Activity.Empty() || ranks[x] <= 0 {
-			return perOctave * octaves
-		}
-		return min(max(0, int(-perOctave*math.Log2(ranks[x]/float64(v.Degree(x))))), perOctave*octaves)
-	}
-	links := make([]int, perOctave*octaves+1)
+// about nearLinks links. The nodes agree on the limit by a histogram of these ranks.
+func addNearest(near vertexSet, w *finding.Window, v *graph.View, ranks []float64) error {
+	bin := make([]uint8, v.Len())
+	links := make([]int, bins+1)
 	for x := range v.OwnedVertices() {
-		links[place(x)] += int(v.Degree(x))
+		degree := int(v.Degree(x))
+		bin[x] = uint8(binOf(w, x, ranks[x], degree))
+		links[bin[x]] += degree
 	}
 	all, err := round.GatherEach(w.Ring, links)
 	if err != nil {
 		return fmt.Errorf("ranks from the seeds: %w", err)
 	}
-	end := 0
-	for taken := 0; end < perOctave*octaves && taken < nearLinks; end++ {
-		taken += sum(all, end)
-	}
+	limit := newLimit(all, nearLinks)
 	for x := range v.OwnedVertices() {
-		if place(x) < end {
-			near[x] = true
+		isAbove := int(bin[x]) < limit.bin
+		isDrawn := int(bin[x]) == limit.bin && limit.draws(v.Host(x).Pseudonym)
+		if isAbove || isDrawn {
+			near.add(x)
 		}
 	}
 	return nil
+}
+
+// limit is where in the histogram the search ends. Far from the seeds all ranks are alike, so one
+// bin may hold most of the network: only a sample of the last bin is searched.
+type limit struct {
+	bin   int     // the first one that does not fit as a whole, or bins
+	share float64 // of its links that fit, below 1
+}
+
+// newLimit returns the limit for so many links, from the histograms of all nodes.
+func newLimit(histograms [][]int, room int) limit {
+	for bin := range bins {
+		links := sum(histograms, bin)
+		if links > room {
+			return limit{bin: bin, share: float64(room) / float64(links)}
+		}
+		room -= links
+	}
+	return limit{bin: bins}
+}
+
+// draws reports whether a host of the last bin is in the sample. It depends on the host alone, so it is
+// the same in a ring of any size. The pseudonyms of an edge list are serial numbers, hence the hash.
+func (l limit) draws(p flow.Pseudonym) bool {
+	const golden = 0x9e3779b97f4a7c15 // Fibonacci hashing
+	hash := binary.BigEndian.Uint64(p[8:]) * golden
+	return float64(hash) < l.share*(1<<64)
 }
 
 // leastSeeds is the least number of known bots that say something of a group: one may run a benign

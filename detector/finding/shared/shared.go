@@ -41,11 +41,12 @@ func (*Search) Kinds() []finding.Kind {
 // Read implements [finding.Reader].
 func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
 	known := newSeeds(w, subjects)
-	near, err := known.near(w)
+	peers := newPeerSets(w)
+	near, err := known.near(w, &peers)
 	if err != nil {
 		return err
 	}
-	s.network, err = gather(&collection{Window: w, seeds: known, near: near})
+	s.network, err = gather(&collection{Window: w, seeds: known, near: near, shared: peers.shared})
 	if err != nil {
 		return fmt.Errorf("shared peers: %w", err)
 	}
