@@ -57,9 +57,9 @@ func (c *twinContact) burst(f *flow.Contact) (b flow.Burst) {
 	return b
 }
 
-func TestSlotFillsACacheLine(t *testing.T) {
-	if got := unsafe.Sizeof(slot[uint64]{}); got != 64 {
-		t.Errorf("an IPv4 slot has %d bytes, want 64", got)
+func TestSlotLiesInTwoCacheLines(t *testing.T) {
+	if got := unsafe.Sizeof(slot[uint64]{}); got != 80 {
+		t.Errorf("an IPv4 slot has %d bytes, want 80", got)
 	}
 }
 

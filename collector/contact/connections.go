@@ -3,6 +3,7 @@ package contact
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -40,21 +41,25 @@ func NewConnections(n int, silence time.Duration, seed [2]uint64) *Connections {
 // had the same addresses and ports, or they last long enough to be a part.
 func (c *Connections) Mark(records []flow.Record) {
 	var keys [wide]uint64
-	for len(records) > 0 {
-		n := min(wide, len(records))
-		for i := range records[:n] {
-			if keys[i] = 0; isPart(&records[i]) {
-				keys[i] = c.hash(&records[i])
-				prefetch.Value(&c.slots[keys[i]>>c.shift])
+	var parts [wide]*flow.Record
+	for some := range slices.Chunk(records, wide) {
+		n := 0
+		for i := range some {
+			if isPart(&some[i]) {
+				keys[n], parts[n] = c.hash(&some[i]), &some[i]
+				n++
 			}
 		}
-		for i := range records[:n] {
-			r := &records[i]
-			if keys[i] != 0 && (c.seen(keys[i], uint64(r.EndMS/1000)) || r.EndMS-r.StartMS >= flow.PartMS) && r.TCPFlags&flow.TCPSyn == 0 {
+		for _, key := range keys[:n] {
+			prefetch.Value(&c.slots[key>>c.shift])
+		}
+		for i, r := range parts[:n] {
+			isKnown := c.seen(keys[i], uint64(r.EndMS/1000))
+			isLong := r.EndMS-r.StartMS >= flow.PartMS
+			if (isKnown || isLong) && r.TCPFlags&flow.TCPSyn == 0 {
 				r.Continues = true
 			}
 		}
-		records = records[n:]
 	}
 }
 

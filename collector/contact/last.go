@@ -6,8 +6,6 @@ import "github.com/flowhound/flowhound/internal/flow"
 // the newest is the greatest. From the highest bit on it has
 //
 //	seconds from the table's base, plus baseSecond 24, proto 8, source port 16, destination port 16
-//
-// A slot has no room for it, so it is in an array beside the slots.
 type last [2]uint64
 
 const secondBits, baseSecond = 24, 1 << 23
@@ -33,8 +31,8 @@ func (t *table[K]) notePublic(at uint32, from uint8, public flow.Addr4) {
 
 // flows sets the flows of the contact at a place, which has its bits.
 func (t *table[K]) flows(at uint32, c *flow.Contact, baseS int64, hosts Hosts) {
-	unpackLast(&c.OutFlow, t.lasts[at][0], baseS)
-	unpackLast(&c.InFlow, t.lasts[at][1], baseS)
+	unpackLast(&c.OutFlow, t.slots[at].newest[0], baseS)
+	unpackLast(&c.InFlow, t.slots[at].newest[1], baseS)
 	c.Public, c.Listed = flow.Pseudonym{}, false
 	if t.publics != nil && t.publics[at] != [2]flow.Addr4{} {
 		translate(c, t.publics[at], hosts)

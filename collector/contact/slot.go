@@ -27,7 +27,7 @@ const (
 )
 
 // slot is one contact, or free while it has no flow. With an 8-byte key it
-// fills one cache line.
+// has 80 bytes, which lie in two adjacent cache lines.
 type slot[K comparable] struct {
 	key         K
 	bytes       [2]uint64 // by sender: the lower address, the higher one
@@ -41,6 +41,7 @@ type slot[K comparable] struct {
 	flags       uint8
 	syns        uint8 // see flow.Burst; it saturates
 	rate        flow.Rate
+	newest      last
 }
 
 // add counts one record that side from sent, and reports whether it is the

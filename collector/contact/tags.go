@@ -20,11 +20,12 @@ type table[K comparable] struct {
 	shift uint    // of a hash, to get a slot's index
 	used  int
 
-	lasts   []last          // by slot
-	publics [][2]flow.Addr4 // of the lasts; nil until a record has one
+	publics [][2]flow.Addr4 // by slot, of its newest flows; nil until a record has one
 
 	pend [wide]pending[K]
 	n    int // of pend
+
+	places [drainPass]uint32 // of the slots being drained
 }
 
 // pending is a record between the passes.
@@ -39,7 +40,7 @@ type pending[K comparable] struct {
 func (t *table[K]) init(n int) {
 	log := bits.Len(uint(max(n, 256) - 1))
 	t.slots = huge.Make[slot[K]](1 << log)
-	t.lasts, t.publics = huge.Make[last](1<<log), nil
+	t.publics = nil
 	t.tags = huge.Make[uint8](1 << log)
 	t.shift = uint(64 - log)
 }
@@ -47,7 +48,7 @@ func (t *table[K]) init(n int) {
 // grow makes the slots twice as many. Contacts move to where they are in the same order,
 // so that the memory is read and written from its begin to its end.
 func (t *table[K]) grow(hash func(*slot[K]) uint64) {
-	slots, tags, lasts, publics := t.slots, t.tags, t.lasts, t.publics
+	slots, tags, publics := t.slots, t.tags, t.publics
 	t.init(2 * len(slots))
 	if publics != nil {
 		t.publics = make([][2]flow.Addr4, len(t.slots))
@@ -61,7 +62,7 @@ func (t *table[K]) grow(hash func(*slot[K]) uint64) {
 		for t.tags[i&mask] != 0 {
 			i++
 		}
-		t.slots[i&mask], t.tags[i&mask], t.lasts[i&mask] = slots[at], tag, lasts[at]
+		t.slots[i&mask], t.tags[i&mask] = slots[at], tag
 		if publics != nil {
 			t.publics[i&mask] = publics[at]
 		}
@@ -79,8 +80,9 @@ func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64,
 	t.n = 0
 	for i := range pend {
 		pend[i].at = t.search(pend[i].hash)
+	}
+	for i := range pend {
 		prefetch.Value(&t.slots[pend[i].at])
-		prefetch.Value(&t.lasts[pend[i].at])
 	}
 	baseS := baseMS / 1000
 	for i := range pend {
@@ -89,7 +91,7 @@ func (t *table[K]) add(records []flow.Record, slices []flow.Slice, baseMS int64,
 		if t.slots[at].add(r, p.from, baseMS, familiar) {
 			fresh |= 1 << p.record
 		}
-		newest, sent := &t.lasts[at][p.from&1], lastOf(r, baseS)
+		newest, sent := &t.slots[at].newest[p.from&1], lastOf(r, baseS)
 		if (r.Public != flow.Addr4{} || t.publics != nil) && sent > *newest {
 			t.notePublic(at, p.from, r.Public)
 		}
@@ -137,26 +139,29 @@ func (t *table[K]) has(p *pending[K], slice flow.Slice) bool {
 	return false
 }
 
-// drain calls f with the place of each used slot, in their order, and frees it. As in add, the slots of a pass are
-// asked for before the first of them is read.
-func (t *table[K]) drain(f func(at uint32)) {
+// drainPass is the most slots that drain takes at a time: it reads eight tags at once.
+const drainPass = wide + 8
+
+// drain calls f with the places of the used slots, some at a time and in their order, and frees them. As in
+// add, the slots of a pass are asked for before the first of them is read.
+func (t *table[K]) drain(f func(places []uint32)) {
 	const lowBits = 0x0101010101010101 // each tag has its lowest bit set
-	var used [wide + 8]uint32
 	for i := 0; t.used > 0; {
-		n := 0
-		for ; n < min(wide, t.used); i += 8 {
+		used := t.places[:0]
+		for ; len(used) < min(wide, t.used); i += 8 {
 			for set := binary.LittleEndian.Uint64(t.tags[i:]) & lowBits; set != 0; set &= set - 1 {
-				used[n] = uint32(i + bits.TrailingZeros64(set)/8)
-				prefetch.Value(&t.slots[used[n]])
-				prefetch.Value(&t.lasts[used[n]])
-				n++
+				used = append(used, uint32(i+bits.TrailingZeros64(set)/8))
 			}
 		}
-		for _, at := range used[:n] {
-			f(at)
-			t.slots[at], t.tags[at], t.lasts[at] = slot[K]{}, 0, last{}
+		for _, at := range used {
+			prefetch.Value(&t.slots[at])
 		}
-		t.used -= n
+		f(used)
+		for _, at := range used {
+			t.slots[at] = slot[K]{}
+			t.tags[at] = 0
+		}
+		t.used -= len(used)
 	}
 }
 

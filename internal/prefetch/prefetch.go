@@ -6,6 +6,6 @@ package prefetch
 
 import "unsafe"
 
-// Value asks for *p, which has at most 64 bytes: for the two cache lines that
-// its first and its last byte are in. It changes nothing.
+// Value asks for the two cache lines that the first and the last byte of *p are
+// in: all of a value of up to 64 bytes. It changes nothing.
 func Value[T any](p *T) { lines(unsafe.Pointer(p), unsafe.Sizeof(*p)-1) }
