@@ -20,7 +20,7 @@ type Dedup struct {
 	watched []watchedFlow
 }
 
-// watchedFlow is a record whose slot was asked of the memory.
+// watchedFlow is a record that is looked up.
 type watchedFlow struct {
 	record   *flow.Record
 	key      uint64
@@ -82,9 +82,12 @@ func (d *Dedup) markWatched(records []flow.Record, spans []flow.Span, nowMS int6
 			r := &own[i]
 			chosen := (r.SrcPort^r.DstPort^uint16(r.Src[15]^r.Dst[15]))%watchedOneIn == 0
 			if chosen || r.Packets >= watchedPackets {
-				watched = append(watched, watchedFlow{r, d.table.fetch(r), &spans[s].Exporter})
+				watched = append(watched, watchedFlow{r, d.table.fingerprint(r), &spans[s].Exporter})
 			}
 		}
+	}
+	for i := range watched {
+		d.table.fetch(watched[i].key)
 	}
 	for _, w := range watched {
 		d.table.mark(w.record, w.key, d.table.exporter(*w.exporter), nowMS)

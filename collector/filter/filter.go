@@ -90,6 +90,10 @@ func (f *Filter) span(records []flow.Record, kept, at, end int, slices []flow.Sl
 			f.counts.Dropped[why]++
 			continue
 		}
+		if kept != i { // first, as the copy of a record whose fields were just written stalls the processor
+			records[kept] = *r
+			r = &records[kept]
+		}
 		f.correct(r, nowMS)
 		if r.Proto == 0 && r.TCPFlags != 0 { // the exporter tells no protocol, and flags count only for TCP
 			r.Proto = tcp
@@ -99,9 +103,6 @@ func (f *Filter) span(records []flow.Record, kept, at, end int, slices []flow.Sl
 			r.Duplicate = r.Duplicate || !f.cfg.CountEgress
 		}
 		slices = append(slices, f.sliceOf(r.EndMS))
-		if kept != i {
-			records[kept] = *r
-		}
 		kept++
 	}
 	return kept, slices

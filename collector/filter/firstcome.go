@@ -2,6 +2,7 @@ package filter
 
 import (
 	"encoding/binary"
+	"math"
 	"math/bits"
 	"net/netip"
 	"sync/atomic"
@@ -59,7 +60,10 @@ func (f *FirstCome) Mark(records []flow.Record, from netip.Addr, nowMS int64) {
 	for len(records) > 0 {
 		n := min(len(keys), len(records))
 		for i := range records[:n] {
-			keys[i] = f.fetch(&records[i])
+			keys[i] = f.fingerprint(&records[i])
+		}
+		for _, key := range keys[:n] {
+			f.fetch(key)
 		}
 		for i := range records[:n] {
 			f.mark(&records[i], keys[i], exporter, nowMS)
@@ -74,12 +78,8 @@ func (f *FirstCome) exporter(from netip.Addr) uint32 {
 	return uint32(f.mix(binary.LittleEndian.Uint64(a[:]), binary.LittleEndian.Uint64(a[8:])))
 }
 
-// fetch returns the key of a record's flow, and asks the memory for its slot.
-func (f *FirstCome) fetch(r *flow.Record) uint64 {
-	key := f.fingerprint(r)
-	prefetch.Value(&f.slots[key>>f.shift])
-	return key
-}
+// fetch asks the memory for the first slot of a flow.
+func (f *FirstCome) fetch(key uint64) { prefetch.Value(&f.slots[key>>f.shift]) }
 
 // mark is Mark for one record.
 func (f *FirstCome) mark(r *flow.Record, key uint64, exporter uint32, nowMS int64) {
@@ -137,6 +137,10 @@ func (f *FirstCome) owns(key uint64, owner, now uint32) bool {
 	for i := range uint64(ways) {
 		s := &f.slots[(at+i)&mask]
 		k, o := s.key.Load(), s.owner.Load()
+		if k == 0 { // slots are never freed, so the flow is in none behind a free one
+			place, oldest = s, math.MaxUint32
+			break
+		}
 		silent := now - uint32(o)
 		if int32(silent) < 0 { // a worker whose clock was read later
 			silent = 0
@@ -145,11 +149,10 @@ func (f *FirstCome) owns(key uint64, owner, now uint32) bool {
 			if uint32(o>>32) != owner && silent <= f.timeoutS {
 				return false
 			}
-			s.owner.Store(mine)
+			if o != mine { // an atomic store waits for all stores before it
+				s.owner.Store(mine)
+			}
 			return true
-		}
-		if k == 0 {
-			silent = 1<<32 - 1
 		}
 		if place == nil || silent > oldest {
 			place, oldest = s, silent
