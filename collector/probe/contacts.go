@@ -1,8 +1,11 @@
 package probe
 
 import (
+	"slices"
+
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // Contacts marks the customers in the contacts of a flush, drops the unsolicited ones, and thins
@@ -28,6 +31,14 @@ type Contacts struct {
 type doubtful struct {
 	flow.Contact
 	local, remote flow.Addr
+}
+
+// ends returns the addresses of the customer and of the outside host.
+func (d *doubtful) ends() (customer, outside *flow.Addr) {
+	if d.Bits&flow.BitCustomer == 0 {
+		return &d.remote, &d.local
+	}
+	return &d.local, &d.remote
 }
 
 // large reports whether a contact has so many packets that the customer's replies could pass for a flood.
@@ -70,19 +81,8 @@ func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) con
 // ones that may be no probes.
 func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 	dst = f.thinner.tallies.report(dst, hosts)
-	for i := range f.doubtful {
-		d := &f.doubtful[i]
-		customer, outside := &d.local, &d.remote
-		if d.Bits&flow.BitCustomer == 0 {
-			customer, outside = outside, customer
-		}
-		if f.symmetric() && !d.large() && !f.thinner.awaits(customer, outside) {
-			f.drop(&d.Contact, Unsolicited)
-			continue
-		}
-		hosts.Name(&d.Local, &d.local)
-		hosts.Name(&d.Remote, &d.remote)
-		dst = append(dst, d.Contact)
+	for some := range slices.Chunk(f.doubtful, group) {
+		dst = f.settle(dst, hosts, some)
 	}
 	f.heard.endFlush()
 	const fade = 0.9
@@ -94,6 +94,32 @@ func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 	return dst
 }
 
+// group is the number of doubtful contacts whose cache misses overlap.
+const group = 64
+
+// settle appends to dst those of up to group doubtful contacts that may be no probes, and drops the others.
+func (f *Contacts) settle(dst []flow.Contact, hosts contact.Hosts, some []doubtful) []flow.Contact {
+	var room [group]targetPlace
+	places := room[:len(some)]
+	for i := range some {
+		places[i].slot, places[i].tag = f.thinner.slot(some[i].ends())
+	}
+	for _, p := range places {
+		prefetch.Value(p.slot)
+	}
+	for i := range some {
+		d := &some[i]
+		if f.symmetric() && !d.large() && !places[i].isAwaited() {
+			f.drop(&d.Contact, Unsolicited)
+			continue
+		}
+		hosts.Name(&d.Local, &d.local)
+		hosts.Name(&d.Remote, &d.remote)
+		dst = append(dst, d.Contact)
+	}
+	return dst
+}
+
 // symmetric reports whether this collector sees both directions of most connections. Some always
 // seem one-way: their records arrive in two flushes.
 func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 && !f.split }
@@ -101,10 +127,11 @@ func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay 
 // mark sets the bits of a contact's customers, and reports which ends they are.
 func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isRemote bool) {
 	f.markTraits(local, remote, c)
-	if isLocal = f.customers.Has(local); isLocal {
+	isLocal, isRemote = f.customers.hasEach(local, remote)
+	if isLocal {
 		c.Bits |= flow.BitCustomer
 	}
-	if isRemote = f.customers.Has(remote); isRemote {
+	if isRemote {
 		c.Bits |= flow.BitRemoteCustomer
 	}
 	switch { // reports are about customers; without prefixes any host may be one
@@ -128,7 +155,7 @@ func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 	switch {
 	case isLocal == isRemote:
 	case c.Unsolicited():
-		f.doubtful = append(f.doubtful, doubtful{*c, *local, *remote})
+		f.doubt(local, remote, c)
 		f.heard.note(local, remote, c)
 		return false
 	case c.Bits&both == both && refusesBare(c, isLocal):
@@ -150,6 +177,19 @@ func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 		return false
 	}
 	return true
+}
+
+// doubt keeps an unsolicited contact until the end of its flush.
+func (f *Contacts) doubt(local, remote *flow.Addr, c *flow.Contact) {
+	n := len(f.doubtful)
+	if n == cap(f.doubtful) { // append would add a quarter, and so copy each contact four times
+		f.doubtful = slices.Grow(f.doubtful, max(n, group))
+	}
+	f.doubtful = f.doubtful[:n+1]
+	d := &f.doubtful[n]
+	d.Contact = *c
+	d.local = *local
+	d.remote = *remote
 }
 
 // refusesBare reports whether a contact with both directions is a probe of a customer's port and the reply,

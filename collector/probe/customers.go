@@ -28,7 +28,7 @@ type Customers struct {
 type coverage uint8
 
 const (
-	partly coverage = iota + 1
+	partly coverage = 1 << iota
 	wholly
 )
 
@@ -62,7 +62,7 @@ func (c *Customers) Prefixes() int { return c.prefixes.Size() }
 func (c *Customers) Listed() bool { return c.Prefixes() > 0 }
 
 // Known reports whether anybody is a customer.
-func (c *Customers) Known() bool { return c.Listed() || c.nat != nil && c.nat.Len() > 0 }
+func (c *Customers) Known() bool { return c.Listed() || c.hasNAT() }
 
 // Has reports whether a host is a customer.
 func (c *Customers) Has(a *flow.Addr) bool {
@@ -72,3 +72,18 @@ func (c *Customers) Has(a *flow.Addr) bool {
 	}
 	return covered == wholly || covered == partly && c.prefixes.Contains(a.NetIP()) || c.nat != nil && c.nat.Behind(a)
 }
+
+// hasEach is Has for both hosts of a flow. Which of them is the customer cannot be foreseen, so the
+// usual case has no branch on that.
+func (c *Customers) hasEach(a, b *flow.Addr) (hasA, hasB bool) {
+	ofA := c.blocks[binary.BigEndian.Uint16(a[12:])]
+	ofB := c.blocks[binary.BigEndian.Uint16(b[12:])]
+	blocksTell := (ofA|ofB)&partly == 0 && a.Is4() && b.Is4()
+	if blocksTell && !c.hasNAT() {
+		return ofA == wholly, ofB == wholly
+	}
+	return c.Has(a), c.Has(b)
+}
+
+// hasNAT reports whether any host is known to be behind a NAT.
+func (c *Customers) hasNAT() bool { return c.nat != nil && c.nat.Len() > 0 }

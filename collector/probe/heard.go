@@ -14,6 +14,8 @@ type heard struct {
 	seed  uint64
 	words [][2]uint32 // by generation; made at the first use
 	young int         // the generation that is being filled
+	// pending has the hashes of pairs that are not in words yet: the cache misses of a batch overlap.
+	pending []uint64
 	// The times of the newest contact of this flush, and of the flush that began the young generation.
 	newestMS, beganMS int64
 }
@@ -21,6 +23,7 @@ type heard struct {
 const (
 	heardBits    = 18 // 2 MB, in which a million pairs match one in twenty others
 	generationMS = 120_000
+	mostPending  = 256
 )
 
 // tellsAlone reports whether a contact shows by itself whether it was answered, as TCP flags do.
@@ -34,9 +37,20 @@ func (h *heard) note(local, remote *flow.Addr, c *flow.Contact) {
 	if h.words == nil {
 		h.words = huge.Make[[2]uint32](1 << heardBits)
 	}
-	word, bits := h.place(local, remote, c.Proto)
-	word[h.young] |= bits
+	h.pending = append(h.pending, h.hash(local, remote, c.Proto))
+	if len(h.pending) == mostPending {
+		h.enter()
+	}
 	h.newestMS = max(h.newestMS, c.LastMS)
+}
+
+// enter enters the pending pairs into the young generation.
+func (h *heard) enter() {
+	for _, hash := range h.pending {
+		word, bits := h.place(hash)
+		word[h.young] |= bits
+	}
+	h.pending = h.pending[:0]
 }
 
 // join gives a contact in which only the customer sent the other direction, if that was heard lately.
@@ -46,7 +60,8 @@ func (h *heard) join(local, remote *flow.Addr, c *flow.Contact, customerIsLocal 
 		return
 	}
 	h.newestMS = max(h.newestMS, c.LastMS)
-	word, bits := h.place(local, remote, c.Proto)
+	h.enter()
+	word, bits := h.place(h.hash(local, remote, c.Proto))
 	if word[0]&bits != bits && word[1]&bits != bits {
 		return
 	}
@@ -56,14 +71,18 @@ func (h *heard) join(local, remote *flow.Addr, c *flow.Contact, customerIsLocal 
 	}
 }
 
-// place returns the word of a pair of hosts, and its two bits there.
-func (h *heard) place(local, remote *flow.Addr, proto uint8) (*[2]uint32, uint32) {
-	hash := flow.MixTwice(hashHost(local, h.seed)+uint64(proto), hashHost(remote, h.seed))
+func (h *heard) hash(local, remote *flow.Addr, proto uint8) uint64 {
+	return flow.MixTwice(hashHost(local, h.seed)+uint64(proto), hashHost(remote, h.seed))
+}
+
+// place returns the word of the pair of hosts with a hash, and its two bits there.
+func (h *heard) place(hash uint64) (*[2]uint32, uint32) {
 	return &h.words[hash>>(64-heardBits)], 1<<(hash&31) | 1<<(hash>>5&31)
 }
 
 // endFlush forgets the old generation when the young one is old enough, or when the clock went back.
 func (h *heard) endFlush() {
+	h.enter()
 	newestMS := h.newestMS
 	h.newestMS = 0
 	ageMS := newestMS - h.beganMS

@@ -1,6 +1,10 @@
 package probe
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Records drops the flow records that are probes or replies to them. One record is enough to tell:
 // each direction of a real TCP connection has an ACK and data, whichever collector sees it. It is
@@ -8,6 +12,7 @@ import "github.com/flowhound/flowhound/internal/flow"
 type Records struct {
 	scanners scanners
 	counts   Counts
+	verdicts []Reason // by record of the last batch
 }
 
 // NewRecords returns a filter. The seed keys its hashes, so that nobody can choose addresses that
@@ -25,10 +30,11 @@ func (f *Records) Apply(customers *Customers, records []flow.Record, spans []flo
 	}
 	f.scanners.setTime(nowMS)
 	f.counts.Checked += uint64(len(records))
+	verdicts := f.judgeAll(customers, records)
 	n, at := 0, 0
 	for i := range spans {
 		for ; at < spans[i].End; at++ {
-			if why := f.judge(customers, &records[at]); why != kept {
+			if why := verdicts[at]; why != kept {
 				f.counts.Dropped[why]++
 				continue
 			}
@@ -39,13 +45,23 @@ func (f *Records) Apply(customers *Customers, records []flow.Record, spans []flo
 		}
 		spans[i].End = n
 	}
-	f.scanners.enter()
 	return records[:n]
 }
 
-// judge returns why a record is dropped, or kept. Only records that cross the edge can be.
-func (f *Records) judge(customers *Customers, r *flow.Record) Reason {
-	outbound, inbound := customers.Has(&r.Src), customers.Has(&r.Dst)
+// judgeAll returns why each record is dropped, or kept. The result is valid until the next call.
+func (f *Records) judgeAll(customers *Customers, records []flow.Record) []Reason {
+	f.verdicts = slices.Grow(f.verdicts[:0], len(records))[:len(records)]
+	for i := range records {
+		f.verdicts[i] = f.judge(customers, &records[i], &f.verdicts[i])
+	}
+	f.scanners.settle()
+	return f.verdicts
+}
+
+// judge returns why a record is dropped, or kept. Only records that cross the edge can be. A record that
+// is kept gets another verdict later if it turns out to be a scanner's.
+func (f *Records) judge(customers *Customers, r *flow.Record, verdict *Reason) Reason {
+	outbound, inbound := customers.hasEach(&r.Src, &r.Dst)
 	switch {
 	case outbound == inbound:
 		if !inbound {
@@ -53,7 +69,7 @@ func (f *Records) judge(customers *Customers, r *flow.Record) Reason {
 		}
 	case r.Uncounted:
 	case r.Proto == tcp:
-		return f.judgeTCP(r, inbound)
+		return f.judgeTCP(r, inbound, verdict)
 	case r.Proto == icmp || r.Proto == icmp6:
 		return judgeICMP(r, inbound)
 	}
@@ -63,7 +79,7 @@ func (f *Records) judge(customers *Customers, r *flow.Record) Reason {
 // headerBytes is the size of a TCP packet without data at most: IPv6 with the usual options.
 const headerBytes = 80
 
-func (f *Records) judgeTCP(r *flow.Record, inbound bool) Reason {
+func (f *Records) judgeTCP(r *flow.Record, inbound bool, verdict *Reason) Reason {
 	flags, outside, customer := r.TCPFlags, &r.Dst, &r.Src
 	if inbound {
 		outside, customer = customer, outside
@@ -88,8 +104,8 @@ func (f *Records) judgeTCP(r *flow.Record, inbound bool) Reason {
 	case bare:
 		f.scanners.note(outside, customer)
 		return SYN
-	case r.Bytes > 0 && r.Bytes <= briefBytes*uint64(max(1, r.Sampling)) && f.scanners.has(outside):
-		return Banner
+	case r.Bytes > 0 && r.Bytes <= briefBytes*uint64(max(1, r.Sampling)):
+		f.scanners.suspect(outside, verdict)
 	}
 	return kept
 }

@@ -13,13 +13,16 @@ type scanners struct {
 	slots []scanner // made at the first use
 	seed  uint64
 	hour  uint32
-	noted []noted // not yet in slots
+	// pending waits for [scanners.settle]. The table is larger than the caches, and the misses of a
+	// batch overlap.
+	pending []sighting
 }
 
-// noted is a probe whose slot was asked of the memory: the table is larger than the caches.
-type noted struct {
-	host   uint64 // hash of the outside host
-	target uint64 // the bit of the customer's class
+// sighting is a probe by an outside host, or a record that is dropped if its outside host is a scanner.
+type sighting struct {
+	host    uint64  // hash of the outside host
+	target  uint64  // of a probe: the bit of the customer's class
+	verdict *Reason // of the other kind of record, else nil
 }
 
 // scanner is an outside host and the customers that it probed.
@@ -56,31 +59,48 @@ func (s *scanners) slot(host uint64) (x *scanner, targets int) {
 
 // note notes that an outside host probed a customer.
 func (s *scanners) note(outside, customer *flow.Addr) {
-	host := hashHost(outside, s.seed)
-	prefetch.Value(&s.slots[host>>(64-scannerBits)])
-	s.noted = append(s.noted, noted{host, 1 << (hashHost(customer, s.seed) & 63)})
+	target := uint64(1) << (hashHost(customer, s.seed) & 63)
+	s.pending = append(s.pending, sighting{host: hashHost(outside, s.seed), target: target})
 }
 
-// enter enters what was noted into the table.
-func (s *scanners) enter() {
-	for _, n := range s.noted {
-		x, targets := s.slot(n.host)
-		tag := uint32(n.host)
-		if x.tag != tag && targets >= scanning/2 {
-			continue // a busy scanner keeps its place
-		}
-		if x.tag != tag || targets == 0 {
-			*x = scanner{tag: tag}
-		}
-		x.targets, x.hour = x.targets|n.target, s.hour
+// suspect lets [scanners.settle] set a verdict to [Banner] if the probes noted until now make an outside
+// host a scanner.
+func (s *scanners) suspect(outside *flow.Addr, verdict *Reason) {
+	s.pending = append(s.pending, sighting{host: hashHost(outside, s.seed), verdict: verdict})
+}
+
+// settle takes the pending sightings in their order.
+func (s *scanners) settle() {
+	for i := range s.pending {
+		prefetch.Value(&s.slots[s.pending[i].host>>(64-scannerBits)])
 	}
-	s.noted = s.noted[:0]
+	for _, seen := range s.pending {
+		switch {
+		case seen.verdict == nil:
+			s.enter(seen.host, seen.target)
+		case s.has(seen.host):
+			*seen.verdict = Banner
+		}
+	}
+	s.pending = s.pending[:0]
 }
 
-// has reports whether an outside host is a scanner.
-func (s *scanners) has(outside *flow.Addr) bool {
-	s.enter()
-	host := hashHost(outside, s.seed)
+// enter enters a probe into the table.
+func (s *scanners) enter(host, target uint64) {
+	x, targets := s.slot(host)
+	tag := uint32(host)
+	if x.tag != tag && targets >= scanning/2 {
+		return // a busy scanner keeps its place
+	}
+	if x.tag != tag || targets == 0 {
+		*x = scanner{tag: tag}
+	}
+	x.targets |= target
+	x.hour = s.hour
+}
+
+// has reports whether the outside host with a hash is a scanner.
+func (s *scanners) has(host uint64) bool {
 	x, targets := s.slot(host)
 	return x.tag == uint32(host) && targets >= scanning
 }

@@ -141,8 +141,11 @@ func (t *thinner) slot(customer, other *flow.Addr) (*target, uint32) {
 	return &t.targets[h>>(64-targetBits)], uint32(h) | 1
 }
 
-// awaits reports whether a customer sent to a host lately without an answer, and that was kept.
-func (t *thinner) awaits(customer, outside *flow.Addr) bool {
-	x, tag := t.slot(customer, outside)
-	return x.tag == tag && x.fate == logged
+// targetPlace is where a customer's target is, if the table has it.
+type targetPlace struct {
+	slot *target
+	tag  uint32
 }
+
+// isAwaited reports whether the customer sent to the target lately without an answer, and that was kept.
+func (p targetPlace) isAwaited() bool { return p.slot.tag == p.tag && p.slot.fate == logged }
