@@ -7,8 +7,9 @@ const tcp = 6 // IANA's protocol number
 // visit is a contact on a web port, as its caller sees it.
 type visit struct {
 	*flow.Contact
-	place                  int    // in its group
-	caller, called         uint64 // keys
+	place                  int       // in its group
+	caller, called         uint64    // keys
+	client                 *customer // the caller, if it was known when the group began
 	byCustomer, toCustomer bool
 	sent, received         bool
 	// isAnswered says that the server took part, as its own records or a TCP ACK show.

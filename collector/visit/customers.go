@@ -2,6 +2,7 @@ package visit
 
 import (
 	"math"
+	"unsafe"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -26,6 +27,8 @@ type customer struct {
 	unpaired     int  // likewise, with one direction until now
 	toldUnpaired int
 }
+
+const customerBytes = int(unsafe.Sizeof(customer{}))
 
 func (c *customer) serves() bool { return c.servesFor > 0 }
 

@@ -27,9 +27,7 @@ func (hs *hosts[T]) home(key uint64) int {
 // fetch asks for the memory in which a host probably is.
 func (hs *hosts[T]) fetch(key uint64) {
 	if len(hs.slots) > 0 {
-		slot := &hs.slots[hs.home(key)]
-		prefetch.Value(&slot.key)
-		prefetch.Value(&slot.value)
+		prefetch.Value(&hs.slots[hs.home(key)])
 	}
 }
 

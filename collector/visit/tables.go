@@ -4,10 +4,13 @@ import (
 	"encoding/binary"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // Bytes returns the memory of the tables.
-func (g *Gate) Bytes() int { return g.pairBytes + g.customers.bytes() + g.servers.bytes() }
+func (g *Gate) Bytes() int {
+	return g.pairBytes + g.customers.used*customerBytes + g.customers.bytes() + g.servers.bytes()
+}
 
 func (g *Gate) isFull() bool { return g.Bytes() >= g.cfg.MaxBytes }
 
@@ -23,26 +26,52 @@ func (g *Gate) fetchHosts(v *visit) {
 	g.servers.fetch(v.called)
 }
 
-// fetchPair asks for the memory of a visit's pair.
-func (g *Gate) fetchPair(v *visit) {
-	if c := g.customers.find(v.caller); c != nil {
-		c.pairs.fetch(tagOf(v.called))
+// fetchCustomer looks a visit's caller up, and asks for its memory.
+func (g *Gate) fetchCustomer(v *visit) {
+	if found := g.customers.find(v.caller); found != nil {
+		v.client = *found
+		prefetch.Value(v.client)
 	}
+}
+
+// fetchPair asks for the memory of a visit's pair.
+func (v *visit) fetchPair() {
+	if v.client != nil {
+		v.client.pairs.fetch(tagOf(v.called))
+	}
+}
+
+// caller is [Gate.customer] for the caller of a visit.
+func (g *Gate) caller(v *visit) *customer {
+	if v.client == nil {
+		return g.customer(v.caller)
+	}
+	g.catchUp(v.client)
+	return v.client
 }
 
 // customer returns a customer, or nil if it is new and the tables are full.
 func (g *Gate) customer(key uint64) *customer {
-	c := g.customers.find(key)
-	switch {
-	case c == nil && !g.isFull():
-		c = g.customers.add(key)
-		c.period = g.period
-	case c != nil && c.period != g.period:
-		g.pairBytes -= c.pairs.bytes()
-		c.begin(g.period, tickOf(g.beganMS))
-		g.pairBytes += c.pairs.bytes()
+	if found := g.customers.find(key); found != nil {
+		g.catchUp(*found)
+		return *found
 	}
+	if g.isFull() {
+		return nil
+	}
+	c := &customer{period: g.period}
+	*g.customers.add(key) = c
 	return c
+}
+
+// catchUp begins the current period for a customer that was last seen in an earlier one.
+func (g *Gate) catchUp(c *customer) {
+	if c.period == g.period {
+		return
+	}
+	g.pairBytes -= c.pairs.bytes()
+	c.begin(g.period, tickOf(g.beganMS))
+	g.pairBytes += c.pairs.bytes()
 }
 
 // pair returns that of a customer and a server, or nil if it is new and there is no room for it.
@@ -77,7 +106,8 @@ func (g *Gate) fade(nowMS int64) {
 		return
 	}
 	follows := age < 2*length
-	g.customers.keepOnly(func(c *customer) bool {
+	g.customers.keepOnly(func(found **customer) bool {
+		c := *found
 		isActive := follows && c.period == g.period
 		if !isActive {
 			g.pairBytes -= c.pairs.bytes()

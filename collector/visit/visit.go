@@ -50,7 +50,7 @@ type Counts [Results]uint64
 type Gate struct {
 	cfg       Config
 	seed      uint64
-	customers hosts[customer]
+	customers hosts[*customer]
 	servers   hosts[server]
 	pairBytes int    // of all customers
 	period    uint32 // its number
@@ -101,7 +101,7 @@ func newestMS(contacts []flow.Contact) (ms int64) {
 }
 
 // group is the number of contacts whose look-ups are done stage by stage, so that their cache misses overlap.
-const group = 32
+const group = 64
 
 // foldGroup takes up to group contacts, and returns which of them stay out of the log.
 func (g *Gate) foldGroup(contacts []flow.Contact) (dropped [group]bool) {
@@ -110,13 +110,17 @@ func (g *Gate) foldGroup(contacts []flow.Contact) (dropped [group]bool) {
 	for i := range contacts {
 		if c := &contacts[i]; mayBeVisit(c) {
 			visits = append(visits, visit{Contact: c, place: i})
-			v := &visits[len(visits)-1]
-			g.read(v)
-			g.fetchHosts(v)
+			g.read(&visits[len(visits)-1])
 		}
 	}
 	for i := range visits {
-		g.fetchPair(&visits[i])
+		g.fetchHosts(&visits[i])
+	}
+	for i := range visits {
+		g.fetchCustomer(&visits[i])
+	}
+	for i := range visits {
+		visits[i].fetchPair()
 	}
 	for i := range visits {
 		dropped[visits[i].place] = !g.passes(&visits[i])
@@ -148,7 +152,7 @@ func (g *Gate) passes(v *visit) bool {
 
 // take enters a visit into the tables, and gives its contact the counts that are due.
 func (g *Gate) take(v *visit) Result {
-	client, srv := g.customer(v.caller), g.server(v.called)
+	client, srv := g.caller(v), g.server(v.called)
 	if client == nil || srv == nil {
 		return NoRoom
 	}
