@@ -77,3 +77,30 @@ func TestBotnetBesideSwarms(t *testing.T) {
 		}
 	}
 }
+
+// checkOnlyBots plays two hours of a small network for each seed.
+func checkOnlyBots(t *testing.T, seeds ...uint64) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("plays two hours for each seed, about 1.5 s each")
+	}
+	for _, seed := range seeds {
+		c := DefaultConfig()
+		c.Subscribers, c.Hours, c.Share = 1024, 2, .03
+		c.Seed = seed
+		c.Setups = []Setup{Quiet}
+		r, err := Measure(t.Context(), c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if x := r.Rows[0]; 10*x.Found < 9*x.Infected || x.Benign > 0 {
+			t.Errorf("seed %d: found %d of %d bots and %d benign customers, want nine of ten bots and nobody else", seed, x.Found, x.Infected, x.Benign)
+		}
+	}
+}
+
+// Some visitors of a customer's web server serve the web too.
+func TestWebServersAreInNoCase(t *testing.T) {
+	t.Run("some visitors are bots", func(t *testing.T) { checkOnlyBots(t, 1, 7) })
+	t.Run("three servers share visitors", func(t *testing.T) { checkOnlyBots(t, 20) })
+}
