@@ -104,3 +104,6 @@ func TestWebServersAreInNoCase(t *testing.T) {
 	t.Run("some visitors are bots", func(t *testing.T) { checkOnlyBots(t, 1, 7) })
 	t.Run("three servers share visitors", func(t *testing.T) { checkOnlyBots(t, 20) })
 }
+
+// A file sharer meets six bots in a swarm.
+func TestCompletedBotnetHasNoFileSharer(t *testing.T) { checkOnlyBots(t, 79) }
