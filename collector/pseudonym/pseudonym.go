@@ -69,9 +69,9 @@ func (p *Permuter) Generation() flow.Generation { return p.generation }
 func (p *Permuter) IPv6Prefix() int { return p.prefix }
 
 // Cut returns a with the IPv6 bits beyond the prefix cleared; IPv4 addresses
-// are returned as they are. Two addresses with equal cuts are one host.
+// and subscribers are returned as they are. Two addresses with equal cuts are one host.
 func (p *Permuter) Cut(a flow.Addr) flow.Addr {
-	if a.Is4() {
+	if a.Is4() || a.IsSubscriber() {
 		return a
 	}
 	for i, m := range p.mask {
@@ -111,7 +111,8 @@ func (p *Permuter) Router(a flow.Addr) flow.Pseudonym {
 
 // Reveal returns the address, or the first address of the IPv6 prefix, that
 // has pseudonym s. [ErrWrongKey] tells that no address has it: a wrong key
-// passes unnoticed with probability 2^-(128-prefix) or less.
+// passes unnoticed with probability 2^-(128-prefix) + 2^-56. The result may be no
+// address but a subscriber, see [flow.Addr.IsSubscriber].
 func (p *Permuter) Reveal(s flow.Pseudonym) (netip.Addr, error) {
 	p.in = s
 	p.block.Decrypt(p.out[:], p.in[:])
