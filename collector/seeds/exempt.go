@@ -11,13 +11,15 @@ import (
 	"github.com/gaissmai/bart"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/config"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Exempt has, by the kind of a finding, the hosts that it never accuses. The collector passes any
 // kind on to the detector, because only the detector's rules define the kinds. The program that
-// reads the configuration must reject unknown kinds.
+// reads the configuration must reject unknown kinds. An item is a prefix or a subscriber.
 type Exempt map[string][]config.Prefix
 
 // ExemptKinds are the findings that a host could be exempt from in release 0.4.0, ascending.
@@ -50,6 +52,35 @@ func (e Exempt) Validate(_ int) error {
 	return nil
 }
 
+// Add exempts an address, a prefix or subscriber:NAME from a kind of finding.
+func (e Exempt) Add(kind, item string) error {
+	host, err := config.ParseHost(item)
+	if err != nil {
+		return err
+	}
+	if len(host.Subscriber) > subscribers.MaxText {
+		return fmt.Errorf("a subscriber's name of %d bytes, want at most %d", len(host.Subscriber), subscribers.MaxText)
+	}
+	e[kind] = append(e[kind], host)
+	return nil
+}
+
+// Subscribers returns the subscribers that are exempt from a kind of finding by name.
+func (e Exempt) Subscribers(kind string, namer pseudonym.Namer) (named []flow.Addr) {
+	for _, host := range e[kind] {
+		if host.Subscriber != "" {
+			named = append(named, namer.Subscriber(host.Subscriber))
+		}
+	}
+	return named
+}
+
+// Prefixes returns the prefixes that are exempt from a kind of finding.
+func (e Exempt) Prefixes(kind string) []config.Prefix {
+	isName := func(host config.Prefix) bool { return host.Subscriber != "" }
+	return slices.DeleteFunc(slices.Clone(e[kind]), isName)
+}
+
 func (e Exempt) add(kind string, p netip.Prefix) { e[kind] = append(e[kind], config.Prefix{Prefix: p}) }
 
 // split returns the prefixes whose hosts are all named in the log, the others with their kinds, and
@@ -64,7 +95,7 @@ func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]strin
 	var all []exemption
 	needed := 0
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
-		for _, p := range e[kind] {
+		for _, p := range e.Prefixes(kind) {
 			hosts := 1 << min(hostBits(p.Prefix, ipv6Prefix), 30)
 			all = append(all, exemption{kind, p.Prefix, hosts})
 			needed += hosts
@@ -93,7 +124,8 @@ func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]strin
 // the window has a host by its former pseudonym for a day, and a mail relay would be a spammer.
 func (e Exempt) hosts(permuters []*pseudonym.Permuter) map[string][]wire.Host {
 	all := map[string][]wire.Host{}
-	for kind, prefixes := range e {
+	for kind := range e {
+		prefixes := e.Prefixes(kind)
 		for _, p := range permuters {
 			if len(prefixes) > 0 {
 				all[kind] = append(all[kind], hostsOf(prefixes, p)...)

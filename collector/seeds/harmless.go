@@ -24,9 +24,10 @@ type Harmless struct {
 	// FileSharing treats groups that look like file sharing as benign. This also hides a botnet
 	// whose bots share files. Default: false.
 	FileSharing bool `yaml:"file_sharing"`
-	// Exempt lists addresses and prefixes that are never flagged for a given kind of finding, such
-	// as scan, spam or c2. For example, {spam: [192.0.2.25]} prevents a false positive for a mail
-	// relay. A prefix can have any size. Default: empty.
+	// Exempt lists addresses, prefixes and subscribers that are never flagged for a given kind of
+	// finding, such as scan, spam or c2. For example, {spam: [192.0.2.25]} prevents a false positive
+	// for a mail relay. A prefix can have any size. A subscriber is written as
+	// `subscriber:alice@example.net`. Default: empty.
 	Exempt Exempt `yaml:"exempt"`
 }
 

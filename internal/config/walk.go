@@ -137,10 +137,37 @@ func (w *walker) mapping(path string, n ast.Node, v reflect.Value) {
 			continue
 		}
 		elem := reflect.New(v.Type().Elem()).Elem()
+		lists, readsItems := out.Interface().(Lists)
+		if items, isList := pair.Value.(*ast.SequenceNode); readsItems && isList {
+			out.SetMapIndex(key, elem)
+			w.items(at, items, lists, key.String())
+			continue
+		}
 		w.node(at, pair.Value, elem)
 		out.SetMapIndex(key, elem)
 	}
 	v.Set(out)
+}
+
+// Lists is a map of lists that reads their items itself.
+type Lists interface {
+	// Add appends an item, as the file has it, to the list of a key.
+	Add(key, item string) error
+}
+
+// items adds the items of a sequence to the list of a key.
+func (w *walker) items(path string, seq *ast.SequenceNode, lists Lists, key string) {
+	var texts []string
+	failures := len(w.errs)
+	w.list(path, seq, reflect.ValueOf(&texts).Elem())
+	if len(w.errs) > failures {
+		return
+	}
+	for i, text := range texts {
+		if err := lists.Add(key, text); err != nil {
+			w.errs = append(w.errs, w.fail(seq.Values[i], "%s[%d]: %v", path, i, err))
+		}
+	}
 }
 
 func keyText(pair *ast.MappingValueNode) string {

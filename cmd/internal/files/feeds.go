@@ -14,7 +14,6 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/config"
 )
 
 // readC2 reads the feeds of --c2.
@@ -64,11 +63,9 @@ func (f *graphFlags) setExempt(values []string) error {
 			return fmt.Errorf("--exempt: %w", err)
 		}
 		for text := range strings.SplitSeq(list, ",") {
-			var p config.Prefix
-			if err := p.UnmarshalText([]byte(strings.TrimSpace(text))); err != nil {
+			if err := f.exempt.Add(kind, strings.TrimSpace(text)); err != nil {
 				return fmt.Errorf("--exempt %s: %w", kind, err)
 			}
-			f.exempt[kind] = append(f.exempt[kind], p)
 		}
 	}
 	return nil
