@@ -7,6 +7,7 @@
 //
 // The header is optional, and a line that starts with # is a comment. Commas, semicolons or tabs
 // separate the columns. If the header names the two columns, there may be others, in any order.
+// A file that is neither UTF-8 nor UTF-16 is read as Windows-1252.
 package lines
 
 import (
@@ -19,6 +20,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/config"
@@ -44,6 +47,11 @@ func Read(r io.Reader) ([]subscribers.Line, error) {
 	content, err := io.ReadAll(textfile.Limit(textfile.Text(r), maxFile))
 	if err != nil {
 		return nil, err
+	}
+	if !utf8.Valid(content) { // as Excel saves it by default
+		if content, err = charmap.Windows1252.NewDecoder().Bytes(content); err != nil {
+			return nil, err
+		}
 	}
 	l, err := findLayout(string(content))
 	if err != nil {
@@ -121,8 +129,6 @@ func checkName(name string) error {
 		return errors.New("no name, want a prefix and a name")
 	case len(name) > subscribers.MaxText:
 		return fmt.Errorf("the name has %d bytes, want at most %d", len(name), subscribers.MaxText)
-	case !utf8.ValidString(name):
-		return errors.New("the name is not UTF-8")
 	case strings.ContainsFunc(name, unicode.IsControl):
 		return errors.New("the name has a line break or another control character")
 	}
