@@ -156,6 +156,9 @@ fastcache:
 kafka:
   files: ["!**/collector/input/kafka/*.go"]
   deny: {github.com/twmb: see .depguard.yaml}
+radius:
+  files: ["!**/collector/subscribers/radius/*.go", "!**/testbench/exporter/*.go"]
+  deny: {layeh.com/radius: see .depguard.yaml}
 ristretto:
   files: ["!**/collector/blind/*.go"]
   deny: {github.com/gtank/ristretto255: see .depguard.yaml}
