@@ -35,3 +35,20 @@ func TestFoundRoom(t *testing.T) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }
+
+// A subscriber is in no card's prefixes, and is a customer all the same.
+func TestSubscriberIsCustomer(t *testing.T) {
+	l := newLeague(t, 2, time.Minute)
+	known, err := newHosts(l.configs[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	host := known.permuters[1].Host(known.keys.Namer().Subscriber("alice"))
+	h := joint.Host{Pseudonym: host.Pseudonym, Generation: 1}
+	if got := known.kind(h); got != joint.Customer {
+		t.Errorf("got the kind %v, want %v", got, joint.Customer)
+	}
+	if named, err := known.named([]joint.Host{h}); err != nil || named[0].Host != host {
+		t.Errorf("got %v, %v, want %v", named, err, host)
+	}
+}

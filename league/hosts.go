@@ -56,6 +56,9 @@ func (h *hosts) kind(x joint.Host) joint.Kind {
 	if !ok {
 		return joint.Nobody
 	}
+	if host := flow.AddrFrom(a); host.IsSubscriber() {
+		return joint.Customer
+	}
 	for i, c := range h.cards {
 		switch {
 		case !c.Has(a):
