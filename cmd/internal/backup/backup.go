@@ -5,7 +5,7 @@
 // messages over a local socket ([Listen]). The command reads all else from disk, with the rights
 // of who runs it: keys pass through no socket. Each part is read after those that refer to it:
 //
-//	snapshot → checkpoints (cases) → log (contacts, verdicts, seeds) → keys, audit file, the rest
+//	snapshot → checkpoints (cases) → log (contacts, verdicts, seeds) → the rest → subscribers → keys, audit file
 //
 // That is a state which a crash could have left, and the next start recovers from it as usual.
 package backup
@@ -46,6 +46,8 @@ type Machine struct {
 	Dir  string     // the state directory
 	Keys string     // the key file, beside which the audit file is
 	Log  log.Config // as the appliance opens it
+	// Subscribers is the file of the table of subscribers. Empty means that of the state directory.
+	Subscribers string
 }
 
 func (m Machine) audit() string { return filepath.Join(filepath.Dir(m.Keys), auditName) }
@@ -70,6 +72,9 @@ func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*M
 	case err == nil:
 		defer source.Close()
 		err = a.addRunning(root, m, source)
+	}
+	if err == nil {
+		err = a.addSubscribers(m)
 	}
 	if err == nil {
 		err = a.addKeys(m, r)
@@ -144,7 +149,7 @@ func (a *archive) addStopped(root *os.Root) error {
 	defer unlock()
 	a.Stopped = true
 	return a.addTree(root, func(name string) bool {
-		return !slices.Contains([]string{lockName, "log.moved", "cluster.damaged", "ballast"}, name) && !isKeyHolders(name) && !strings.HasPrefix(name, replacedPrefix)
+		return !slices.Contains([]string{lockName, "log.moved", "cluster.damaged", "ballast"}, name) && !isKeyHolders(name) && !isSubscribers(name) && !strings.HasPrefix(name, replacedPrefix)
 	})
 }
 

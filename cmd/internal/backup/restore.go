@@ -84,6 +84,9 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r p
 	if err := s.swap(old, r.Time); err != nil {
 		return nil, err
 	}
+	if err := s.finishSubscribers(); err != nil {
+		return nil, err
+	}
 	if err := s.finishKeys(r); err != nil {
 		return nil, err
 	}
@@ -318,13 +321,21 @@ func (s *restore) finishKeys(r pseudonym.Request) error {
 // placeKeys moves the key file and the audit chain out of the state directory, if the
 // configuration has them elsewhere. It overwrites nothing.
 func (s *restore) placeKeys() error {
+	return s.place(isKeyHolders, func(name string) string {
+		if name == keysName {
+			return s.Keys
+		}
+		return filepath.Join(filepath.Dir(s.Keys), name)
+	})
+}
+
+// place moves the chosen files out of the state directory, unless that is their place. It moves none
+// if the place of one has another file.
+func (s *restore) place(chosen func(name string) bool, placeOf func(name string) string) error {
 	places, placed := map[string]string{}, []string(nil)
 	for name := range s.Files {
-		to := filepath.Join(filepath.Dir(s.Keys), name)
-		if name == keysName {
-			to = s.Keys
-		}
-		if !isKeyHolders(name) || sameFile(to, filepath.Join(s.Dir, name)) {
+		to := placeOf(name)
+		if !chosen(name) || sameFile(to, filepath.Join(s.Dir, name)) {
 			continue
 		}
 		if hasSum(to, s.Files[name]) { // as after an interrupted restore
