@@ -1007,7 +1007,7 @@ components:
           minimum: 0
           maximum: 255
         src_port:
-          description: The source port. If `public` is set, this is the port after NAT.
+          description: The source port. If `public` is set, this is a port of that address.
           type: integer
           minimum: 0
           maximum: 65535
@@ -1017,7 +1017,7 @@ components:
           minimum: 0
           maximum: 65535
         public:
-          description: The pseudonym of the public address, if the host is behind CGNAT.
+          description: The pseudonym of the flow's source address, if that is not the host itself. This is the address that a subscriber used, or the public address of a host behind CGNAT.
           type: string
 
     Finding:

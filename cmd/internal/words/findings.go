@@ -28,8 +28,10 @@ func Finding(p score.Part) string {
 func Flow(f *flow.Evidence) string {
 	text := f.Time.UTC().Format(time.DateTime) + " UTC, "
 	switch {
+	case f.Public != "" && f.SrcPort == 0:
+		text += "from the address " + f.Public + " to "
 	case f.Public != "":
-		text += "from port " + strconv.Itoa(int(f.SrcPort)) + " of the NAT address " + f.Public + " to "
+		text += "from port " + strconv.Itoa(int(f.SrcPort)) + " of the address " + f.Public + " to "
 	case f.SrcPort != 0:
 		text += "from port " + strconv.Itoa(int(f.SrcPort)) + " to "
 	}
