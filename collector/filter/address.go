@@ -14,9 +14,10 @@ const (
 	LinkLocal
 	Multicast
 	Broadcast
-	Ignored  // the configuration says so
-	SameHost // both addresses are those of one host
-	Spoofed  // a customer's source address entered on an uplink, see package quality
+	Ignored   // the configuration says so
+	SameHost  // both addresses are those of one host
+	Spoofed   // a customer's source address entered on an uplink, see package quality
+	Ambiguous // two holders fit a shared address, see package subscribers
 
 	// Reasons is the number of values.
 	Reasons
@@ -24,7 +25,7 @@ const (
 
 // String returns the reason as metrics print it.
 func (r Reason) String() string {
-	return [Reasons]string{"none", "unspecified", "loopback", "link_local", "multicast", "broadcast", "ignored", "same_host", "spoofed"}[r]
+	return [Reasons]string{"none", "unspecified", "loopback", "link_local", "multicast", "broadcast", "ignored", "same_host", "spoofed", "ambiguous"}[r]
 }
 
 // reason returns why a record is dropped, or none.
@@ -84,7 +85,9 @@ func address4(a *flow.Addr) Reason {
 
 func address6(a *flow.Addr) Reason {
 	switch {
-	case a[0] == 0xff:
+	case *a == flow.Ambiguous:
+		return Ambiguous
+	case a[0] == 0xff && !a.IsSubscriber():
 		return Multicast
 	case a[0] == 0xfe && a[1]&0xc0 == 0x80:
 		return LinkLocal

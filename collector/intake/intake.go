@@ -8,8 +8,8 @@ import (
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/filter"
-	"github.com/flowhound/flowhound/collector/nat"
 	"github.com/flowhound/flowhound/collector/probe"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -22,8 +22,8 @@ const connectionTimeout = 24 * time.Hour
 type Config struct {
 	// Exporters says how each exporter's records are read. With nil, all get the cautious reading.
 	Exporters  *exporters.Registry
-	FirstCome  *filter.FirstCome // marks duplicates, unless it is nil
-	NAT        *nat.Table        // maps shared addresses to customers, unless it is nil
+	FirstCome  *filter.FirstCome  // marks duplicates, unless it is nil
+	NAT        *subscribers.Table // maps shared addresses to customers, unless it is nil
 	Transition *transition.Rules
 	// Orient, if set, says who called in the records of which it knows more than their ports tell.
 	Orient      func([]flow.Record)
@@ -36,7 +36,7 @@ type Config struct {
 // prove. They drop spoofed records, probes and records without two hosts. They correct times, and mark
 // duplicates and the records that continue a connection. They are not safe for concurrent use.
 type Steps struct {
-	nat        *nat.Table
+	nat        *subscribers.Table
 	transition *transition.Rules
 	unresolved Unresolved
 	orient     func([]flow.Record)

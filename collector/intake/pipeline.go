@@ -6,6 +6,7 @@ import (
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/probe"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/visit"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -20,8 +21,12 @@ import (
 type Pipeline struct {
 	// Customers are the customers in force. Any goroutine may replace them.
 	Customers atomic.Pointer[probe.Customers]
+	// Subscribers take the place of their addresses, unless it is nil. It must be set before use.
+	Subscribers *subscribers.Table
+
 	probes    *probe.Contacts
 	visits    *visit.Gate
+	ambiguous uint64
 }
 
 // NewPipeline returns a pipeline whose Customers must be set before use. The seed keys its hashes.
@@ -40,6 +45,7 @@ type Hosts interface {
 func (p *Pipeline) Drain(dst []flow.Contact, hosts Hosts, split bool, tables ...*contact.Table) []flow.Contact {
 	p.probes.SetSplit(split)
 	first, customers := len(dst), p.Customers.Load()
+	p.probes.SetIdentify(p.identify(hosts))
 	keep := p.probes.Begin(customers, hosts.Lists)
 	for _, table := range tables {
 		dst = table.DrainSome(dst, hosts, keep)
@@ -51,6 +57,20 @@ func (p *Pipeline) Drain(dst []flow.Contact, hosts Hosts, split bool, tables ...
 	passed := p.visits.Fold(dst[first:])
 	return dst[:first+len(passed)]
 }
+
+// identify returns the step that puts subscribers in place of addresses, nil while there are none.
+func (p *Pipeline) identify(hosts Hosts) contact.Keep {
+	if p.Subscribers == nil || !p.Subscribers.InUse() {
+		return nil
+	}
+	x := &identifier{table: p.Subscribers, hosts: hosts, dropped: &p.ambiguous}
+	x.holdings, _ = hosts.(holdings)
+	return x.identify
+}
+
+// Ambiguous returns how many records Drain has dropped until now because two holders fit an address. Only
+// the goroutine that drains may call it.
+func (p *Pipeline) Ambiguous() uint64 { return p.ambiguous }
 
 // Counts returns what Drain has dropped until now. Only the goroutine that drains may call it.
 func (p *Pipeline) Counts() probe.Counts { return p.probes.Counts() }

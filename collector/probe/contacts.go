@@ -17,6 +17,7 @@ import (
 type Contacts struct {
 	customers *Customers
 	listed    func(*flow.Addr) bool
+	identify  contact.Keep // may be nil
 	thinner   thinner
 	doubtful  []doubtful // of this flush
 	heard     heard
@@ -56,6 +57,10 @@ func NewContacts(seed uint64) *Contacts {
 // no unsolicited contact is dropped here, however many connections of other exporters show both directions.
 func (f *Contacts) SetSplit(split bool) { f.split = split }
 
+// SetIdentify sets the step that puts subscribers in place of addresses, nil for none. It runs after the
+// marks that take an address, and before all that is kept per customer.
+func (f *Contacts) SetIdentify(identify contact.Keep) { f.identify = identify }
+
 // Counts returns what it has counted until now.
 func (f *Contacts) Counts() Counts { return f.counts }
 
@@ -64,14 +69,16 @@ func (f *Contacts) Counts() Counts { return f.counts }
 func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) contact.Keep {
 	f.customers, f.listed = customers, listed
 	if !customers.Known() {
-		return func(local, remote *flow.Addr, c *flow.Contact) bool {
-			f.markTraits(local, remote, c)
-			f.markListed(local, remote, c)
-			return true
-		}
+		return f.readAddresses
 	}
 	if !customers.Listed() {
-		return func(local, remote *flow.Addr, c *flow.Contact) bool { f.mark(local, remote, c); return true }
+		return func(local, remote *flow.Addr, c *flow.Contact) bool {
+			if !f.readAddresses(local, remote, c) {
+				return false
+			}
+			f.mark(local, remote, c)
+			return true
+		}
 	}
 	f.thinner.prepare()
 	return f.keep
@@ -124,9 +131,16 @@ func (f *Contacts) settle(dst []flow.Contact, hosts contact.Hosts, some []doubtf
 // seem one-way: their records arrive in two flushes.
 func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 && !f.split }
 
+// readAddresses sets the marks that take a contact's addresses, and then identifies its subscribers. It
+// reports whether the contact stays.
+func (f *Contacts) readAddresses(local, remote *flow.Addr, c *flow.Contact) bool {
+	f.markTraits(local, remote, c)
+	f.markListed(local, remote, c)
+	return f.identify == nil || f.identify(local, remote, c)
+}
+
 // mark sets the bits of a contact's customers, and reports which ends they are.
 func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isRemote bool) {
-	f.markTraits(local, remote, c)
 	isLocal, isRemote = f.customers.hasEach(local, remote)
 	if isLocal {
 		c.Bits |= flow.BitCustomer
@@ -141,7 +155,6 @@ func (f *Contacts) mark(local, remote *flow.Addr, c *flow.Contact) (isLocal, isR
 	default:
 		c.OutFlow = flow.LastFlow{}
 	}
-	f.markListed(local, remote, c)
 	return isLocal, isRemote
 }
 
@@ -151,6 +164,9 @@ func (f *Contacts) markListed(local, remote *flow.Addr, c *flow.Contact) {
 
 func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 	const both = flow.BitOut | flow.BitIn
+	if !f.readAddresses(local, remote, c) {
+		return false
+	}
 	isLocal, isRemote := f.mark(local, remote, c)
 	switch {
 	case isLocal == isRemote:

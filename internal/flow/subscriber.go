@@ -25,3 +25,6 @@ func (a *Addr) IsSubscriber() bool {
 	const tagBits = 1<<48 - 1
 	return a[0] == 0xff && binary.BigEndian.Uint64(a[8:])&tagBits == subscriberTag
 }
+
+// Ambiguous stands where two holders fit an address. Such a flow is no evidence against either.
+var Ambiguous = SubscriberAddr([SubscriberHashSize]byte{})

@@ -1,12 +1,10 @@
-package nat
+package subscribers
 
 import (
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"maps"
-	"slices"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -15,7 +13,7 @@ import (
 // ErrSaved occurs when saved blocks are not whole.
 var ErrSaved = errors.New("saved port blocks are corrupt")
 
-// The form of saved blocks, in network order:
+// The form in which releases until 0.4.0 saved port blocks, in network order:
 //
 //	magic 8 | generation of the pseudonyms 1 | blocks | CRC-32C of all before, 4
 const savedMagic = "FHPORT1\n"
@@ -33,23 +31,23 @@ var (
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
 )
 
-// AppendSaved appends all blocks in a form that Restore reads. It tells no address
+// AppendSaved appends the port blocks of NATs in the form that Restore reads. It tells no address
 // to a reader without the key.
+//
+// Deprecated: use a [Store], which keeps all leases.
 func (t *Table) AppendSaved(b []byte, p *pseudonym.Permuter) []byte {
 	start := len(b)
 	b = append(append(b, savedMagic...), byte(p.Generation()))
 	t.mu.RLock()
-	pools := slices.Collect(maps.Keys(t.pools))
-	t.mu.RUnlock()
-	for _, pool := range pools {
-		outside := flow.Addr{10: 0xff, 11: 0xff}
-		binary.BigEndian.PutUint32(outside[12:], pool.addr)
-		name := p.Host(outside).Pseudonym
-		t.mu.RLock() // and not for longer: workers wait
-		step, blocks := uint16(len(t.pools[pool])), slices.Concat(t.pools[pool]...)
-		t.mu.RUnlock()
-		for _, x := range blocks {
-			s := savedBlock{name, p.Host(x.customer).Pseudonym, x.from, x.until, x.first, x.last, step, pool.proto}
+	defer t.mu.RUnlock()
+	for i := range t.all {
+		l := &t.all[i]
+		inside := t.holders[l.holder].addr
+		for _, proto := range []uint8{tcp, udp} {
+			if !l.isPorts() || inside.IsSubscriber() || l.proto != 0 && l.proto != proto {
+				continue
+			}
+			s := savedBlock{p.Host(l.addr).Pseudonym, p.Host(inside).Pseudonym, uint32(l.from), uint32(l.until), l.first, l.last, uint16(l.step), proto}
 			b, _ = binary.Append(b, binary.BigEndian, s) // fails for other types only
 		}
 	}
@@ -68,7 +66,7 @@ func (t *Table) Restore(b []byte, keys *pseudonym.Keys, nowMS int64) error {
 	if err != nil {
 		return err
 	}
-	now := uint32(nowMS / 1000)
+	now := secondOfMS(nowMS)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for b = b[start:end]; len(b) > 0; b = b[savedSize:] {
@@ -79,10 +77,16 @@ func (t *Table) Restore(b []byte, keys *pseudonym.Keys, nowMS int64) error {
 		if err := errors.Join(err, err2); err != nil {
 			return fmt.Errorf("saved port blocks: %w", err)
 		}
-		x := block{customer: flow.AddrFrom(customer), from: s.From, until: s.Until, first: s.First, last: s.Last}
-		if a := flow.AddrFrom(outside); !x.past(now) {
-			t.allocate(pool{binary.BigEndian.Uint32(a[12:]), s.Proto}, int(s.Step), x)
+		r := record{holderAddr: flow.AddrFrom(customer), lease: s.lease(flow.AddrFrom(outside))}
+		if r.until+lateFlows >= now && r.isPorts() && t.isValid(&r.place) {
+			t.put(&r)
 		}
 	}
 	return nil
+}
+
+func (s *savedBlock) lease(outside flow.Addr) lease {
+	from, until := min(second(s.From), forever), min(second(s.Until), forever)
+	p := place{addr: outside, first: s.First, last: s.Last, step: uint8(s.Step), proto: s.Proto}
+	return lease{place: p, from: from, settled: from, sure: from, claimed: from, until: until}
 }

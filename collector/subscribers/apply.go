@@ -1,0 +1,192 @@
+package subscribers
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+const (
+	// lostAfter is how long a port block lasts that its NAT does not repeat: its release may be lost.
+	lostAfter = 7 * day
+	// wrongClock is by how much the clock of a NAT may differ from ours.
+	wrongClock = hour
+	// retriedFor is how long after the end of a session its earlier records may still come.
+	retriedFor = hour
+	// shortestInterval is the least time between periodic interim updates (RFC 2869 §5.16).
+	shortestInterval = minute
+	// missedUpdates is after how many intervals without a record a session counts as over.
+	missedUpdates = 3
+)
+
+// claim is an update in the table's terms.
+type claim struct {
+	kind    Kind
+	addr    flow.Addr // of the holder
+	holder  holderRef // 0 while it has no lease
+	name    string
+	session string
+	nas     nasRef
+	// It happened between early and late.
+	early, late second
+	elapsed     second
+	expires     second // 0 for a session
+}
+
+// Apply takes updates.
+func (t *Table) Apply(updates ...Update) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i := range updates {
+		t.apply(&updates[i])
+	}
+}
+
+func (t *Table) apply(u *Update) {
+	if max(len(u.Name), len(u.Session), len(u.NAS)) > MaxText {
+		t.refused.Add(1)
+		return
+	}
+	c := t.claimOf(u)
+	held, released := t.placesOf(u)
+	isNamelessRelease := u.Kind == Stop && u.Name == "" && u.Session == ""
+	switch {
+	case u.Kind == Restart:
+		t.restart(&c)
+		return
+	case isNamelessRelease:
+		t.vacate(&c, held)
+		return
+	case u.Kind == Stop && len(held) == 0 && !t.knowsSession(&c):
+		held = append(held, place{}) // so that a late Start opens nothing
+	}
+	t.take(&c, held)
+	t.release(&c, released)
+	switch {
+	case u.Kind == Stop && u.Session == "":
+		t.release(&c, held)
+	case u.Kind == Stop:
+		t.stop(&c)
+	case u.Session != "":
+		t.confirm(&c, held)
+	}
+}
+
+func (t *Table) claimOf(u *Update) claim {
+	c := claim{kind: u.Kind, name: u.Name, session: u.Session, nas: t.nasOf(u.NAS), late: secondOf(u.Time)}
+	c.early = c.late
+	// A clock that is behind by days was never set.
+	if reported := secondOf(u.Reported); reported+day >= c.late {
+		c.early = min(reported, c.late)
+	}
+	c.elapsed = second(min(max(u.Elapsed/time.Second, 0), time.Duration(c.early)))
+	if !u.Expires.IsZero() {
+		c.expires = max(secondOf(u.Expires), c.late)
+	}
+	if u.Name == "" { // each such session has a holder of its own
+		c.addr = t.namer.Subscriber("\x00" + u.NAS + "\x00" + u.Session)
+	} else {
+		c.addr = t.namer.Subscriber(u.Name)
+	}
+	c.holder = t.findHolder(&c.addr)
+	return c
+}
+
+// placesOf returns the valid places of an update.
+func (t *Table) placesOf(u *Update) (held, released []place) {
+	for _, prefix := range u.Prefixes {
+		if p, ok := t.placeOf(prefix); ok {
+			held = append(held, p)
+		}
+	}
+	for _, r := range u.Ports {
+		p := place{addr: flow.AddrFrom(r.Addr), first: r.First, last: r.Last, step: 1, proto: r.Proto}
+		switch {
+		case !t.isValid(&p):
+		case r.Released:
+			released = append(released, p)
+		default:
+			held = append(held, p)
+		}
+	}
+	return held, released
+}
+
+func (ls *leases) placeOf(prefix netip.Prefix) (p place, ok bool) {
+	if !prefix.IsValid() {
+		return p, false
+	}
+	p = place{addr: flow.AddrFrom(prefix.Masked().Addr()), bits: uint8(prefix.Bits())}
+	if prefix.Addr().Is4() {
+		p.bits += mappedBits
+	}
+	return p, p.isPrefix() && ls.isValid(&p)
+}
+
+// Tell takes a port block that a NAT has logged.
+func (t *Table) Tell(b flow.PortBlock, nowMS int64) {
+	now, at := secondOfMS(nowMS), secondOfMS(b.AtMS)
+	if at > now+wrongClock || at+wrongClock < now {
+		at = now
+	}
+	p := place{addr: b.Outside, first: b.First, last: b.Last, step: uint8(min(b.Step, maxStep+1)), proto: b.Proto}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !p.isPorts() || !t.isValid(&p) || b.Inside.IsSubscriber() {
+		return
+	}
+	c := claim{kind: Start, addr: b.Inside, holder: t.findHolder(&b.Inside), early: at, late: at, expires: at + lostAfter}
+	if b.Released {
+		t.release(&c, []place{p})
+		return
+	}
+	t.take(&c, []place{p})
+}
+
+// SetLines makes some lines the static ones from now on. The first lines of a table hold since ever, and
+// later ones since the last lease of another holder.
+func (t *Table) SetLines(lines []Line, now time.Time) {
+	at := secondOf(now)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	wanted := make(map[place]string, len(lines))
+	for _, line := range lines {
+		if p, ok := t.placeOf(line.Prefix); ok && line.Name != "" && len(line.Name) <= MaxText {
+			wanted[p] = line.Name
+		}
+	}
+	since := second(0)
+	for i := range t.all {
+		l := &t.all[i]
+		if l.flags&static == 0 {
+			continue
+		}
+		since = at.minus(history)
+		switch {
+		case l.flags&ended != 0:
+		case wanted[l.place] == string(t.textAt(t.holders[l.holder].name)):
+			delete(wanted, l.place)
+		default:
+			t.end(leaseRef(i), at, at)
+		}
+	}
+	for _, line := range lines { // in their order, so that each run builds the same table
+		p, _ := t.placeOf(line.Prefix)
+		if name, isNew := wanted[p]; isNew {
+			delete(wanted, p)
+			t.addLine(p, name, since, at)
+		}
+	}
+}
+
+func (t *Table) addLine(p place, name string, since, now second) {
+	c := claim{addr: t.namer.Subscriber(name), name: name}
+	c.holder = t.findHolder(&c.addr)
+	for ref := range t.covering(&p.addr) {
+		if other := &t.all[ref]; other.holder != c.holder || other.flags&static != 0 {
+			since = max(since, min(other.until, now))
+		}
+	}
+	t.open(&c, lease{place: p, from: since, settled: since, sure: forever, claimed: forever, until: forever, flags: static})
+}

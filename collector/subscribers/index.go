@@ -1,0 +1,33 @@
+package subscribers
+
+// index is an open-addressed hash table of references. Their keys stay where the references point, so an
+// entry takes 5 to 11 bytes, a fifth of what it takes in a map.
+type index[R ~uint32] struct {
+	slots []R // 0 is free
+	used  int
+}
+
+// find returns the slot with the reference that is accepted, or the free slot where it belongs.
+func (x *index[R]) find(hash uint64, accepts func(R) bool) *R {
+	mask := uint64(len(x.slots) - 1)
+	for ; ; hash++ {
+		if slot := &x.slots[hash&mask]; *slot == 0 || accepts(*slot) {
+			return slot
+		}
+	}
+}
+
+// filled notes that a free slot was given a reference. Slots found before are invalid afterwards.
+func (x *index[R]) filled(hashOf func(R) uint64) {
+	x.used++
+	if x.used <= len(x.slots)/4*3 {
+		return
+	}
+	old := x.slots
+	x.slots = make([]R, 2*len(old))
+	for _, ref := range old {
+		if ref != 0 {
+			*x.find(hashOf(ref), func(R) bool { return false }) = ref
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package subscribers
+
+import (
+	"math"
+	"net/netip"
+	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// second is a Unix time.
+type second uint32
+
+// Spans of time.
+const (
+	// clocks is by how much the time of a flow and that of a lease may differ. The decoder corrects an
+	// exporter's clock beyond 2 seconds, and leases have whole seconds.
+	clocks second = 3
+	minute second = 60
+	hour          = 60 * minute
+	day           = 24 * hour
+	// forever leaves room to add any of the spans.
+	forever = math.MaxUint32 - 365*day
+)
+
+func secondOf(t time.Time) second { return second(min(max(t.Unix(), 0), int64(forever))) }
+func secondOfMS(ms int64) second  { return second(min(max(ms/1000, 0), int64(forever))) }
+
+func (s second) time() time.Time { return time.Unix(int64(s), 0).UTC() }
+
+// minus stops at 0.
+func (s second) minus(span second) second { return s - min(s, span) }
+
+// place is what a lease is for: a prefix, or ports of an IPv4 address. The zero place is nothing; such a
+// lease only keeps a name, or the end of a session.
+type place struct {
+	addr        flow.Addr
+	first, last uint16
+	step        uint8 // from one port to the next; 0 for a prefix
+	proto       uint8 // of the ports; 0 for TCP and UDP
+	bits        uint8 // of the prefix, in the 16-byte form
+}
+
+// mappedBits are those before an IPv4 address in its 16-byte form.
+const mappedBits = 96
+
+func (p *place) isPrefix() bool { return p.bits > 0 }
+func (p *place) isPorts() bool  { return p.step > 0 }
+
+func (p *place) prefix() netip.Prefix {
+	if p.addr.Is4() {
+		return netip.PrefixFrom(p.addr.NetIP(), int(p.bits)-mappedBits)
+	}
+	return netip.PrefixFrom(p.addr.NetIP(), int(p.bits))
+}
+
+// replaces reports whether a line usually has only one of two prefixes at a time.
+func (p *place) replaces(o *place) bool {
+	return p.isPrefix() && p.bits == o.bits && p.addr.Is4() == o.addr.Is4()
+}
+
+// matches reports whether a release of o is one of p. It need not repeat the protocol or the step.
+func (p *place) matches(o place) bool {
+	isSameRange := p.addr == o.addr && p.bits == o.bits && p.first == o.first && p.last == o.last
+	return isSameRange && (o.proto == 0 || p.proto == 0 || o.proto == p.proto)
+}
+
+// lease says that a holder has a place for some time. It has 64 bytes and no pointer.
+//
+//	from ──── settled ═══════════ sure ──── claimed ┄┄┄┄┄┄┄┄ until
+//	   may have begun     certain     may have lasted    assumed
+//
+// The two pairs of times differ if a record's own timestamp is earlier than its arrival: either the
+// record was late, or its sender's clock is behind.
+type lease struct {
+	place
+	from, settled, sure, claimed, until second
+
+	holder  holderRef
+	session textRef
+	// The next older leases of the same prefix, and of the same holder.
+	olderHere, olderHeld leaseRef
+	nas                  nasRef
+	flags                uint8
+}
+
+// Bits of a lease's flags. They are stored.
+const (
+	ended    = 1 << iota // its holder gave it back, so that no record extends it
+	stopped              // that was the end of its session
+	updated              // an interim update has told of it
+	periodic             // another one has, at least a minute later
+	static               // it is a static line
+)
+
+// fits reports whether a lease may have been in force at some time of a span.
+func (l *lease) fits(from, to second) bool { return l.from <= to+clocks && from <= l.until+clocks }
+
+// yieldTo ends what is only assumed of a lease when another one begins, and reports whether that changed it.
+func (l *lease) yieldTo(next *lease) bool {
+	until := max(l.claimed, next.from)
+	if until >= l.until {
+		return false
+	}
+	l.until = until
+	return true
+}
+
+// holder is a subscriber, the unnamed user of one session, or an address behind a NAT.
+type holder struct {
+	addr   flow.Addr
+	name   textRef  // 0 unless it is a subscriber
+	newest leaseRef // of its leases
+	leases uint32
+}
+
+// nas is a router that sends accounting.
+type nas struct {
+	name     string
+	periodic bool   // it sends interim updates
+	interval second // between the last two of a session, 0 if that is not known
+}
+
+// Indexes into the slices of [leases], in each of which element 0 stands for none.
+type (
+	leaseRef  uint32
+	holderRef uint32
+	textRef   uint32
+	nasRef    uint16
+)

@@ -1,0 +1,167 @@
+// Package subscribers knows who held an address, or a port of a shared address, at a given time. It learns
+// that from RADIUS accounting (RFC 2866), DHCP leases, a list of static lines, and the port blocks that a
+// carrier-grade NAT logs (RFC 8158). See docs/decisions/0027-subscribers.md.
+//
+// Each of these tells of leases: one holder, one prefix or port range, one span of time. A flow is
+// attributed if exactly one holder fits its time. Records may be late, repeated or lost, so the [Table]
+// keeps earlier holders, and knows until when a lease is certain. A [Store] keeps the table on disk,
+// where a [Reader] follows it.
+package subscribers
+
+import (
+	"iter"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Table has the leases of the present and the recent past. It is safe for concurrent use, and costs a
+// flow nothing while it is empty.
+type Table struct {
+	namer    pseudonym.Namer
+	hostBits int
+
+	blocks  atomic.Int64 // see Len
+	named   atomic.Bool  // see InUse
+	refused atomic.Uint64
+	// inside has a bit for each class of addresses with a host behind a NAT: spares most a look.
+	inside [1 << 16 / 64]atomic.Uint64
+
+	mu sync.RWMutex // guards all below
+	*leases
+	journaled bool   // a store takes what has changed
+	unsaved   []byte // records of the leases that have changed since it did
+}
+
+// New returns an empty table. IPv6 addresses that share hostBits leading bits are one host, so the table
+// ignores longer prefixes.
+func New(namer pseudonym.Namer, hostBits int) *Table {
+	return &Table{namer: namer, hostBits: hostBits, leases: newLeases(hostBits)}
+}
+
+// InUse reports whether the table has had a subscriber.
+func (t *Table) InUse() bool { return t.named.Load() }
+
+// Len returns the number of port blocks, those of TCP and UDP apart, and the former ones too.
+func (t *Table) Len() int { return int(t.blocks.Load()) }
+
+// Refused returns how many leases were not taken, because the table had no room for them.
+func (t *Table) Refused() uint64 { return t.refused.Load() }
+
+// Size returns the number of leases, the former ones too.
+func (t *Table) Size() int {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return len(t.all) - 1
+}
+
+// Certainty says how well the holder of an address is known.
+type Certainty uint8
+
+// The certainties.
+const (
+	// Unknown says that no subscriber is known.
+	Unknown Certainty = iota
+	// Ambiguous says that two holders fit.
+	Ambiguous
+	// Unconfirmed says that one subscriber fits, but that its session may have ended before. Its NAS sends
+	// interim updates, and none has covered the time yet.
+	Unconfirmed
+	// Confirmed says that one subscriber fits, and that no record is awaited.
+	Confirmed
+)
+
+// Holding says who held an address. With Unknown and Ambiguous the other fields are zero.
+type Holding struct {
+	Certainty     Certainty
+	Subscriber    flow.Addr
+	Name, Session string
+}
+
+// Holder returns who held a port of an address at a time; port 0 asks for the whole address. It follows
+// the port block of a NAT to the holder of the inside address.
+func (t *Table) Holder(a netip.Addr, proto uint8, port uint16, at time.Time) Holding {
+	addr, second := flow.AddrFrom(a), secondOf(at)
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	found := t.subscriberAt(&addr, proto, port, second)
+	if found.ambiguous {
+		return Holding{Certainty: Ambiguous}
+	}
+	if !t.hasName(found.lease) {
+		return Holding{}
+	}
+	l := &t.all[found.lease]
+	h := &t.holders[l.holder]
+	holding := Holding{Unconfirmed, h.addr, string(t.textAt(h.name)), string(t.textAt(l.session))}
+	if t.confirms(l, second) {
+		holding.Certainty = Confirmed
+	}
+	return holding
+}
+
+// Knows reports whether a subscriber is known for a port of an address.
+func (t *Table) Knows(a *flow.Addr, proto uint8, port uint16, atMS int64) bool {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	found := t.subscriberAt(a, proto, port, secondOfMS(atMS))
+	return !found.ambiguous && t.hasName(found.lease)
+}
+
+// Name returns the name of a subscriber, "" if it is not known.
+func (t *Table) Name(subscriber flow.Addr) string {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return string(t.textAt(t.holders[t.findHolder(&subscriber)].name))
+}
+
+// Addresses returns the prefixes that a subscriber alone holds at a time, the newest first.
+func (t *Table) Addresses(subscriber flow.Addr, at time.Time) (prefixes []netip.Prefix) {
+	second := secondOf(at)
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for ref, l := range t.heldBy(t.findHolder(&subscriber)) {
+		hasEnded := l.until <= second && l.flags&ended != 0
+		if !l.isPrefix() || hasEnded || l.until < second {
+			continue
+		}
+		if found := t.fitAddress(&l.addr, second, second); found.lease == ref && !found.ambiguous {
+			prefixes = append(prefixes, l.prefix())
+		}
+	}
+	return prefixes
+}
+
+// Lease says that a subscriber held a prefix. Until is far ahead if no end is known.
+type Lease struct {
+	Subscriber  flow.Addr
+	Prefix      netip.Prefix
+	From, Until time.Time
+}
+
+// Leases yields the leases of subscribers on whole addresses, the former ones too. The caller may use the
+// table meanwhile. Changes made meanwhile may be missing.
+func (t *Table) Leases() iter.Seq[Lease] {
+	return func(yield func(Lease) bool) {
+		t.mu.RLock()
+		ls := t.leases
+		n := len(ls.all)
+		t.mu.RUnlock()
+		for ref := 1; ref < n; ref++ {
+			t.mu.RLock()
+			l := ls.all[ref]
+			h := ls.holders[l.holder]
+			t.mu.RUnlock()
+			if !l.isPrefix() || h.name == 0 {
+				continue
+			}
+			if !yield(Lease{h.addr, l.prefix(), l.from.time(), l.until.time()}) {
+				return
+			}
+		}
+	}
+}
