@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
+	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
 // progress is what one reading of the list brought.
@@ -19,7 +20,7 @@ type progress struct {
 }
 
 // advance reads the list and steps the state. It writes nothing.
-func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix) (p progress, err error) {
+func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix, lines *subscribers.Reader) (p progress, err error) {
 	r, err := read(ctx, a)
 	if errors.Is(err, errListChanged) { // the next epoch is a slice away
 		r, err = read(ctx, a)
@@ -27,14 +28,22 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	if err != nil {
 		return p, err
 	}
-	v := notice.View{Now: time.Now(), Harmless: r.harmless}
-	if v.Hosts, p.skipped = keys.customers(r.list.Hosts, customers); keys.err != nil {
+	table, err := lines.Read(keys.Keys) // after the list, so that it knows all that the collector knew
+	if err != nil {
+		return p, err
+	}
+	listed, skipped := keys.customers(r.list.Hosts, customers)
+	if keys.err != nil {
 		return p, keys.err // the hosts that it cannot name would seem quiet
 	}
+	var v notice.View
+	v, skipped[disputed] = hindsight{keys, table, st.Customers}.attribute(listed)
+	v.Now, v.Harmless = time.Now(), r.harmless
+	skipped[noFlow], skipped[unconfirmed] = v.WithoutFlow()
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	running := st.Stopped.IsZero()
 	p.events = st.Step(v, cfg.rules())
-	p.skipped[noFlow], p.watched, p.blind, p.stopped = v.WithoutFlow(), v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
+	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
 	return p, nil
 }
 
@@ -62,7 +71,7 @@ func DryRun(ctx context.Context, cfg Config, deps Deps) (*Preview, error) {
 	if _, err := keys.adopt(st); err != nil {
 		return nil, err
 	}
-	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers)
+	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, subscribers.NewReader(deps.SubscribersFile))
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/report/output"
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -59,7 +60,12 @@ func (k *keyring) newest(name string) string {
 	if !a.IsValid() {
 		return ""
 	}
-	return k.permuters[k.Newest()].Host(flow.AddrFrom(a)).Pseudonym.Text(k.Newest())
+	return k.name(flow.AddrFrom(a))
+}
+
+// name returns the pseudonym of an address or a subscriber in the newest generation.
+func (k *keyring) name(a flow.Addr) string {
+	return k.permuters[k.Newest()].Host(a).Pseudonym.Text(k.Newest())
 }
 
 // adopt gives a state the newest pseudonyms, and returns how many customers and events had to be
@@ -72,7 +78,13 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 	var queue []queued
 	for _, q := range st.Queue {
 		if q.Rename(k.newest) {
+			k.reseal(&q.Event)
 			queue = append(queue, q)
+		}
+	}
+	for _, c := range st.Customers {
+		for e := range c.Events() {
+			k.reseal(e)
 		}
 	}
 	st.Queue = queue
@@ -81,9 +93,11 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 
 // Reasons why a listed host gets no notice.
 const (
-	noFlow    = "no_flow"
-	outside   = "outside"
-	erasedKey = "erased_key"
+	noFlow      = "no_flow"
+	outside     = "outside"
+	erasedKey   = "erased_key"
+	unconfirmed = "unconfirmed"
+	disputed    = "disputed"
 )
 
 // customers returns the hosts of a list that are customers, by their newest pseudonyms, and counts
@@ -94,10 +108,11 @@ func (k *keyring) customers(list []api.ListedHost, prefixes []netip.Prefix) (hos
 		a, name := k.address(h.Pseudonym), k.newest(h.Pseudonym)
 		// Only a customer gets a port block of the operator's NAT.
 		behindNAT := slices.ContainsFunc(h.Findings, func(p score.Part) bool { return p.Flow != nil && p.Flow.Public != "" })
+		isCustomer := behindNAT || holder.IsSubscriber(a) || slices.ContainsFunc(prefixes, k.prefix(a).Overlaps)
 		switch {
 		case name == "" || !notice.RenamePublic(h.Findings, k.newest):
 			skipped[erasedKey]++
-		case !behindNAT && !slices.ContainsFunc(prefixes, k.prefix(a).Overlaps):
+		case !isCustomer:
 			skipped[outside]++
 		default:
 			hosts[name] = notice.Host{Score: max(h.Score, hosts[name].Score), Findings: append(hosts[name].Findings, h.Findings...)}
@@ -131,6 +146,25 @@ func (k *keyring) reveal(queue []queued) ([]output.Event, error) {
 			}
 		}
 		events[i] = output.Event{Event: q.Event, Host: k.prefix(addresses[q.Pseudonym]), Public: addresses, Servers: servers}
+		if holder.IsSubscriber(addresses[q.Pseudonym]) {
+			k.revealSubscriber(&events[i], addresses)
+		}
 	}
 	return events, nil
+}
+
+// revealSubscriber gives the event of a subscriber its account, and the address of its evidence flow.
+func (k *keyring) revealSubscriber(e *output.Event, addresses map[string]netip.Addr) {
+	a := k.open(e.Account)
+	e.Subscriber, e.Session = a.Name, a.Session
+	e.Sources = map[string]netip.Prefix{}
+	for _, p := range e.Findings {
+		e.Sources[p.Flow.Public] = k.prefix(addresses[p.Flow.Public])
+	}
+	source := e.Flow().Public
+	e.Host, e.Public = e.Sources[source], nil
+	if a.Inside.IsValid() {
+		e.Host = k.prefix(a.Inside)
+		e.Public = map[string]netip.Addr{source: addresses[source]}
+	}
 }

@@ -24,7 +24,7 @@ type Metrics struct {
 	stopped, held               prometheus.Gauge
 }
 
-var skipReasons = []string{noFlow, outside, erasedKey}
+var skipReasons = []string{noFlow, outside, erasedKey, unconfirmed, disputed}
 
 // NewMetrics returns the metrics of a service with the named outputs, all at zero.
 func NewMetrics(outputs ...string) *Metrics {

@@ -3,7 +3,7 @@
 //
 // One goroutine reads the list, steps the state machine of package notice, writes the audit lines
 // and saves the events with the state. Only then do the outputs see them, each in a goroutine and
-// at a pace of its own. Addresses exist only while a batch is sent.
+// at a pace of its own. Stored events have pseudonyms and encrypted names.
 package report
 
 import (
@@ -22,6 +22,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/report/output"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/lifecycle"
 )
@@ -40,6 +41,8 @@ type Deps struct {
 	User      string // for the audit lines
 	Customers []netip.Prefix
 	Logger    *slog.Logger
+	// SubscribersFile is the collector's table of subscribers, which need not exist.
+	SubscribersFile string
 }
 
 // Service is flowhound report. It is safe for concurrent use.
@@ -53,7 +56,8 @@ type Service struct {
 
 	claim io.Closer
 	group *lifecycle.Group
-	news  again.News // of the goroutine that follows the list
+	news  again.News          // of the goroutine that follows the list
+	lines *subscribers.Reader // likewise
 }
 
 // New validates the configuration and reads the outputs' secrets.
@@ -66,6 +70,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	names := slices.Sorted(maps.Keys(cfg.Outputs))
 	s := &Service{cfg: cfg, deps: deps, metrics: NewMetrics(names...), news: again.News{}}
+	s.lines = subscribers.NewReader(deps.SubscribersFile)
 	for _, name := range names {
 		out, err := output.New(cfg.Outputs[name])
 		if err != nil {
@@ -151,7 +156,7 @@ func (s *Service) poll(ctx context.Context) error {
 	var p progress
 	err := s.update(func(st *state, keys *keyring) (err error) {
 		// The list is read under the lock: it must be newer than a verdict that preceded a resume.
-		if p, err = advance(ctx, st, keys, s.cfg, s.deps.Appliance, *s.customers.Load()); err != nil {
+		if p, err = advance(ctx, st, keys, s.cfg, s.deps.Appliance, *s.customers.Load(), s.lines); err != nil {
 			return err
 		}
 		s.enqueue(st, p.events)
@@ -217,7 +222,7 @@ func (s *Service) enqueue(st *state, events []notice.Event) {
 	}
 }
 
-// audit writes a line for each address of each event, however often that will be sent.
+// audit writes a line for each address and subscriber of each event, however often that will be sent.
 func (s *Service) audit(keys *keyring, events []notice.Event) error {
 	names := map[notice.Type][]string{}
 	for _, e := range events {

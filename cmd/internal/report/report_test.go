@@ -32,7 +32,8 @@ type script struct {
 	status    api.Status
 	list      api.Infected
 	exporters []exporters.Status
-	onPage    func() // runs after a page of the list
+	harmless  []uint32 // cases
+	onPage    func()   // runs after a page of the list
 }
 
 func (s *script) Get(_ context.Context, path string, v any) error {
@@ -49,6 +50,12 @@ func (s *script) Get(_ context.Context, path string, v any) error {
 		answer = map[string]any{"ready": true, "roles": map[string]any{"detector": s.status, "collector": struct{}{}}}
 	case path == "/api/v1/exporters":
 		answer = s.exporters
+	case strings.HasPrefix(path, "/api/v1/cases"):
+		var judged []map[string]any
+		for _, number := range s.harmless {
+			judged = append(judged, map[string]any{"number": number, "state": "harmless"})
+		}
+		answer = map[string]any{"cases": judged}
 	}
 	text, err := json.Marshal(answer)
 	return errors.Join(err, json.Unmarshal(text, v))
@@ -304,6 +311,8 @@ func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"held":true}},"seq":1,"queue":[{"seq":1,` + findings + `}]}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"held":true,"last":{"type":"quiet",` + findings + `}}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":null}}`))
+	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"last":{"type":"infected",` + findings + `},"joined":[{"last":null}]}}}`))
+	f.Add([]byte(`{"version":1,"customers":{"a":{"held":true}},"moved":{"b":"2026-12-17T10:03:21Z"}}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		st, err := parseState(text)
 		if err != nil {

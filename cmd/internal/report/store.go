@@ -27,8 +27,8 @@ const (
 
 const stateVersion = 1
 
-// Store is the path of the directory with the service's state, which has pseudonyms only. The
-// files are the truth: the service and the operator's commands each lock, read, change and write.
+// Store is the path of the directory with the service's state, which has no address or name in plain
+// text. The files are the truth: the service and the operator's commands each lock, read, change and write.
 type Store string
 
 // StoreIn returns the store within a state directory.
@@ -90,11 +90,28 @@ func parseState(text []byte) (*state, error) {
 		}
 	}
 	for name, c := range st.Customers {
-		if c == nil || !hasEvidence(c.Findings) || c.Last != nil && !hasEvidence(c.Last.Findings) || !c.Valid() {
+		if c == nil || !isWhole(c) {
 			return nil, fmt.Errorf("customer %q is damaged", name)
 		}
 	}
 	return st, nil
+}
+
+// isWhole reports whether a stored customer can be stepped.
+func isWhole(c *notice.Customer) bool {
+	for e := range c.Events() {
+		if e == nil || !hasEvidence(e.Findings) {
+			return false
+		}
+	}
+	if len(c.Waiting) > 0 && !hasEvidence(c.Waiting) {
+		return false
+	}
+	if len(c.Joined) > 0 && !c.State().Accuses() {
+		return false
+	}
+	onlyWaits := len(c.Findings) == 0 && c.Last == nil
+	return (onlyWaits || hasEvidence(c.Findings)) && c.Valid()
 }
 
 func hasEvidence(findings []score.Part) bool {

@@ -7,7 +7,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 )
 
-// Customer is what is remembered of one address. Its state is the type of its last event:
+// Customer is what is remembered of one address or subscriber. Its state is the type of its last event:
 //
 //	            ┌─ evidence a day newer: still_infected ─┐
 //	            ▼                                        │
@@ -20,12 +20,16 @@ type Customer struct {
 	// Score and Findings are the newest evidence, as an [Event] has it.
 	Score    int          `json:"score"`
 	Findings []score.Part `json:"findings"`
+	// Waiting is that of the last [Host]. Findings is empty while there has been nothing else.
+	Waiting []score.Part `json:"waiting,omitempty"`
 	// Active is the newest time of any finding, and Silence how long flows were watched since it advanced.
 	Active  time.Time     `json:"active"`
 	Silence time.Duration `json:"silence"`
 
 	Last  *Event   `json:"last,omitempty"`  // nil before the first
 	Cases []uint32 `json:"cases,omitempty"` // of all notices of the last incident; 0 stands for none
+	// Joined is empty unless the last event accuses.
+	Joined []Incident `json:"joined,omitempty"`
 
 	Held     bool `json:"held,omitempty"`     // a notice is due, and the limit holds it back
 	Approved bool `json:"approved,omitempty"` // the operator released that notice
@@ -39,7 +43,8 @@ type Source struct {
 	Case uint32 `json:"case"`
 }
 
-func sourceOf(p score.Part) Source { return Source{p.Kind, p.Case} }
+// SourceOf returns the source of a finding.
+func SourceOf(p score.Part) Source { return Source{p.Kind, p.Case} }
 
 // State returns the type of the customer's last event, "" if there was none.
 func (c *Customer) State() Type {
@@ -53,14 +58,13 @@ func (c *Customer) State() Type {
 // whether the entry has evidence for a notice.
 func (c *Customer) observe(h Host, watched time.Duration) bool {
 	c.Silence += watched
-	if active := score.Last(h.Findings); active.After(c.Active) {
-		c.Active, c.Silence = active, 0
-	}
+	c.Waiting = h.Waiting
+	c.noteActivity(score.Last(h.Findings))
 	c.Discarded = slices.DeleteFunc(c.Discarded, func(s Source) bool {
-		return !slices.ContainsFunc(h.Findings, func(p score.Part) bool { return sourceOf(p) == s })
+		return !slices.ContainsFunc(h.Findings, func(p score.Part) bool { return SourceOf(p) == s })
 	})
 	evidence := slices.DeleteFunc(slices.Clone(h.Findings), func(p score.Part) bool {
-		return !hasFlow(p) || slices.Contains(c.Discarded, sourceOf(p))
+		return !hasFlow(p) || slices.Contains(c.Discarded, SourceOf(p))
 	})
 	if len(evidence) == 0 {
 		return false
@@ -70,11 +74,21 @@ func (c *Customer) observe(h Host, watched time.Duration) bool {
 	return true
 }
 
+func (c *Customer) noteActivity(at time.Time) {
+	if at.After(c.Active) {
+		c.Active, c.Silence = at, 0
+	}
+}
+
 func hasFlow(p score.Part) bool { return p.Flow != nil && !p.Flow.Time.IsZero() }
 
 // cleared reports whether all that the customer was accused of has been judged harmless.
 func (c *Customer) cleared(harmless map[uint32]bool) bool {
-	return c.Last != nil && c.Last.Type != Retracted && !slices.ContainsFunc(c.Cases, func(n uint32) bool { return !harmless[n] })
+	return c.Last != nil && c.Last.Type != Retracted && allHarmless(c.Cases, harmless)
+}
+
+func allHarmless(cases []uint32, harmless map[uint32]bool) bool {
+	return !slices.ContainsFunc(cases, func(n uint32) bool { return !harmless[n] })
 }
 
 // due returns the event that the customer is due, "" for none. listed is what observe returned.
@@ -126,7 +140,7 @@ func (c *Customer) record(e Event) {
 }
 
 // Valid reports whether a notice that is marked as held is due. All findings must have flows.
-func (c *Customer) Valid() bool { return !c.Held || c.opens() }
+func (c *Customer) Valid() bool { return !c.Held || len(c.Findings) > 0 && c.opens() }
 
 // opens reports whether the customer's findings would open an incident.
 func (c *Customer) opens() bool {

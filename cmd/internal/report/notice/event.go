@@ -39,12 +39,20 @@ type Event struct {
 	Score     int       `json:"score"`
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
+	// Account is what the table of subscribers said when the event was made. It is zero for an address.
+	Account Sealed `json:"account,omitzero"`
+}
+
+// Sealed is data that only a generation of the keys opens.
+type Sealed struct {
+	Generation flow.Generation `json:"generation"`
+	Data       []byte          `json:"data"`
 }
 
 // Flow returns the evidence flow, which gives the event its time, protocol and ports.
 func (e *Event) Flow() flow.Evidence { return *e.Findings[0].Flow }
 
-// Pseudonyms returns all that the event has: the customer's, and those of public NAT addresses and
+// Pseudonyms returns all that the event has: the customer's, and those of its flows' addresses and
 // of C2 servers.
 func (e *Event) Pseudonyms() []string {
 	names := []string{e.Pseudonym}

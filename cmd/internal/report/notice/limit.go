@@ -64,7 +64,7 @@ func (s *State) Discard(number uint32) (n int) {
 		var kept []score.Part
 		for _, p := range c.Findings {
 			if number == 0 || p.Case == number {
-				c.Discarded = append(c.Discarded, sourceOf(p))
+				c.Discarded = append(c.Discarded, SourceOf(p))
 			} else {
 				kept = append(kept, p)
 			}

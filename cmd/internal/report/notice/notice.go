@@ -25,12 +25,28 @@ type View struct {
 	Watched  time.Duration
 	Hosts    map[string]Host // the infected customers, by pseudonym
 	Harmless map[uint32]bool // cases, by number
+
+	// Moves are applied first. Active has the newest activity of addresses whose findings wait as a subscriber's.
+	Moves  []Move
+	Active map[string]time.Time
+	// Seal returns the [Event.Account] of a new event. last is the customer's previous event, or nil.
+	// Without it no event has an account.
+	Seal func(e, last *Event) Sealed
+}
+
+func (v *View) sealed(e Event, last *Event) Event {
+	if v.Seal != nil {
+		e.Account = v.Seal(&e, last)
+	}
+	return e
 }
 
 // Host is an entry of the infected list.
 type Host struct {
 	Score    int
 	Findings []score.Part
+	// Waiting are findings whose flows are not yet known to be this subscriber's. They are only remembered.
+	Waiting []score.Part
 }
 
 // convicting returns the entry without hints, and without the findings of harmless cases: a
@@ -41,14 +57,19 @@ func (v *View) convicting(name string) Host {
 	return h
 }
 
-// WithoutFlow counts the hosts that get no notice because no finding has an evidence flow.
-func (v *View) WithoutFlow() (n int) {
-	for name := range v.Hosts {
-		if !slices.ContainsFunc(v.convicting(name).Findings, hasFlow) {
-			n++
+// WithoutFlow counts the hosts that get no notice because no finding has an evidence flow: those with
+// none at all, and those whose flows are waiting.
+func (v *View) WithoutFlow() (none, waiting int) {
+	for name, h := range v.Hosts {
+		switch {
+		case slices.ContainsFunc(v.convicting(name).Findings, hasFlow):
+		case len(h.Waiting) > 0:
+			waiting++
+		default:
+			none++
 		}
 	}
-	return n
+	return none, waiting
 }
 
 // State is all that is remembered between views. It encodes as JSON, and the zero value is that of
@@ -57,6 +78,8 @@ type State struct {
 	Customers map[string]*Customer `json:"customers"`        // by pseudonym
 	Opened    []time.Time          `json:"opened,omitempty"` // when the incidents of the last hour were
 	Stopped   time.Time            `json:"stopped,omitzero"` // when the limit was exceeded, until the operator acts
+	// Moved has the time of the newest evidence that a [Move] took from an address, by pseudonym.
+	Moved map[string]time.Time `json:"moved,omitempty"`
 }
 
 // Step advances the state to a view, and returns the events in the order in which to deliver them.
@@ -64,6 +87,13 @@ type State struct {
 func (s *State) Step(v View, r Rules) (events []Event) {
 	if s.Customers == nil {
 		s.Customers = map[string]*Customer{}
+	}
+	maps.DeleteFunc(s.Moved, func(name string, at time.Time) bool {
+		_, listed := v.Hosts[name]
+		return !listed && v.Now.Sub(at) >= r.ForgetAfter
+	})
+	for _, m := range v.Moves {
+		s.move(m)
 	}
 	for name := range v.Hosts {
 		if s.Customers[name] == nil {
@@ -73,15 +103,17 @@ func (s *State) Step(v View, r Rules) (events []Event) {
 	var opening, reminders []Event
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
 		c := s.Customers[name]
-		listed := c.observe(v.convicting(name), v.Watched)
-		if c.cleared(v.Harmless) {
-			events = s.emit(events, c.event(name, Retracted, v.Now))
-		}
+		listed := c.observe(s.withoutMoved(name, v.convicting(name)), v.Watched)
+		c.noteActivity(v.Active[name])
+		events = append(events, c.retract(name, &v)...)
 		switch t := c.due(listed, r); {
 		case t == StillInfected:
 			reminders = append(reminders, c.event(name, t, v.Now))
-		case t == Quiet || t != "" && c.Approved:
-			events = s.emit(events, c.event(name, t, v.Now))
+		case t == Quiet:
+			events = s.emit(&v, events, c.event(name, t, v.Now))
+			events = append(events, c.quietJoined(name, &v)...)
+		case t != "" && c.Approved:
+			events = s.emit(&v, events, c.event(name, t, v.Now))
 		case t != "":
 			opening = append(opening, c.event(name, t, v.Now))
 		case !listed && c.forgettable(v.Now, r):
@@ -90,20 +122,23 @@ func (s *State) Step(v View, r Rules) (events []Event) {
 		c.Held, c.Approved = false, false
 	}
 	if s.admit(opening, v.Now, r.MaxPerHour) {
-		events = s.emit(events, slices.Concat(opening, reminders)...)
+		events = s.emit(&v, events, slices.Concat(opening, reminders)...)
 	}
 	return events
 }
 
 func (c *Customer) forgettable(now time.Time, r Rules) bool {
-	return len(c.Discarded) == 0 && (c.Last == nil || !c.Last.Type.Accuses() && now.Sub(c.Last.Created) >= r.ForgetAfter)
+	return len(c.Discarded)+len(c.Waiting) == 0 && (c.Last == nil || !c.Last.Type.Accuses() && now.Sub(c.Last.Created) >= r.ForgetAfter)
 }
 
-func (s *State) emit(events []Event, more ...Event) []Event {
+func (s *State) emit(v *View, events []Event, more ...Event) []Event {
 	for _, e := range more {
-		s.Customers[e.Pseudonym].record(e)
+		c := s.Customers[e.Pseudonym]
+		e = v.sealed(e, c.Last)
+		c.record(e)
+		events = append(events, e)
 	}
-	return append(events, more...)
+	return events
 }
 
 // Rename gives every pseudonym the name that newest returns for it, after a key rotation. It drops
@@ -111,14 +146,29 @@ func (s *State) emit(events []Event, more ...Event) []Event {
 func (s *State) Rename(newest func(string) string) (dropped int) {
 	renamed := make(map[string]*Customer, len(s.Customers))
 	for name, c := range s.Customers {
-		if name = newest(name); name == "" || c.Last != nil && !c.Last.Rename(newest) || !RenamePublic(c.Findings, newest) {
+		if name = newest(name); name == "" || !c.rename(newest) {
 			dropped++
 			continue
 		}
 		renamed[name] = c
 	}
 	s.Customers = renamed
+	moved := make(map[string]time.Time, len(s.Moved))
+	for name, at := range s.Moved {
+		moved[newest(name)] = at
+	}
+	delete(moved, "")
+	s.Moved = moved
 	return dropped
+}
+
+func (c *Customer) rename(newest func(string) string) bool {
+	for e := range c.Events() {
+		if !e.Rename(newest) {
+			return false
+		}
+	}
+	return RenamePublic(c.Findings, newest) && RenamePublic(c.Waiting, newest)
 }
 
 // Rename is [State.Rename] for one event. It reports whether all its pseudonyms have a name.
@@ -127,7 +177,7 @@ func (e *Event) Rename(newest func(string) string) bool {
 	return e.Pseudonym != "" && RenamePublic(e.Findings, newest)
 }
 
-// RenamePublic is [Event.Rename] for the public NAT addresses and the servers of findings. A server
+// RenamePublic is [Event.Rename] for the addresses of flows and the servers of findings. A server
 // without a name is left out: the customer can be identified without it.
 func RenamePublic(findings []score.Part, newest func(string) string) bool {
 	for i, p := range findings {

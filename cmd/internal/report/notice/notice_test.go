@@ -36,7 +36,7 @@ func newDesk(t *testing.T) *desk {
 
 func (d *desk) list(names string, parts ...score.Part) {
 	for _, name := range strings.Fields(names) {
-		d.view.Hosts[name] = Host{85, parts}
+		d.view.Hosts[name] = Host{Score: 85, Findings: parts}
 	}
 }
 
@@ -138,7 +138,7 @@ func TestOnlyConvictingFlowsAreEvidence(t *testing.T) {
 	hint.Weight = 20
 	d.list("a", listed, hint)
 	d.step(0, "")
-	if got := d.view.WithoutFlow(); got != 1 || len(d.Customers) != 0 {
+	if got, _ := d.view.WithoutFlow(); got != 1 || len(d.Customers) != 0 {
 		t.Errorf("got %d hosts without a flow and customers %v, want 1 and none", got, d.Customers)
 	}
 	d.list("a", part(1, 1), listed, hint)

@@ -23,6 +23,9 @@ type ecsRecord struct {
 		Number    string `json:"iana_number"`
 		Transport string `json:"transport,omitempty"`
 	} `json:"network"`
+	User struct {
+		Name string `json:"name"`
+	} `json:"user,omitzero"`
 	Rule struct {
 		Name string `json:"name"`
 	} `json:"rule"`
@@ -65,6 +68,7 @@ type ecsOwn struct {
 	Incident  string `json:"incident"`
 	Pseudonym string `json:"pseudonym"`
 	Family    string `json:"family,omitempty"`
+	Session   string `json:"session,omitempty"`
 	Case      struct {
 		Number uint32 `json:"number"`
 	} `json:"case,omitzero"`
@@ -79,10 +83,11 @@ func ecs(e *Event, _ xarf.Contact) any {
 			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Created: e.Created, Score: e.Score},
 		Source:      ecsEndpoint{Address: xarf.Name(e.Host), IP: e.Host.Addr(), Port: f.SrcPort},
 		Destination: ecsEndpoint{Address: nameOf(e.destination()), IP: addressOf(e.destination()), Port: f.DstPort},
-		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: m.family},
+		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: m.family, Session: e.Session},
 	}
 	r.ECS.Version, r.Rule.Name, r.FlowHound.Case.Number = "8.11.0", p.Kind, p.Case
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]
+	r.User.Name = e.Subscriber
 	r.Threat.Software.Name = m.family
 	r.Threat.Indicator.IP = addressOf(m.server)
 	r.Threat.Indicator.Name = nameOf(m.server)

@@ -21,6 +21,8 @@ type nativeEvent struct {
 	Created  time.Time   `json:"created"`
 	Address  string      `json:"address"` // a prefix for IPv6
 	flow.Evidence
+	Subscriber string       `json:"subscriber,omitempty"`
+	Session    string       `json:"session,omitempty"`
 	Family     string       `json:"family,omitempty"`
 	Server     string       `json:"server,omitempty"` // the C2 server; a prefix for IPv6
 	ServerPort uint16       `json:"server_port,omitempty"`
@@ -33,7 +35,7 @@ type nativeEvent struct {
 func native(e *Event, _ xarf.Contact) any {
 	n := nativeEvent{
 		ID: e.ID, Incident: e.Incident, Type: e.Type, Created: e.Created, Address: xarf.Name(e.Host),
-		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score,
+		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
 	}
 	m := e.malware()
 	n.Family = m.family
@@ -44,12 +46,15 @@ func native(e *Event, _ xarf.Contact) any {
 		p.Server = nameOf(e.Servers[p.Server])
 		revealed := *p.Flow
 		if revealed.Public != "" {
-			revealed.Public = e.Public[revealed.Public].String()
+			revealed.Public = e.source(revealed.Public)
 		}
 		p.Flow = &revealed
 		n.Findings = append(n.Findings, p)
 	}
 	n.Evidence = *n.Findings[0].Flow
+	if !e.public().IsValid() { // a subscriber's own address is in Address
+		n.Public = ""
+	}
 	return n
 }
 
@@ -74,7 +79,8 @@ func (e *Event) text() string {
 	return e.Findings[0].Text
 }
 
-// xarfReport has reports of abuse only: XARF cannot say that one has ended.
+// xarfReport has reports of abuse only: XARF cannot say that one has ended. A report may go to a third
+// party, so it names neither subscriber nor session.
 func xarfReport(e *Event, reporter xarf.Contact) any {
 	if !e.Type.Accuses() {
 		return nil

@@ -26,6 +26,7 @@ type intelMQEvent struct {
 	Network    netip.Prefix `json:"source.network,omitzero"`
 	LocalIP    netip.Addr   `json:"source.local_ip,omitzero"`
 	SrcPort    uint16       `json:"source.port,omitempty"`
+	Account    string       `json:"source.account,omitempty"`
 	DstIP      netip.Addr   `json:"destination.ip,omitzero"`
 	DstNetwork netip.Prefix `json:"destination.network,omitzero"`
 	DstPort    uint16       `json:"destination.port,omitempty"`
@@ -40,6 +41,7 @@ type intelMQEvent struct {
 	Server     string       `json:"extra.c2_server,omitempty"`
 	ServerPort uint16       `json:"extra.c2_port,omitempty"`
 	Pseudonym  string       `json:"extra.pseudonym"`
+	Session    string       `json:"extra.session_id,omitempty"`
 }
 
 // infectedSystem is the class of the kinds that name no other.
@@ -62,6 +64,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
 		ID: e.ID, Incident: e.Incident, Event: e.Type, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
+		Account: e.Subscriber, Session: e.Session,
 	}
 	if public := e.public(); public.IsValid() {
 		m.IP, m.LocalIP, m.Network = public, m.IP, netip.Prefix{}

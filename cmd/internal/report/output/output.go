@@ -1,5 +1,5 @@
 // Package output writes events in the formats of abuse desks' tools, to files and webhooks. Its
-// errors never have a subscriber's address.
+// errors never have a subscriber's address or name.
 package output
 
 import (
@@ -21,6 +21,20 @@ type Event struct {
 	Public map[string]netip.Addr
 	// Servers has the findings' C2 servers, by pseudonym, in the form of Host.
 	Servers map[string]netip.Prefix
+
+	// Subscriber is the name of the line and Session the id of its accounting session, "" if not known.
+	Subscriber, Session string
+	// Sources is nil unless the customer is a subscriber. Then it has the addresses of the findings' flows,
+	// by pseudonym, in the form of Host. Public has only that of the evidence flow, if that is shared.
+	Sources map[string]netip.Prefix
+}
+
+// source returns the address that a finding's flow names by a pseudonym.
+func (e *Event) source(name string) string {
+	if own, ok := e.Sources[name]; ok {
+		return xarf.Name(own)
+	}
+	return e.Public[name].String()
 }
 
 // public returns the address that a NAT gave the evidence flow, the zero Addr if none did.

@@ -29,10 +29,10 @@ func samples() (events []Event) {
 	f := func(t notice.Type, host, kind, text, family string, evidence flow.Evidence) {
 		evidence.Time = sent
 		id := xarf.ID([16]byte{15: byte(len(events))})
-		events = append(events, Event{notice.Event{
+		events = append(events, Event{Event: notice.Event{
 			ID: id, Incident: id, Type: t, Created: sent.Add(3 * time.Minute), Pseudonym: "p1.1.host", Score: 85,
 			Findings: []score.Part{{Kind: kind, Text: text, Weight: 85, Time: sent, Case: 3, Family: family, Flow: &evidence}},
-		}, netip.MustParsePrefix(host), map[string]netip.Addr{"p1.1.nat": netip.MustParseAddr("203.0.113.9")}, nil})
+		}, Host: netip.MustParsePrefix(host), Public: map[string]netip.Addr{"p1.1.nat": netip.MustParseAddr("203.0.113.9")}})
 	}
 	const scan = "tried 8,048 addresses on TCP 23 that did not answer"
 	telnet := flow.Evidence{Proto: 6, SrcPort: 51234, DstPort: 23}
@@ -66,6 +66,16 @@ func samples() (events []Event) {
 		e.Findings = append(e.Findings, call)
 		e.Servers = caller.Servers
 	}
+
+	// A subscriber with addresses of its own, and one behind a NAT.
+	line := func(host, source string, evidence flow.Evidence) {
+		f(notice.Infected, host, "scan", scan, "", evidence)
+		e := &events[len(events)-1]
+		e.Subscriber, e.Session = "alice@isp.example", "81a0002f"
+		e.Sources = map[string]netip.Prefix{evidence.Public: netip.MustParsePrefix(source)}
+	}
+	line("2001:db8:10::/64", "2001:db8:10::/64", flow.Evidence{Proto: 6, SrcPort: 51234, DstPort: 23, Public: "p1.1.own"})
+	line("100.64.0.7/32", "203.0.113.9/32", flow.Evidence{Proto: 6, SrcPort: 2050, DstPort: 23, Public: "p1.1.nat"})
 	return events
 }
 
