@@ -15,7 +15,8 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// revealedHost is a host with its address.
+// revealedHost is a host with its address. That of a subscriber is the one of its evidence flow, or else
+// one that it holds now, or none.
 type revealedHost struct {
 	Address    netip.Addr `json:"address"`
 	Pseudonym  string     `json:"pseudonym"`
@@ -28,27 +29,37 @@ type revealedHost struct {
 	FeedFamily string     `json:"feed_family,omitempty"` // see [api.CaseMember]
 	api.Contact
 	identity
+
+	routes   []netip.Prefix // see [register.routable]
+	unrouted string
 }
 
 // identity is what identifies a subscriber beside the address and the evidence flow.
 type identity struct {
 	Prefix netip.Prefix `json:"prefix,omitzero"`         // of an IPv6 host, whose address is only the first one of it
 	Public netip.Addr   `json:"public_address,omitzero"` // that a NAT gave the evidence flow
+	account
 
-	host netip.Prefix // the address alone, or the prefix that is one IPv6 host
+	host       netip.Prefix // the address alone, or the prefix that is one IPv6 host
+	subscriber flow.Addr    // zero if the pseudonym is that of an address
 }
 
-// revealMembers returns the members that have an address. The error also tells how
-// many have none, as their generation was erased or the key file is another one.
-func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.Request) (hosts []revealedHost, refused error) {
-	keys, err := OpenKeys(keyFile)
+// revealMembers returns the members that have an address or are subscribers. The error also tells how
+// many are neither, as their generation was erased or the key file is another one.
+func (r *revealCall) revealMembers(members []api.CaseMember) (hosts []revealedHost, refused error) {
+	keys, err := OpenKeys(*r.key)
 	if err != nil {
 		return nil, err
 	}
 	defer keys.Wipe()
+	table, err := r.table.read(keys.Keys)
+	if err != nil {
+		return nil, err
+	}
+	request := pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason}
 	var places map[string]int
-	r.Pseudonyms, places = namesOf(members)
-	answers, err := pseudonym.Reveal(keys.Keys, audit, r)
+	request.Pseudonyms, places = namesOf(members, !isRoutes(r.output)) // a route shows no address that others share
+	answers, err := pseudonym.Reveal(keys.Keys, r.audit(), request)
 	if err != nil {
 		return nil, err
 	}
@@ -59,13 +70,14 @@ func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.
 			continue
 		}
 		h := revealedHost{Address: a.Address, Pseudonym: m.Pseudonym, Since: m.Since, Until: m.Until, Role: roleOf(m), Finding: m.Finding, FeedFamily: m.FeedFamily, Customer: m.Customer, Contact: m.Contact}
-		if h.host = hostOf(keys.Keys, a.Address); a.Address.Is6() {
-			h.Prefix = h.host
-		}
 		if m.Flow != nil && m.Flow.Public != "" {
-			h.setPublic(answers[places[m.Flow.Public]])
+			h.setPublic(keys.Keys)
 		}
 		hosts = append(hosts, h)
+	}
+	added := r.identify(register{keys.Keys, table, request.Time}, hosts)
+	if err := noteHosts(keys.Keys, r.audit(), request, added); err != nil {
+		return nil, err
 	}
 	if refused != nil {
 		refused = fmt.Errorf("reveal: %d of %d hosts cannot be revealed with this key file: %w", len(members)-len(hosts), len(members), refused)
@@ -73,8 +85,39 @@ func revealMembers(keyFile, audit string, members []api.CaseMember, r pseudonym.
 	return hosts, refused
 }
 
-// namesOf returns the pseudonyms of members and of their public addresses, each once, and their places.
-func namesOf(members []api.CaseMember) (names []string, places map[string]int) {
+// identify gives hosts their addresses, accounts and routes. It returns the addresses and subscribers
+// that the output will have beyond those of the hosts' pseudonyms.
+func (r *revealCall) identify(g register, hosts []revealedHost) (added []flow.Addr) {
+	var unknown int
+	for i := range hosts {
+		h := &hosts[i]
+		found := g.identify(h)
+		isSubscriber := !h.subscriber.IsZero()
+		if isSubscriber && g.table.Name(h.subscriber) == "" {
+			unknown++
+		}
+		switch {
+		case isRoutes(r.output):
+			h.routes, h.unrouted = g.routable(h)
+		case r.output == xarfOutput && !isSubscriber: // a report has no name
+		case !found.IsZero():
+			added = append(added, found)
+		}
+		for _, p := range h.routes {
+			if isSubscriber {
+				added = append(added, flow.AddrFrom(p.Addr()))
+			}
+		}
+	}
+	if unknown > 0 {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s not in %s: run reveal at the collector that gets their accounting, or pass --subscribers",
+			finding.Plural(unknown, "subscriber"), r.table.path()))
+	}
+	return added
+}
+
+// namesOf returns the pseudonyms of members, also those of their flows' addresses, each once, and their places.
+func namesOf(members []api.CaseMember, ofFlows bool) (names []string, places map[string]int) {
 	places = make(map[string]int, len(members))
 	add := func(name string) {
 		if _, ok := places[name]; !ok {
@@ -82,22 +125,44 @@ func namesOf(members []api.CaseMember) (names []string, places map[string]int) {
 		}
 	}
 	for _, m := range members {
-		if add(m.Pseudonym); m.Flow != nil && m.Flow.Public != "" {
+		if add(m.Pseudonym); ofFlows && m.Flow != nil && m.Flow.Public != "" {
 			add(m.Flow.Public)
 		}
 	}
 	return names, places
 }
 
-// setPublic sets the public address. If its generation is erased the flow loses its source port,
-// which is no port of the host's own address.
-func (h *revealedHost) setPublic(a pseudonym.Revealed) {
-	if a.Err == nil {
-		h.Public = a.Address
-		return
+// setPublic sets the address that the host's flow names. If its generation is erased the flow loses its
+// source port, which is no port of the host's own address.
+func (h *revealedHost) setPublic(keys *pseudonym.Keys) {
+	p, g, err := flow.ParsePseudonym(h.Flow.Public)
+	if err == nil {
+		h.Public, err = keys.Reveal(p, g)
 	}
-	f := *h.Flow
-	f.SrcPort, h.Flow = 0, &f
+	if err != nil {
+		f := *h.Flow
+		f.SrcPort, h.Flow = 0, &f
+	}
+}
+
+// hasSource reports whether the host has an evidence flow whose source address is known.
+func (h *revealedHost) hasSource() bool {
+	return h.Flow != nil && (h.Flow.Public == "" || h.Public.IsValid())
+}
+
+func (h *revealedHost) setAddress(host netip.Prefix) {
+	h.Address, h.host = host.Addr(), host
+	if h.Address.Is6() || !host.IsSingleIP() {
+		h.Prefix = host
+	}
+}
+
+// address returns the host as it is printed, "" for a subscriber without an address.
+func (id *identity) address() string {
+	if !id.host.IsValid() {
+		return ""
+	}
+	return xarf.Name(id.host)
 }
 
 // hostOf returns the addresses that are one host with an address: itself, or an IPv6 prefix.
@@ -130,7 +195,7 @@ func listRevealed(hosts []revealedHost, networks bool) cli.Listing {
 	}
 	list.Columns = append(list.Columns, "first_contact", "own_port")
 	for _, h := range hosts {
-		row := []any{xarf.Name(h.host), h.Pseudonym, h.Since, h.Until}
+		row := []any{h.address(), h.Pseudonym, h.Since, h.Until}
 		if networks {
 			row = append(row, h.Network)
 		}
@@ -140,7 +205,29 @@ func listRevealed(hosts []revealedHost, networks bool) cli.Listing {
 		}
 		list.Rows = append(list.Rows, append(row, h.FirstContact, query.UnlessZero(int(h.OwnPort))))
 	}
-	return withFlows(list, hosts)
+	return withAccounts(withFlows(list, hosts), hosts)
+}
+
+// withAccounts adds the hosts' accounts to their rows: several columns for programs, and one for people
+// if there is any.
+func withAccounts(list cli.Listing, hosts []revealedHost) cli.Listing {
+	short := list
+	if list.Short != nil {
+		short = *list.Short
+	}
+	short.Columns, short.Rows = slices.Clone(short.Columns), slices.Clone(short.Rows)
+	if slices.ContainsFunc(hosts, func(h revealedHost) bool { return h.account != account{} }) {
+		short.Columns = append(short.Columns, "subscriber")
+		for i, h := range hosts {
+			short.Rows[i] = append(slices.Clone(short.Rows[i]), h.say())
+		}
+	}
+	list.Short = &short
+	list.Columns = append(list.Columns, accountColumns...)
+	for i, h := range hosts {
+		list.Rows[i] = append(list.Rows[i], h.cells()...)
+	}
+	return list
 }
 
 // flowColumns are those of an evidence flow in CSV.

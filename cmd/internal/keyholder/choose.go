@@ -71,12 +71,7 @@ func (r *revealCall) wanted() ([]api.CaseMember, error) {
 		return nil, err
 	}
 	members = r.filter(members)
-	switch {
-	case isRoutes(r.output):
-		for i := range members {
-			members[i].Flow = nil // so that the public address, which others share, stays hidden
-		}
-	case r.output == xarfOutput && len(members) > 0:
+	if r.output == xarfOutput && len(members) > 0 {
 		for _, m := range r.of.Members {
 			if m.Role != "" && r.of.RoleOf(m) == finding.Server {
 				return append(members, m), nil // reports name it

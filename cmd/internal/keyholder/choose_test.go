@@ -65,7 +65,7 @@ func TestOnlyAndActive(t *testing.T) {
 		t.Error("a refused call revealed somebody")
 	}
 	f("1234", "", "--output", "csv")
-	f("23", ",true\r\n", "--output", "csv", "--only", "customers")
+	f("23", ",true,,,\r\n", "--output", "csv", "--only", "customers")
 	f("23", "", "--output", "gobgp", "--only", "customers")
 	f("14", "", "--output", "exabgp", "--only", "outside")
 	f("3", "", "--output", "gobgp", "--only", "customers", "--active", "2026-12-22T21:00:00Z")

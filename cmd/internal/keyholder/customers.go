@@ -13,9 +13,11 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/files"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/cover"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -42,6 +44,7 @@ and the networks of transit customers look like your own.`,
 	}
 	key := AddKeyFlag(cmd)
 	audit := addAuditFlag(cmd, key)
+	table := addTableFlag(cmd, key)
 	ask := query.AddServerFlag(cmd)
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, paths []string) error {
@@ -50,7 +53,7 @@ and the networks of transit customers look like your own.`,
 		if len(paths) > 0 {
 			damaged, err = files.AddLinks(cmd, links, paths)
 		} else {
-			err = addWindowLinks(cmd, links, ask(), *key, audit())
+			err = addWindowLinks(cmd, links, ask(), *key, audit(), table)
 		}
 		if err != nil {
 			return err
@@ -70,8 +73,9 @@ and the networks of transit customers look like your own.`,
 }
 
 // addWindowLinks adds the links of the running appliance, and notes that in the audit file.
-// Links of another key file or of an erased generation are left out, and counted.
-func addWindowLinks(cmd *cobra.Command, links *cover.Links, c *query.Client, keyFile, audit string) error {
+// Links of another key file or of an erased generation are left out, and counted. So are those of
+// subscribers without a known address.
+func addWindowLinks(cmd *cobra.Command, links *cover.Links, c *query.Client, keyFile, audit string, file tableFile) error {
 	keys, err := OpenKeys(keyFile)
 	if err != nil {
 		return err
@@ -86,7 +90,12 @@ func addWindowLinks(cmd *cobra.Command, links *cover.Links, c *query.Client, key
 			return err
 		}
 	}
-	var read, unread int
+	table, err := file.read(keys.Keys)
+	if err != nil {
+		return err
+	}
+	leased := leasesOf(table)
+	var read, unread, unplaced int
 	var refused error
 	for l, err := range query.Watched(cmd, "reading links", query.Lines[query.ExportedLink](cmd.Context(), c, "/api/v1/links")) {
 		if err != nil {
@@ -98,8 +107,16 @@ func addWindowLinks(cmd *cobra.Command, links *cover.Links, c *query.Client, key
 			unread, refused = unread+1, err
 			continue
 		}
+		from, to = leased.address(from, to), leased.address(to, from)
+		if !from.IsValid() || !to.IsValid() {
+			unplaced++
+			continue
+		}
 		links.Add(from, to, l.Answered)
 		read++
+	}
+	if unplaced > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "customers: %s left out: %s has no address of their subscribers\n", finding.Plural(unplaced, "link"), file.path())
 	}
 	if refused != nil {
 		refused = fmt.Errorf("customers: %d of %d links cannot be revealed with %s: %w", unread, read+unread, keyFile, refused)
@@ -110,6 +127,36 @@ func addWindowLinks(cmd *cobra.Command, links *cover.Links, c *query.Client, key
 	}
 	r := pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: "customers", Reason: "propose collector.customers"}
 	return pseudonym.Note(audit, r, fmt.Sprintf("summed up %d links by prefix, showed no address", read))
+}
+
+// leases has an address of each subscriber and IP version.
+type leases map[leaseKey]netip.Addr
+
+type leaseKey struct {
+	subscriber flow.Addr
+	is6        bool
+}
+
+func leasesOf(table *subscribers.Table) leases {
+	all := leases{}
+	for l := range table.Leases() {
+		key := leaseKey{l.Subscriber, l.Prefix.Addr().Is6()}
+		if known, ok := all[key]; !ok || l.Prefix.Addr().Less(known) { // the same in any order
+			all[key] = l.Prefix.Addr()
+		}
+	}
+	return all
+}
+
+// address returns a host as it is, or for a subscriber an address that it has had, if possible of the
+// IP version of its peer. It returns the zero Addr if there is none.
+func (all leases) address(host, peer netip.Addr) netip.Addr {
+	if !holder.IsSubscriber(host) {
+		return host
+	}
+	subscriber := flow.AddrFrom(host)
+	is6 := peer.Is6() && !holder.IsSubscriber(peer)
+	return cmp.Or(all[leaseKey{subscriber, is6}], all[leaseKey{subscriber, !is6}])
 }
 
 // generations are the permuters of a key file.

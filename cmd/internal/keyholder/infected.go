@@ -14,10 +14,10 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
-	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/escape"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -77,7 +77,7 @@ func (r *revealCall) runInfected() error {
 	var named []revealedHost
 	var refused error
 	if len(members) > 0 {
-		named, refused = revealMembers(*r.key, r.audit(), members, pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason})
+		named, refused = r.revealMembers(members)
 	}
 	if err := networks.name(named); err != nil || len(named) == 0 && refused != nil {
 		return cmp.Or(err, refused)
@@ -85,7 +85,10 @@ func (r *revealCall) runInfected() error {
 	hosts := make([]infectedHost, len(named))
 	for i, h := range named { // in the order of the list, without those that have no address
 		listed = listed[slices.IndexFunc(listed, func(l api.ListedHost) bool { return l.Pseudonym == h.Pseudonym }):]
-		hosts[i] = infectedHost{h.Address.String(), listed[0], score.Last(listed[0].Findings), h.Network, h.Flow, h.identity}
+		hosts[i] = infectedHost{"", listed[0], score.Last(listed[0].Findings), h.Network, h.Flow, h.identity}
+		if h.Address.IsValid() {
+			hosts[i].Address = h.Address.String()
+		}
 	}
 	return cmp.Or(r.printInfected(r.cmd.OutOrStdout(), hosts), refused)
 }
@@ -131,13 +134,16 @@ func (r *revealCall) printInfected(w io.Writer, hosts []infectedHost) error {
 	case xarfOutput:
 		return r.reportInfected(w, hosts)
 	}
-	list := cli.Listing{Columns: append([]string{"address", "pseudonym", "score", "last_seen", "kinds", "cases", "findings", "network"}, flowColumns...)}
+	list := cli.Listing{Columns: slices.Concat([]string{"address", "pseudonym", "score", "last_seen", "kinds", "cases", "findings", "network"}, flowColumns, accountColumns)}
 	short := cli.Listing{Columns: []string{"score", "last_seen", "address"}, Sentences: true, Outro: "\n" + finding.Plural(len(hosts), "infected host") + "\n"}
 	for _, h := range hosts {
 		kinds, numbers := words.KindsAndCases(h.Findings)
-		row := []any{xarf.Name(h.host), h.Pseudonym, h.Score, h.LastSeen, kinds, numbers, words.Findings(h.Findings, "; "), h.Network}
-		list.Rows = append(list.Rows, append(row, flowCells(h.Flow, h.Public)...))
-		text := strings.TrimSpace(xarf.Name(h.host) + " " + h.Network)
+		row := []any{h.address(), h.Pseudonym, h.Score, h.LastSeen, kinds, numbers, words.Findings(h.Findings, "; "), h.Network}
+		list.Rows = append(list.Rows, slices.Concat(row, flowCells(h.Flow, h.Public), h.cells()))
+		text := strings.TrimSpace(cmp.Or(h.address(), "-") + " " + h.Network)
+		if h.account != (account{}) {
+			text += "\nsubscriber " + escape.Line(h.say())
+		}
 		if h.Flow != nil {
 			text += "\nsent " + sayFlow(h.Flow, h.Public)
 		}
@@ -150,6 +156,7 @@ func (r *revealCall) printInfected(w io.Writer, hosts []infectedHost) error {
 // reportInfected prints a report for each host. Hints are no part of it.
 func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
 	servers, refused := r.revealServers(hosts)
+	hosts = slices.DeleteFunc(hosts, func(h infectedHost) bool { return !r.reportable(h.Pseudonym, h.Flow, &h.identity) })
 	incidents := make([]xarf.Incident, len(hosts))
 	for i, h := range hosts {
 		incidents[i].Host = h.host
@@ -194,7 +201,7 @@ func (r *revealCall) revealServers(hosts []infectedHost) (map[string]netip.Prefi
 	if members == nil {
 		return nil, nil
 	}
-	named, err := revealMembers(*r.key, r.audit(), members, pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason})
+	named, err := r.revealMembers(members)
 	for _, s := range named {
 		servers[s.Pseudonym] = s.host
 	}

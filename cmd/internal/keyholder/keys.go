@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -144,10 +145,11 @@ Restart the collectors immediately afterwards.`,
 func newKeysEraseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "erase GENERATION",
-		Short: "destroy a generation's secret, so that its pseudonyms can never be revealed again",
+		Short: "destroy a generation's secret, so that its pseudonyms and names can never be revealed again",
 		Args:  cli.WantOne("the number of a generation"),
 	}
 	key := AddKeyFlag(cmd)
+	table := addTableFlag(cmd, key)
 	sure := cmd.Flags().Bool("yes", false, "confirm that the secret is to be destroyed")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		g, err := strconv.ParseUint(args[0], 10, 8)
@@ -161,8 +163,14 @@ func newKeysEraseCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := table.check(); err != nil {
+			return err
+		}
 		if err := keys.Erase(flow.Generation(g)); err != nil {
 			return err
+		}
+		if err := os.Remove(subscribers.ArchivePath(table.path(), flow.Generation(g))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("generation %d is erased and its names are unreadable, but their file is left: %w", g, err)
 		}
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "erased generation %d; copies and backups of the file still hold it\n", g)
 		return err

@@ -40,9 +40,10 @@ type route struct {
 type routeKey struct {
 	Case    string     `json:"case"`
 	Speaker cli.Format `json:"speaker"`
-	Host    string     `json:"host"` // by [pseudonym.Keys.Lasting], in hex
+	Host    string     `json:"host"`           // by [pseudonym.Keys.Lasting], in hex
+	Bits    int        `json:"bits,omitempty"` // the length of a prefix of several hosts, of which Host is the first
 
-	prefix netip.Prefix // what Host stands for
+	prefix netip.Prefix // what Host and Bits stand for
 }
 
 // ledger is the routes that were announced. Its file holds no address, and stays readable whichever
@@ -104,6 +105,12 @@ func (l *ledger) parse(b []byte) error {
 			return fmt.Errorf("route %d: %w", i+1, err)
 		}
 		r.prefix = hostOf(l.keys, address)
+		if r.Bits < 0 || r.Bits > r.prefix.Bits() {
+			return fmt.Errorf("route %d is damaged", i+1)
+		}
+		if r.Bits > 0 {
+			r.prefix = netip.PrefixFrom(address, r.Bits)
+		}
 	}
 	return nil
 }
@@ -125,7 +132,10 @@ func (l *ledger) announce(speaker cli.Format, number string, hosts []netip.Prefi
 	}
 	for _, h := range hosts {
 		name := l.lasting.Host(flow.AddrFrom(h.Addr())).Pseudonym
-		key := routeKey{number, speaker, hex.EncodeToString(name[:]), h}
+		key := routeKey{Case: number, Speaker: speaker, Host: hex.EncodeToString(name[:]), prefix: h}
+		if h != hostOf(l.keys, h.Addr()) {
+			key.Bits = h.Bits()
+		}
 		if i, ok := places[key]; !ok {
 			places[key], l.Routes = len(l.Routes), append(l.Routes, route{routeKey: key, Announced: now})
 		} else if !l.Routes[i].Withdrawn.IsZero() {

@@ -5,18 +5,17 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
-	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
@@ -26,10 +25,11 @@ import (
 
 // lookedUp is what the appliance knows of a host under one of its pseudonyms.
 type lookedUp struct {
-	Host      string `json:"host"` // its address, or its IPv6 prefix
-	Pseudonym string `json:"pseudonym"`
-	Suspect   bool   `json:"suspect"`
-	Case      uint32 `json:"case"` // that it is in, or was in last; 0 for none
+	Host       string `json:"host"`                 // its address, or its IPv6 prefix; "" for a subscriber that was asked for by name
+	Subscriber string `json:"subscriber,omitempty"` // its name, if the pseudonym is a subscriber's
+	Pseudonym  string `json:"pseudonym"`
+	Suspect    bool   `json:"suspect"`
+	Case       uint32 `json:"case"` // that it is in, or was in last; 0 for none
 	// BotScore, List and Findings are as in [api.Host].
 	BotScore int          `json:"bot_score"`
 	List     string       `json:"list"`
@@ -37,15 +37,16 @@ type lookedUp struct {
 
 	Revealed []disclosure `json:"revealed,omitempty"` // who was told its address
 
-	known bool   // to the appliance
-	in    string // the case in words
+	addr  flow.Addr // that the pseudonym stands for
+	known bool      // to the appliance
+	in    string    // the case in words
 }
 
 // NewLookupCommand returns flowhound lookup.
 func NewLookupCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "lookup ADDRESS|PREFIX",
-		Short: "look up an IP address: infection status, case and past disclosures",
+		Use:   "lookup ADDRESS|PREFIX|NAME",
+		Short: "look up an IP address or a subscriber: infection status, case and past disclosures",
 		Long: `Shows whether the host with an IP address is infected, and which case it is in. The command
 computes one pseudonym per key generation and queries the running appliance for each.
 The address itself is not sent. After a key rotation, a host can have two pseudonyms in
@@ -54,31 +55,35 @@ the graph, and is then shown twice.
 For a prefix, it queries every host, up to 65,536. For example, a subscriber's /56 has 256
 hosts (/64s). Each of these hosts that has a finding or a case is logged in the audit file.
 
+With collector.subscribers, it also takes a subscriber's name. For an address, it also shows
+the subscriber who holds it now, and logs that in the audit file.
+
 Below each pseudonym, it lists past disclosures from the audit file: who revealed the
 address, when, for which case and why. This also works for hosts that have left the graph,
 but not for disclosures under a key generation that has been erased.`,
-		Example: "  flowhound lookup 100.64.1.1\n  flowhound lookup 2001:db8:10::/56",
-		Args:    cli.WantOne("one address or prefix"),
+		Example: "  flowhound lookup 100.64.1.1\n  flowhound lookup 2001:db8:10::/56\n  flowhound lookup alice@isp.example",
+		Args:    cli.WantOne("one address, prefix or name"),
 	}
 	key := AddKeyFlag(cmd)
 	audit := addAuditFlag(cmd, key)
+	file := addTableFlag(cmd, key)
 	ask := query.AddServerFlag(cmd)
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		prefix, err := parseHosts(args[0])
-		if err != nil {
-			return fmt.Errorf("lookup %w", err)
-		}
 		keys, err := OpenKeys(*key)
 		if err != nil {
 			return err
 		}
 		defer keys.Wipe()
-		hosts, err := hostsIn(keys.Keys, prefix)
+		table, err := file.read(keys.Keys)
+		if err != nil {
+			return err
+		}
+		hosts, several, err := register{keys.Keys, table, time.Now()}.hostsOf(args[0])
 		if err != nil {
 			return fmt.Errorf("lookup %w", err)
 		}
-		found, err := lookUpHosts(cmd, ask(), keys.Keys, audit(), hosts)
+		found, err := lookUpHosts(cmd, ask(), keys.Keys, audit(), hosts, several)
 		switch {
 		case len(found) == 0 && err == nil:
 			return fmt.Errorf("lookup %s: the host is not in the graph under any key generation of %s, and %s records no disclosure of its address", args[0], *key, audit())
@@ -87,14 +92,14 @@ but not for disclosures under a key generation that has been erased.`,
 		case *output == cli.JSON:
 			return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), found), err)
 		}
-		printFound(cmd.OutOrStdout(), found, len(hosts) > 1)
+		printFound(cmd.OutOrStdout(), found, several)
 		return err
 	}
 	return cmd
 }
 
 // lookUpHosts returns what the appliance and the audit file know of hosts. With an error it may be a part.
-func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audit string, hosts []netip.Prefix) ([]lookedUp, error) {
+func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audit string, hosts []lookedUp, several bool) ([]lookedUp, error) {
 	names, err := pseudonymsOf(hosts, keys)
 	if err != nil {
 		return nil, err
@@ -107,10 +112,12 @@ func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audi
 	found, failed := lookUp(cmd.Context(), c, names, told)
 	progress.Done()
 
-	// Who looks up a prefix learns the addresses of its suspects, as by reveal.
+	// Who looks up a prefix learns the addresses of its suspects, as by reveal, and who looks up an
+	// address the name of its holder.
 	r := CommandRequest(cmd)
 	for _, h := range found {
-		if len(hosts) > 1 && (h.Case > 0 || h.BotScore > 0) {
+		isHolder := h.Subscriber != "" && h.Host != ""
+		if isHolder || several && (h.Case > 0 || h.BotScore > 0) {
 			r.Pseudonyms = append(r.Pseudonyms, h.Pseudonym)
 		}
 	}
@@ -127,6 +134,9 @@ func printFound(w io.Writer, found []lookedUp, several bool) {
 	for _, h := range found {
 		if several {
 			fmt.Fprint(w, h.Host, " ")
+		}
+		if h.Subscriber != "" {
+			fmt.Fprint(w, "subscriber ", escape.Line(h.Subscriber), " ")
 		}
 		fmt.Fprintln(w, h)
 		for _, d := range h.Revealed {
@@ -157,7 +167,7 @@ func (h lookedUp) sayScore() string {
 
 // pseudonymsOf returns hosts with their pseudonyms by all generations of the keys, the newest of
 // each host first.
-func pseudonymsOf(hosts []netip.Prefix, keys *pseudonym.Keys) ([]lookedUp, error) {
+func pseudonymsOf(hosts []lookedUp, keys *pseudonym.Keys) ([]lookedUp, error) {
 	generations := keys.Generations()
 	slices.Reverse(generations)
 	names := make([]lookedUp, len(hosts)*len(generations))
@@ -167,7 +177,8 @@ func pseudonymsOf(hosts []netip.Prefix, keys *pseudonym.Keys) ([]lookedUp, error
 			return nil, err
 		}
 		for j, h := range hosts {
-			names[j*len(generations)+i] = lookedUp{Host: xarf.Name(h), Pseudonym: p.Host(flow.AddrFrom(h.Addr())).Pseudonym.Text(g)}
+			h.Pseudonym = p.Host(h.addr).Pseudonym.Text(g)
+			names[j*len(generations)+i] = h
 		}
 	}
 	return names, nil

@@ -28,6 +28,9 @@ func (n networks) name(hosts []revealedHost) error {
 		return nil
 	}
 	for i := range hosts {
+		if !hosts[i].Address.IsValid() { // a subscriber that is offline
+			continue
+		}
 		var r struct {
 			Provider     string `maxminddb:"isp"`
 			Organisation string `maxminddb:"autonomous_system_organization"`

@@ -54,7 +54,7 @@ func TestNetworks(t *testing.T) {
 		"192.0.2.7": "AS64500 EXAMPLE-AS", "198.51.100.1": "AS64501 Example ISP", "2001:db8:1:2::": "Example IPv6", "203.0.113.1": "",
 	} {
 		if got, err := reveal(address); err != nil || !strings.HasPrefix(got, "address,pseudonym,since,until,network,last_contact,first_contact,own_port,") ||
-			!strings.Contains(got, "\r\n"+address) || !strings.HasSuffix(got, ","+want+",,,,,,,,,\r\n") {
+			!strings.Contains(got, "\r\n"+address) || !strings.HasSuffix(got, ","+want+",,,,,,,,,,,,\r\n") {
 			t.Errorf("%s: got %q, %v, want %q", address, got, err, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/detector/api"
@@ -32,7 +33,7 @@ func (r *revealCall) printReports(w io.Writer, hosts []revealedHost) error {
 	server := slices.IndexFunc(hosts, func(h revealedHost) bool { return h.Role != "" && all.KindOf(c.Kind).Centre.Role == finding.Server })
 	var incidents []xarf.Incident
 	for i, h := range hosts {
-		if i == server {
+		if i == server || !r.reportable(h.Pseudonym, h.Flow, &h.identity) {
 			continue
 		}
 		f := xarf.Finding{Kind: c.Kind, Text: evidenceOf(c, &h), Family: cmp.Or(c.Family, h.FeedFamily), Flow: h.Flow, Public: h.Public}
@@ -48,6 +49,19 @@ func (r *revealCall) printReports(w io.Writer, hosts []revealedHost) error {
 		incidents = append(incidents, in)
 	}
 	return r.report(w, incidents)
+}
+
+// reportable reports whether the table of subscribers lets a host be reported, and says why if not.
+func (r *revealCall) reportable(name string, f *flow.Evidence, id *identity) bool {
+	switch {
+	case id.Attribution == holder.Disputed:
+		r.warnings = append(r.warnings, "no report for "+name+": its evidence flow may be another subscriber's")
+	case !id.subscriber.IsZero() && f == nil:
+		r.warnings = append(r.warnings, "no report for "+name+": "+xarf.ErrNoFlow.Error())
+	default:
+		return true
+	}
+	return false
 }
 
 // report prints the reports of incidents, and says which hosts have none.

@@ -17,16 +17,16 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
-	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/escape"
 )
 
 // NewRevealCommand returns flowhound reveal.
 func NewRevealCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reveal [PSEUDONYM]",
-		Short: "turn pseudonyms back into IP addresses, and log each in the audit file",
+		Short: "turn pseudonyms back into IP addresses and subscribers, and log each in the audit file",
 		Long: `Shows the IP addresses behind pseudonyms. It needs the key file. Before it prints anything,
 it writes one line per host to the audit file, with the user, time, case and reason.
 The lines form a hash chain, which --verify checks.
@@ -48,16 +48,25 @@ and destination port, and the public address if the host is behind CGNAT. Use it
 the subscriber in your RADIUS, DHCP or NAT logs. The time comes from the router's clock,
 so check CLOCK in flowhound exporters first. An IPv6 host is shown as a prefix.
 
+SUBSCRIBER is the holder of that flow's address and its accounting session, if the collector
+has collector.subscribers. "unconfirmed" means that no accounting record has yet shown that
+the session lasted until the flow. "disputed" means that the flow may be somebody else's:
+then nobody is named, and the host gets neither a report nor a route. A subscriber without
+a flow is shown with the address that it holds now.
+
 ` + query.ContactsText + `
 UNTIL is when a former member was last in the case. OWN_PORT is the host's own port that
 other hosts of the case connect to.
 
 --output xarf prints one abuse report per host and line (XARF 4, xarf.org), with the time
 and ports of its flow. A C2 server gets no report, but is named in the reports of its bots.
+A report may go to a third party, so it names no subscriber.
 
 --output exabgp or gobgp prints one command per host that announces a blackhole route
 (RTBH, RFC 7999). For a fan-out beacon, only the client gets a route. If collector.customers
 is set, you must also pass --only. To remove the routes, use flowhound routes withdraw.
+A subscriber gets routes for the addresses that it holds now. An address that has changed
+its holder since its flow gets none.
 
 If the hosts of a case connect to nearly the same servers, those servers get neither a
 report nor a route.`,
@@ -79,6 +88,7 @@ report nor a route.`,
 	}
 	r := &revealCall{cmd: cmd, key: AddKeyFlag(cmd), ask: query.AddServerFlag(cmd)}
 	r.audit = addAuditFlag(cmd, r.key)
+	r.table = addTableFlag(cmd, r.key)
 	cmd.Flags().StringVar(&r.number, "case", "", "the number `N` of the case (required); for a host that is in no case, your ticket number, such as 2026-117")
 	cmd.Flags().StringVar(&r.reason, "reason", "", "`why` the addresses are needed (required)")
 	cmd.Flags().StringVar(&r.request, "request", "", "read the hosts from a request `file` saved from the console, instead of querying the appliance")
@@ -102,6 +112,7 @@ report nor a route.`,
 		if err := r.check(); err != nil {
 			return err
 		}
+		defer r.warn()
 		if r.infected {
 			return r.runInfected()
 		}
@@ -115,6 +126,7 @@ type revealCall struct {
 	cmd   *cobra.Command
 	key   *string
 	audit func() string
+	table tableFile
 	ask   func() *query.Client
 
 	// As they were typed.
@@ -131,6 +143,14 @@ type revealCall struct {
 	joined time.Time
 	sent   time.Time
 	from   xarf.Contact
+
+	warnings []string // for the end, when no progress is shown
+}
+
+func (r *revealCall) warn() {
+	for _, w := range r.warnings {
+		fmt.Fprintln(r.cmd.ErrOrStderr(), "warning:", escape.Line(w))
+	}
 }
 
 // check reads the flags and the request. Nobody is named unless they make sense.
@@ -183,9 +203,7 @@ func (r *revealCall) run() error {
 	if err != nil {
 		return err
 	}
-	hosts, refused := revealMembers(*r.key, r.audit(), wanted, pseudonym.Request{
-		Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason,
-	})
+	hosts, refused := r.revealMembers(wanted)
 	if err := networks.name(hosts); err != nil || len(hosts) == 0 {
 		return cmp.Or(err, refused)
 	}
@@ -204,11 +222,12 @@ func (r *revealCall) print(w io.Writer, hosts []revealedHost) error {
 	case r.output == xarfOutput:
 		return r.printReports(w, hosts)
 	case isRoutes(r.output):
-		return announce(w, *r.key, r.output, r.number, hosts)
+		return announce(w, *r.key, r.output, r.number, r.routesOf(hosts))
 	case r.output == cli.JSON:
 		return cli.PrintJSON(w, hosts)
 	case r.output == cli.Table && len(r.named) == 1 && r.database == "":
-		_, err := fmt.Fprintln(w, xarf.Name(hosts[0].host))
+		line := cmp.Or(hosts[0].address(), "-") + " " + hosts[0].say()
+		_, err := fmt.Fprintln(w, escape.Line(strings.TrimSpace(line)))
 		return err
 	}
 	return listRevealed(hosts, r.database != "").Print(w, r.output)

@@ -50,12 +50,25 @@ func printRoutes(w io.Writer, command string, hosts []netip.Prefix) error {
 	return b.Flush()
 }
 
-// announce prints the routes of a case's hosts, once they are on disk.
-func announce(w io.Writer, keyFile string, speaker cli.Format, number string, hosts []revealedHost) error {
-	prefixes := make([]netip.Prefix, len(hosts))
-	for i, h := range hosts {
-		prefixes[i] = h.host
+// routesOf returns the prefixes that hosts get routes for, each once, and says which hosts get none.
+func (r *revealCall) routesOf(hosts []revealedHost) (prefixes []netip.Prefix) {
+	seen := map[netip.Prefix]bool{} // an address may be in a case beside its subscriber
+	for _, h := range hosts {
+		if h.unrouted != "" {
+			r.warnings = append(r.warnings, "no route for "+h.Pseudonym+": "+h.unrouted)
+		}
+		for _, p := range h.routes {
+			if !seen[p] {
+				seen[p] = true
+				prefixes = append(prefixes, p)
+			}
+		}
 	}
+	return prefixes
+}
+
+// announce prints the routes of a case, once they are on disk.
+func announce(w io.Writer, keyFile string, speaker cli.Format, number string, prefixes []netip.Prefix) error {
 	return withLedger(keyFile, func(l *ledger) error {
 		now := time.Now().UTC().Truncate(time.Second)
 		l.announce(speaker, caseName(number), prefixes, now)

@@ -138,8 +138,8 @@ func TestAnnounceAtOnce(t *testing.T) {
 	var all sync.WaitGroup
 	for i := range 8 {
 		all.Go(func() {
-			host := revealedHost{identity: identity{host: netip.MustParsePrefix(fmt.Sprintf("192.0.2.%d/32", i))}}
-			if err := announce(io.Discard, d.keyFile, gobgp, "7", []revealedHost{host}); err != nil {
+			host := netip.MustParsePrefix(fmt.Sprintf("192.0.2.%d/32", i))
+			if err := announce(io.Discard, d.keyFile, gobgp, "7", []netip.Prefix{host}); err != nil {
 				t.Error(err)
 			}
 		})

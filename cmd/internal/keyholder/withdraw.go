@@ -109,15 +109,11 @@ func (c *withdrawCall) warn(why string, routes []route) {
 
 // note leaves an audit line for each host whose address is about to be printed.
 func (c *withdrawCall) note(keys *pseudonym.Keys, hosts []netip.Prefix) error {
-	newest, err := keys.Permuter(keys.Newest())
-	if err != nil {
-		return err
-	}
 	r := CommandRequest(c.cmd)
 	r.Case, r.Reason = cmp.Or(c.number, r.Case), cmp.Or(c.reason, r.Reason)
-	for _, h := range hosts {
-		r.Pseudonyms = append(r.Pseudonyms, newest.Host(flow.AddrFrom(h.Addr())).Pseudonym.Text(newest.Generation()))
+	addresses := make([]flow.Addr, len(hosts))
+	for i, h := range hosts {
+		addresses[i] = flow.AddrFrom(h.Addr())
 	}
-	_, err = pseudonym.Reveal(keys, c.audit(), r)
-	return err
+	return noteHosts(keys, c.audit(), r, addresses)
 }
