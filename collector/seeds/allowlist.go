@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/gaissmai/bart"
 
@@ -21,8 +22,9 @@ import (
 // log must name each exempt host. The hosts of a prefix that is too large for that are named once
 // they are seen. Its methods are safe for concurrent use.
 type allowlist struct {
-	log       publish.Log
-	collector string
+	log         publish.Log
+	collector   string
+	subscribers Subscribers
 
 	telling sync.Mutex // held while a message is made and written; guards the use of permuters
 
@@ -35,10 +37,13 @@ type allowlist struct {
 	flushes   uint64
 	untold    bool // seen has changed since the last message
 	crowded   bool // a host was forgotten for want of room
+
+	ruled   *bart.Table[[]string] // all prefixes of the rules, if there are subscribers; never changed, only replaced
+	tenants map[tenant]time.Time  // with when they last had traffic
 }
 
 func newAllowlist(log publish.Log, collector string) *allowlist {
-	return &allowlist{log: log, collector: collector, watched: new(bart.Table[[]string]), seen: map[netip.Addr]uint64{}}
+	return &allowlist{log: log, collector: collector, watched: new(bart.Table[[]string]), seen: map[netip.Addr]uint64{}, ruled: new(bart.Table[[]string])}
 }
 
 // use puts rules into force. The first permuter is the one in use, and the others are former ones.
@@ -47,13 +52,20 @@ func (a *allowlist) use(ctx context.Context, h Harmless, permuters []*pseudonym.
 	if err != nil {
 		return err
 	}
-	whole, watched, room := h.Exempt.split(permuters[0].IPv6Prefix())
+	ruled := new(bart.Table[[]string])
+	if a.subscribers.Table != nil {
+		ruled = h.ruledPrefixes(permuters[0].IPv6Prefix())
+	}
+	tenants := a.subscribers.tenantsOf(ruled)
+	whole, watched, room := h.Exempt.split(permuters[0].IPv6Prefix(), a.subscribers)
 	h.Exempt = whole
 	a.mu.Lock()
 	a.rules = h
 	a.permuters = permuters
 	a.watched = watched
 	a.room = room
+	a.ruled = ruled
+	a.keepTenants(tenants)
 	a.untold = true
 	a.crowded = false
 	for _, host := range before {
@@ -77,7 +89,9 @@ func (a *allowlist) recall(ctx context.Context, permuters []*pseudonym.Permuter)
 	rules, _ := told.(wire.Rules) // empty if the log has none
 	for _, h := range slices.Concat(slices.Collect(maps.Values(rules.Exempt))...) {
 		for _, p := range permuters {
-			if host, err := p.Reveal(h.Host.Pseudonym); err == nil && h.Generation == p.Generation() {
+			host, err := p.Reveal(h.Host.Pseudonym)
+			revealed := flow.AddrFrom(host)
+			if err == nil && h.Generation == p.Generation() && !revealed.IsSubscriber() {
 				hosts = append(hosts, host)
 			}
 		}
@@ -90,6 +104,13 @@ func (a *allowlist) prefixes() *bart.Table[[]string] {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.watched
+}
+
+// ruledPrefixes returns the prefixes whose tenants must be noted.
+func (a *allowlist) ruledPrefixes() *bart.Table[[]string] {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.ruled
 }
 
 // note adds the hosts that a flush had.
@@ -130,8 +151,11 @@ func (a *allowlist) forgetOldest() {
 }
 
 // kindsOf returns the kinds of findings from which the watched prefixes exempt a host.
-func (a *allowlist) kindsOf(host netip.Addr) (kinds []string) {
-	for _, more := range a.watched.Supernets(netip.PrefixFrom(host, host.BitLen())) {
+func (a *allowlist) kindsOf(host netip.Addr) []string { return kindsOver(a.watched, alone(host)) }
+
+// kindsOver returns the kinds of all prefixes that contain p, each once.
+func kindsOver(prefixes *bart.Table[[]string], p netip.Prefix) (kinds []string) {
+	for _, more := range prefixes.Supernets(p) {
 		kinds = append(kinds, more...)
 	}
 	slices.Sort(kinds)
@@ -159,6 +183,7 @@ func (a *allowlist) tell(ctx context.Context) error {
 func (a *allowlist) take() (rules Harmless, permuters []*pseudonym.Permuter, untold bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.expireTenants()
 	if !a.untold {
 		return Harmless{}, nil, false
 	}
@@ -173,6 +198,8 @@ func (a *allowlist) take() (rules Harmless, permuters []*pseudonym.Permuter, unt
 			rules.Exempt.add(kind, netip.PrefixFrom(host, host.BitLen()))
 		}
 	}
+	rules.Infrastructure = slices.Clone(rules.Infrastructure)
+	a.addTenants(&rules)
 	return rules, a.permuters, true
 }
 

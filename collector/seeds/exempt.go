@@ -65,6 +65,19 @@ func (e Exempt) Add(kind, item string) error {
 	return nil
 }
 
+// checkNames reports more names than the log has room for beside the prefixes.
+func (e Exempt) checkNames() error {
+	const maxNames = maxExempt / 2
+	names := 0
+	for kind, items := range e {
+		names += len(items) - len(e.Prefixes(kind))
+	}
+	if names > maxNames {
+		return fmt.Errorf("exempt: %d subscribers, want at most %d", names, maxNames)
+	}
+	return nil
+}
+
 // Subscribers returns the subscribers that are exempt from a kind of finding by name.
 func (e Exempt) Subscribers(kind string, namer pseudonym.Namer) (named []flow.Addr) {
 	for _, host := range e[kind] {
@@ -85,8 +98,9 @@ func (e Exempt) add(kind string, p netip.Prefix) { e[kind] = append(e[kind], con
 
 // split returns the prefixes whose hosts are all named in the log, the others with their kinds, and
 // how many hosts of those the log has room for. If not all prefixes fit, the smallest ones get up to
-// half of the room. Hosts are told apart by so many bits of an IPv6 address.
-func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]string], room int) {
+// half of the room, and so they do if subscribers need room. Hosts are told apart by so many bits of an
+// IPv6 address. A named subscriber becomes a whole prefix of one host.
+func (e Exempt) split(ipv6Prefix int, s Subscribers) (whole Exempt, watched *bart.Table[[]string], room int) {
 	type exemption struct {
 		kind   string
 		prefix netip.Prefix
@@ -94,7 +108,12 @@ func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]strin
 	}
 	var all []exemption
 	needed := 0
+	whole, watched, room = Exempt{}, new(bart.Table[[]string]), maxExempt
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
+		for _, subscriber := range e.Subscribers(kind, s.Namer) {
+			whole.add(kind, alone(subscriber.NetIP()))
+			room--
+		}
 		for _, p := range e.Prefixes(kind) {
 			hosts := 1 << min(hostBits(p.Prefix, ipv6Prefix), 30)
 			all = append(all, exemption{kind, p.Prefix, hosts})
@@ -102,11 +121,10 @@ func (e Exempt) split(ipv6Prefix int) (whole Exempt, watched *bart.Table[[]strin
 		}
 	}
 	reserved := 0
-	if needed > maxExempt {
+	if needed > room || s.Table != nil {
 		reserved = maxExempt / 2
 	}
 	slices.SortStableFunc(all, func(a, b exemption) int { return cmp.Compare(a.hosts, b.hosts) })
-	whole, watched, room = Exempt{}, new(bart.Table[[]string]), maxExempt
 	for _, x := range all {
 		if room-x.hosts >= reserved {
 			whole.add(x.kind, x.prefix)

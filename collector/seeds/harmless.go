@@ -43,11 +43,12 @@ func (h Harmless) Validate(ipv6Prefix int) error {
 	if len(h.Ports) > wire.MaxPorts {
 		return fmt.Errorf("ports: %d, want at most %d", len(h.Ports), wire.MaxPorts)
 	}
-	return nil
+	return h.Exempt.checkNames()
 }
 
 // Publish makes h the rules of a collector, named by p, unless they are already. Exempt hosts
-// are named by the permuter of the former generation too, if there is one.
+// are named by the permuter of the former generation too, if there is one. Subscribers need
+// [Known.UseRules].
 func (h Harmless) Publish(ctx context.Context, log publish.Log, collector string, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
 	m := wire.Rules{
 		Collector: collector, Infrastructure: hostsOf(h.Infrastructure, p), Ports: h.Ports, FileSharing: h.FileSharing,

@@ -62,11 +62,14 @@ func Cut(p netip.Prefix, ipv6Prefix int) netip.Prefix {
 	return netip.PrefixFrom(p.Addr(), min(p.Bits(), ipv6Prefix)).Masked()
 }
 
-// Lists reports whether a feed lists a host.
-func (x *Index) Lists(a *flow.Addr) bool { return x.table.Contains(a.NetIP()) }
+// Lists reports whether a feed lists a host by its address. For subscribers see [Index.SubscriberSeeds].
+func (x *Index) Lists(a *flow.Addr) bool { return !a.IsSubscriber() && x.table.Contains(a.NetIP()) }
 
 func (x *Index) listings(a flow.Addr) iter.Seq[*listing] {
 	return func(yield func(*listing) bool) {
+		if a.IsSubscriber() {
+			return
+		}
 		ip := a.NetIP()
 		for _, all := range x.table.Supernets(netip.PrefixFrom(ip, ip.BitLen())) {
 			for _, l := range all {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -23,15 +24,17 @@ import (
 // when they are seen: few ever are, and feeds have networks of millions. So do the hosts of
 // a feed that is too large for the log. Its methods are safe for concurrent use.
 type Known struct {
-	log       publish.Log
-	collector string
-	servers   atomic.Pointer[Servers]
-	allowlist *allowlist
+	log         publish.Log
+	collector   string
+	servers     atomic.Pointer[Servers]
+	allowlist   *allowlist
+	subscribers *subscribers.Table // nil for none
 
-	telling sync.Mutex   // held while a message is written; guards the next three
+	telling sync.Mutex   // held while a message is written; guards the next four
 	told    []wire.Seed  // in message
 	message wire.Message // the last one that was made
 	states  []wire.Feed  // for the next message
+	sole    soleHolders
 
 	mu         sync.Mutex // guards all below
 	used       bool       // lists are in use
@@ -42,6 +45,11 @@ type Known struct {
 	seen       map[flow.Host]sighting
 	flushes    uint64
 
+	whole    *Index              // the entries of listed
+	permuter *pseudonym.Permuter // names held; used only while telling is held
+	held     []heldSeed          // of the subscribers that the entries list, in canonical order
+	holders  map[flow.Addr]bool  // these subscribers; never changed, only replaced
+
 	chosen  []wire.Seed // for the log; never changed, only replaced
 	stale   bool        // chosen is outdated
 	crowded bool        // not all were chosen
@@ -49,7 +57,7 @@ type Known struct {
 
 // NewKnown returns no bots, for which nothing is written.
 func NewKnown(log publish.Log, collector string) *Known {
-	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(bart.Lite), watched: new(Index), seen: map[flow.Host]sighting{}}
+	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(bart.Lite), watched: new(Index), whole: new(Index), sole: soleHolders{}, seen: map[flow.Host]sighting{}}
 }
 
 // UseFeeds makes what the feeds have the seeds of the collector, named by p. Hosts that were seen
@@ -73,6 +81,9 @@ func (k *Known) Recall(ctx context.Context, p *pseudonym.Permuter, former ...*ps
 	told, err := k.lastTold(ctx)
 	loaded := Loaded{Lists: Lists{}, States: told.Feeds}
 	for s, a := range recall(told.Hosts, p, former) {
+		if a.IsSubscriber() { // the entry of its address lists it again
+			continue
+		}
 		ip := a.NetIP()
 		e := Entry{Prefix: netip.PrefixFrom(ip, ip.BitLen()), Role: s.Role, Port: s.Port, Family: s.Family, Doubt: s.Doubt, Since: s.Since, Until: s.Until}
 		loaded.Lists[s.Feed] = append(loaded.Lists[s.Feed], e)
@@ -114,12 +125,14 @@ func (k *Known) use(lists Lists, before map[wire.Seed]flow.Addr, p *pseudonym.Pe
 	var listed []wire.Seed
 	bits := p.IPv6Prefix()
 	all, watched, whole := new(bart.Lite), NewIndex(nil, bits), toldWhole(lists, bits)
+	ofListed := NewIndex(nil, bits)
 	for name, list := range lists {
 		for _, e := range list {
 			all.Insert(Cut(e.Prefix, bits))
 			if s := e.seed(name); whole[name] && hostBits(e.Prefix, bits) == 0 {
 				s.Host, s.Generation = p.Host(flow.AddrFrom(e.Prefix.Addr())), p.Generation()
 				listed = append(listed, s)
+				ofListed.add(name, e)
 			} else {
 				watched.add(name, e)
 			}
@@ -133,6 +146,7 @@ func (k *Known) use(lists Lists, before map[wire.Seed]flow.Addr, p *pseudonym.Pe
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.used, k.stale, k.generation, k.all, k.listed, k.watched = true, true, p.Generation(), all, listed, watched
+	k.whole, k.permuter = ofListed, p.Clone()
 	for s, a := range before {
 		if _, ok := k.seen[s.Host]; !ok {
 			k.seen[s.Host] = sighting{host: s.Host, addr: a}
@@ -154,6 +168,7 @@ func (k *Known) Tell(ctx context.Context) error {
 func (k *Known) tellSeeds(ctx context.Context) error {
 	k.telling.Lock()
 	defer k.telling.Unlock()
+	k.listHolders()
 	seeds, used := k.seeds()
 	if !used {
 		return nil
@@ -173,7 +188,7 @@ func (k *Known) seeds() (seeds []wire.Seed, used bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.stale {
-		chosen, all := choose(k.listed, slices.Collect(maps.Values(k.seen)), k.watched, k.generation)
+		chosen, all := choose(k.listed, k.held, slices.Collect(maps.Values(k.seen)), k.watched, k.generation)
 		k.chosen, k.crowded, k.stale = chosen, !all, false
 	}
 	return k.chosen, k.used
@@ -195,8 +210,14 @@ func (k *Known) Watch(p *pseudonym.Permuter) (w *Watch, done func()) {
 		w.exempt = exempt
 		w.exemptSeen = map[netip.Addr]bool{}
 	}
+	w.holders = k.holders
+	if ruled := k.allowlist.ruledPrefixes(); ruled.Size() > 0 {
+		w.ruled = ruled
+		w.tenants = map[tenant]bool{}
+	}
 	return w, func() {
 		k.note(w)
+		k.allowlist.noteTenants(w.tenants)
 		k.allowlist.note(w.exemptSeen)
 	}
 }
@@ -231,14 +252,26 @@ type Watch struct {
 
 	exempt     *bart.Table[[]string] // nil if all exempt hosts are in the log
 	exemptSeen map[netip.Addr]bool
+
+	holders map[flow.Addr]bool    // the subscribers that feeds list
+	ruled   *bart.Table[[]string] // nil if no subscriber can be a tenant
+	tenants map[tenant]bool
 }
 
 // Lists reports whether a feed lists a host.
-func (w *Watch) Lists(a *flow.Addr) bool { return w.all.Contains(a.NetIP()) }
+func (w *Watch) Lists(a *flow.Addr) bool {
+	if a.IsSubscriber() {
+		return w.holders[*a]
+	}
+	return w.all.Contains(a.NetIP())
+}
 
 // Name sets h to the host of a.
 func (w *Watch) Name(h *flow.Host, a *flow.Addr) {
 	w.Permuter.Name(h, a)
+	if a.IsSubscriber() { // it is in no prefix, whatever its bytes are
+		return
+	}
 	if w.exempt != nil {
 		w.noteExempt(a)
 	}

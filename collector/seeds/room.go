@@ -105,8 +105,8 @@ func newestFirst(a, b sighting) int {
 }
 
 // choose returns the seeds that fit into a message, in canonical order: by priority, then the
-// listed ones, then those that were seen last. all says that none was left out.
-func choose(listed []wire.Seed, seen []sighting, x *Index, g flow.Generation) (seeds []wire.Seed, all bool) {
+// listed ones, then subscribers, then those that were seen last. all says that none was left out.
+func choose(listed []wire.Seed, held []heldSeed, seen []sighting, x *Index, g flow.Generation) (seeds []wire.Seed, all bool) {
 	slices.SortFunc(seen, newestFirst)
 	left := wholeMessage
 	for p := range unlisted {
@@ -118,6 +118,15 @@ func choose(listed []wire.Seed, seen []sighting, x *Index, g flow.Generation) (s
 				return canonical(seeds), false
 			}
 			seeds = append(seeds, s)
+		}
+		for _, s := range held {
+			if s.priority != p {
+				continue
+			}
+			if !left.take(roomOf(s.Seed)) {
+				return canonical(seeds), false
+			}
+			seeds = append(seeds, s.Seed)
 		}
 		for _, h := range seen {
 			for l := range x.listings(h.addr) {
