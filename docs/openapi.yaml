@@ -2610,6 +2610,9 @@ components:
           description: The fraction of recent TCP flows whose reverse direction is also exported to this collector. Null until enough flows were seen.
           type: number
           nullable: true
+        subscriber_coverage:
+          description: The fraction of recent flows sent by customers whose subscriber is known. Absent without `collector.subscribers`, and until enough flows were seen.
+          type: number
         one_direction:
           description: The only direction that is exported. Set if `reverse_share` is below 0.2, or by the exporter's setting `directions`. `outbound` is traffic from customers.
           type: string

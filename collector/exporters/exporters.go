@@ -61,6 +61,7 @@ type Registry struct {
 	refused  refusedSources
 	reverse  *reverse
 	profiles profiles
+	coverage atomic.Pointer[coverage] // nil without subscribers
 	// ratesGiven is set before the registry is used, see [Registry.TrustRates].
 	ratesGiven bool
 

@@ -45,6 +45,8 @@ type Status struct {
 	// if it is below 0.2.
 	ReverseShare *float64  `json:"reverse_share"`
 	OneDirection Direction `json:"one_direction,omitempty"`
+	// SubscriberCoverage is [Registry.Coverage], absent while it is not measured.
+	SubscriberCoverage *float64 `json:"subscriber_coverage,omitempty"`
 	// TCPFlags and ICMPTypes say how its records are read, as set or learnt. They are absent while unknown.
 	TCPFlags  quality.Flags     `json:"tcp_flags,omitempty"`
 	ICMPTypes quality.ICMPTypes `json:"icmp_types,omitempty"`
@@ -82,6 +84,7 @@ func (r *Registry) Status(known []decode.Exporter, limited []netip.Addr, nowMS i
 	for i := range l.all {
 		if s := &l.all[i]; s.Records > 0 {
 			s.tellView(window)
+			s.tellCoverage()
 		}
 	}
 	l.addSilent()
@@ -95,6 +98,9 @@ func (r *Registry) Status(known []decode.Exporter, limited []netip.Addr, nowMS i
 func (r *Registry) addQuality(s *Status, from netip.Addr, nowMS int64) {
 	if share, known := r.ReverseShare(from, nowMS); known {
 		s.ReverseShare = &share
+	}
+	if share, measured := r.Coverage(from, nowMS); measured {
+		s.SubscriberCoverage = &share
 	}
 	s.OneDirection = r.onlyDirection(from, nowMS)
 	reading := r.reading(from)

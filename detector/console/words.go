@@ -50,6 +50,7 @@ var terms = []word{
 	{Name: "Last seen", Text: "The time of the most recent evidence about a customer. The time stops advancing once the device is cleaned. An entry in a threat feed has no such time. To identify a subscriber, use the time of the evidence flow instead."},
 	{Name: "Sampling", Text: "A rate of 1:100 means that the router samples one packet in 100. Busy P2P botnets are found at 1:1000 with a window of one day, and at 1:4096 with a window of one week. Low-traffic bots and bots inside BitTorrent's DHT are missed at these rates."},
 	{Name: "Directions", Text: "Whether the collector also receives the replies to a router's flows, from any router. The percentage is the share of TCP flows seen in both directions. Outbound flows (from customers) are enough for most findings. Inbound flows alone are not."},
+	{Name: "Known subscribers", Text: "The share of the flows sent by customers in the last 5 to 10 minutes whose subscriber is known from RADIUS accounting, DHCP leases or static lines. In the other flows, each address counts as a customer. This is also called the coverage."},
 	{Name: "Lost", Text: "Flow records that a router sent but the collector never received, based on sequence numbers."},
 	{Name: "Dropped", Text: "Parts of a router's export packets that arrived but could not be decoded."},
 	{Name: "Clock skew", Text: "The difference between a router's clock and the collector's clock. Over UDP, FlowHound corrects flow times for a skew of up to 25 hours. If it cannot, it holds the notices that depend on these times."},

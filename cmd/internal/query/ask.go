@@ -137,6 +137,8 @@ func NewExportersCommand() *cobra.Command {
   FORKS      signs of two senders behind one source IP (spoofing or NAT)
   CLOCK      how far the exporter's clock is ahead, in seconds
   SEEN       seconds since the last packet
+  COVERAGE   the share of recent customer flows with a known subscriber, if
+             collector.subscribers is set
   PROBLEM    what needs attention, such as unusable packets or a silent exporter
 
 A weak export, such as one without TCP flags, is a problem too: the text says what it costs,
@@ -161,7 +163,7 @@ counts inbound scans, and the part of a customer's own scan that is counted but 
 				list.Outro = "no export packet has arrived at this node; " + elsewhere + "\n"
 			}
 			list.Outro += s.Roles.Collector.paragraph()
-			return list
+			return withCoverage(list, *all)
 		})
 		if err != nil && elsewhere != "" { // a detector alone
 			fmt.Fprint(cmd.ErrOrStderr(), escape.Lines(s.unheard()))
@@ -187,6 +189,7 @@ type heardExporter struct {
 	ClockSkew float64  `json:"clock_skew"`
 	LastSeen  *float64 `json:"last_seen_seconds"`
 	Notes     []string `json:"notes"`
+	Coverage  *float64 `json:"subscriber_coverage"`
 }
 
 func listExporters(all []heardExporter) cli.Listing {

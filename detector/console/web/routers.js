@@ -7,6 +7,8 @@ const columns = [["Exporter", "name"], ["State", "wide"], ["Last packet", "n"], 
   ["Lost", "n", () => help("Lost")], ["Dropped", "n", () => help("Dropped")], ["Sampling", "n", () => help("Sampling")],
   ["Directions", "line", () => help("Directions")], ["Clock skew", "n", () => help("Clock skew")]];
 
+const subscribersColumn = ["Known subscribers", "n", () => help("Known subscribers")];
+
 const protocol = (version) => ({ 10: "IPFIX", 105: "sFlow" })[version] ?? `NetFlow v${version}`;
 
 const state = (e) => e.problem || e.advice
@@ -27,6 +29,17 @@ const row = (e) => [
   e.versions.map(protocol).join(", "), count(e.rate), count(e.records), lost(e), count(e.dropped),
   e.sampling ? `1:${e.sampling}` : "", directions(e), clock(e),
 ];
+
+const measured = (e) => e.subscriber_coverage != null;
+
+const coverage = (e) => (measured(e) ? percent(e.subscriber_coverage) : "");
+
+// exporters has a column for the known subscribers only where they are measured.
+function exporters(all) {
+  const caption = "Exporters. Any with problems are listed first.";
+  if (!all.some(measured)) return table(caption, columns, all.map(row));
+  return table(caption, [...columns, subscribersColumn], all.map((e) => [...row(e), coverage(e)]));
+}
 
 // From this share of records with no customer at either end the prefixes need a look, as in
 // flowhound exporters.
@@ -59,7 +72,7 @@ function draw({ all, ...fit }) {
   show(byId("main"),
     el("h1", {}, look.length ? `${count(look.length)} of ${plural(all.length, "router")} ${look.length === 1 ? "needs" : "need"} attention`
       : all.length > 1 ? `All ${count(all.length)} routers are exporting flows` : all.length ? "The router is exporting flows" : "No flows received yet"),
-    all.length ? table("Exporters. Any with problems are listed first.", columns, [...look, ...fine].map(row))
+    all.length ? exporters([...look, ...fine])
       : el("p", {}, "Configure a router to export NetFlow, IPFIX or sFlow to this machine."),
     customers(fit));
 }
