@@ -2,7 +2,7 @@
 // which hosts talked. This folder has the wiring, the configuration and the API;
 // each step of the way has a package of its own:
 //
-//	input → decode → nat → transition → quality → probe → filter → contact → pseudonym → publish
+//	input → decode → subscribers → transition → quality → probe → filter → contact → pseudonym → publish
 //
 // No plain address leaves it.
 package collector
@@ -24,7 +24,6 @@ import (
 	"github.com/flowhound/flowhound/collector/input/kafka"
 	"github.com/flowhound/flowhound/collector/input/tcp"
 	"github.com/flowhound/flowhound/collector/intake"
-	"github.com/flowhound/flowhound/collector/nat"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
@@ -59,7 +58,6 @@ type Collector struct {
 	deps       Deps
 	exporters  *exporters.Registry
 	firstCome  *filter.FirstCome // nil in the other modes of dedup
-	customers  *nat.Table
 	flusher    *flusher
 	publisher  *publish.Publisher
 	known      *seeds.Known
@@ -76,6 +74,7 @@ type Collector struct {
 	sessions  *tcp.Server      // nil without
 	kafka     *kafka.Consumer  // nil without
 	templates *templateKeeper
+	holders   *holders
 	running   atomic.Bool // from the end of Start on
 
 	// In the order in which they end.
@@ -106,7 +105,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	if err != nil {
 		return nil, fmt.Errorf("collector: %w", err)
 	}
-	c.exporters, c.customers = exporters.New(list), nat.New()
+	c.exporters = exporters.New(list)
 	if cfg.Window > 0 {
 		c.exporters.SetWindow(cfg.Window)
 	}
@@ -145,7 +144,7 @@ func (c *Collector) fail(err error) {
 // Failed yields the error that ended the collector on its own, once.
 func (c *Collector) Failed() <-chan error { return c.failed }
 
-// Reload takes over exporters, customers, feeds, what is harmless and the certificates
+// Reload takes over exporters, customers, static lines, feeds, what is harmless and the certificates
 // of sessions from cfg; everything else needs a restart. After an error the old
 // exporters stay in force.
 func (c *Collector) Reload(ctx context.Context, cfg Config) error {
@@ -156,6 +155,11 @@ func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("collector: %w", err)
 	}
+	static, err := cfg.Subscribers.readLines()
+	if err != nil {
+		return fmt.Errorf("collector: %w", err)
+	}
+	c.holders.SetLines(static, c.deps.Now())
 	if c.sessions != nil {
 		if err := c.sessions.Reload(cfg.Sessions.TLS); err != nil {
 			return err

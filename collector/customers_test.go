@@ -45,6 +45,7 @@ func TestCustomersBehindNAT(t *testing.T) {
 		start := func(named string) *rig {
 			return startRig(t, setup{workers: 2, keys: filepath.Join(dir, "keys"), config: func(c *Config) {
 				c.Templates.File = filepath.Join(dir, "templates")
+				c.Subscribers.File = filepath.Join(dir, "subscribers")
 				c.Exporters = []exporters.Config{anExporter("all", named)}
 			}})
 		}
@@ -87,7 +88,7 @@ func TestCustomersBehindNAT(t *testing.T) {
 		// One of anna's flows is the session that the NAT logged.
 		f("NAT heard", first, map[string]uint64{anna: 3, ben: 1, shared: 1})
 		f("after a restart", start("192.0.2.0/24"), map[string]uint64{anna: 2, ben: 1, shared: 1})
-		saved, err := os.ReadFile(filepath.Join(dir, "templates"+portsSuffix))
+		saved, err := os.ReadFile(filepath.Join(dir, "subscribers"))
 		if err != nil {
 			t.Fatal(err)
 		}

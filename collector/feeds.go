@@ -18,7 +18,7 @@ func (c *Collector) Notice() string {
 	if unread != "" {
 		unread = "a threat feed cannot be read, so it keeps its previous entries: " + unread
 	}
-	return cmp.Or(unread, c.stepNotice(), c.softwireNotice(), c.exemptNotice())
+	return cmp.Or(c.subscribersNotice(), unread, c.stepNotice(), c.softwireNotice(), c.exemptNotice())
 }
 
 // exemptNotice says that not all exempt hosts are exempt, "" if they are.

@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/repeat"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/collector/visit"
 )
 
@@ -28,6 +29,7 @@ func newMetrics(c *Collector) *metrics {
 	m.inputs()
 	m.decoding()
 	m.records()
+	m.subscribers()
 	m.probes()
 	m.contacts()
 	m.perExporter()
@@ -116,25 +118,29 @@ func (m *metrics) decoding() {
 			set(float64(n), templateFileOps[op])
 		}
 	}, "operation")
-	m.labelled(counter, "evictions_total", "Entries evicted from a full table: exporters, templates or flows (deduplication). For the table ports (CGNAT port blocks), new entries are refused instead.", func(r *reading, set setter) {
+	m.labelled(counter, "evictions_total", "Entries evicted from a full table: exporters, templates or flows (deduplication). For the table ports (CGNAT port blocks and the leases of subscribers), new entries are refused instead.", func(r *reading, set setter) {
 		set(sum(r.decoders, func(d *decode.Stats) uint64 { return d.ExportersEvicted }), "exporters")
 		set(sum(r.decoders, func(d *decode.Stats) uint64 { return d.TemplateEvicted }), "templates")
 		set(float64(m.c.firstCome.Evicted()), "flows")
-		set(float64(m.c.customers.Refused()), "ports")
+		set(float64(r.leasesRefused), "ports")
 	}, "table")
 }
 
 func (m *metrics) records() {
 	m.add(counter, "records_total", "Flow records decoded.",
 		func(r *reading) float64 { return sum(r.decoders, func(d *decode.Stats) uint64 { return d.Records }) })
-	m.labelled(counter, "records_filtered_total", "Flow records left out of the host graph, by reason. The reason new_contacts means that an exporter exceeded its limit, and spoofed that a customer's source address entered on an uplink.", func(r *reading, set setter) {
+	m.labelled(counter, "records_filtered_total", "Flow records left out of the host graph, by reason. The reason new_contacts means that an exporter exceeded its limit, spoofed that a customer's source address entered on an uplink, and ambiguous that two holders fit an address.", func(r *reading, set setter) {
 		for why := filter.Unspecified; why < filter.Reasons; why++ {
-			set(sum(r.workers, func(w *workerCounts) uint64 { return w.filter.Dropped[why] }), why.String())
+			dropped := sum(r.workers, func(w *workerCounts) uint64 { return w.filter.Dropped[why] })
+			if why == filter.Ambiguous { // the workers decide on ports, the flusher on whole addresses
+				dropped += float64(r.ambiguous)
+			}
+			set(dropped, why.String())
 		}
 		set(sum(r.tables, func(t *contact.Counts) uint64 { return t.Limited }), "new_contacts")
 	}, "reason")
 	m.add(gauge, "port_blocks", "CGNAT port blocks that the collector knows, in use or released. TCP and UDP blocks are counted separately.",
-		func(*reading) float64 { return float64(m.c.customers.Len()) })
+		func(r *reading) float64 { return float64(r.portBlocks) })
 	m.labelled(counter, "records_clamped_total", "Flow records whose implausible timestamps were replaced by the receive time, by reason.", func(r *reading, set setter) {
 		for c := range filter.Corrections {
 			set(sum(r.workers, func(w *workerCounts) uint64 { return w.filter.Corrected[c] }), c.String())
@@ -142,6 +148,25 @@ func (m *metrics) records() {
 	}, "reason")
 	m.add(counter, "records_late_total", "Flow records that arrived after their slice ended and were counted in a later slice.",
 		func(r *reading) float64 { return sum(r.tables, func(t *contact.Counts) uint64 { return t.Late }) })
+}
+
+func (m *metrics) subscribers() {
+	m.add(gauge, "leases", "Leases in the table of subscribers: one for each address, prefix or port block and each of its recent holders.",
+		func(r *reading) float64 { return float64(r.leases) })
+	m.add(counter, "radius_records_total", "RADIUS accounting records that were saved and acknowledged.",
+		func(r *reading) float64 { return float64(r.radius.Accepted) })
+	m.labelled(counter, "radius_refused_total", "RADIUS packets that were not acknowledged, by reason.", func(r *reading, set setter) {
+		for _, why := range radius.Reasons {
+			set(float64(r.radius.Refused[why]), string(why))
+		}
+	}, "reason")
+	m.labelled(counter, "subscriber_errors_total", "Errors in keeping the table of subscribers, by reason: save (the file cannot be written), kea_file, kea_row, radius_attribute (an invalid one was left out) and radius_name (a session lacks the attribute that names a line).", func(r *reading, set setter) {
+		set(float64(r.holders.saveErrors), "save")
+		set(float64(r.holders.keaErrors), "kea_file")
+		set(float64(r.holders.keaSkipped), "kea_row")
+		set(float64(r.radius.Invalid), "radius_attribute")
+		set(float64(r.radius.Unnamed), "radius_name")
+	}, "reason")
 }
 
 func (m *metrics) probes() {

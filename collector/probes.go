@@ -8,7 +8,11 @@ import (
 
 // useCustomers puts the customers' prefixes of a configuration in force.
 func (c *Collector) useCustomers(cfg Config) {
-	c.flusher.pipeline.Customers.Store(probe.NewCustomers(plainPrefixes(cfg.Customers), c.cfg.Keys.IPv6Prefix, c.customers))
+	var table probe.NAT
+	if c.holders != nil {
+		table = c.holders.Table
+	}
+	c.flusher.pipeline.Customers.Store(probe.NewCustomers(plainPrefixes(cfg.Customers), c.cfg.Keys.IPv6Prefix, table))
 }
 
 // probeCounts returns what the probe filters of the workers and of the flusher have counted.

@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/collector/visit"
 )
 
@@ -52,6 +53,12 @@ type reading struct {
 	merged    uint64 // flushes that the tables kept
 	waiting   int    // contacts, in flushes and in tables
 
+	ambiguous          uint64 // records in contacts that two holders fit
+	holders            holderCounts
+	radius             radius.Counts
+	leases, portBlocks int
+	leasesRefused      uint64
+
 	repeatDrops        [repeat.Reasons]uint64
 	templateFileErrors [len(templateFileOps)]uint64
 }
@@ -83,6 +90,7 @@ func (c *Collector) read() *reading {
 	c.flusher.mu.Lock()
 	r.contacts, r.merged = c.flusher.contacts, c.flusher.merged
 	r.visits = c.flusher.visitCounts
+	r.ambiguous = c.flusher.ambiguous
 	c.flusher.mu.Unlock()
 	if !c.running.Load() {
 		return r
@@ -102,6 +110,11 @@ func (c *Collector) read() *reading {
 	}
 	if c.kafka != nil {
 		r.kafka = c.kafka.Stats()
+	}
+	r.holders = c.holders.read()
+	r.leases, r.portBlocks, r.leasesRefused = c.holders.Size(), c.holders.Len(), c.holders.Refused()
+	if c.holders.radius != nil {
+		r.radius = c.holders.radius.Counts()
 	}
 	r.templateFileErrors = c.templates.failures()
 	return r

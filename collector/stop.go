@@ -41,9 +41,9 @@ func (c *Collector) stop(ctx context.Context) error {
 		c.closeKafka()
 		c.repeater.Close()
 		if c.sockets != nil {
-			return errors.Join(c.sockets.Close(), c.closeSessions())
+			return errors.Join(c.sockets.Close(), c.closeSessions(), c.holders.close())
 		}
-		return nil
+		return c.holders.close()
 	}
 	release := context.AfterFunc(ctx, c.publishing.end)
 	defer release()
@@ -54,7 +54,7 @@ func (c *Collector) stop(ctx context.Context) error {
 	<-c.written    // all, or as much as ctx allowed
 	c.closeKafka() // after the last commit that it is to know of
 	c.publishing.Stop()
-	err := errors.Join(c.unwritten(), c.sockets.Close())
+	err := errors.Join(c.unwritten(), c.sockets.Close(), c.holders.close())
 	commit, _ := c.publisher.State()
 	c.deps.Logger.Info("collector stopped", "name", c.cfg.Name, "flush", commit.Flush, "ended", commit.Ended)
 	return err

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
-	"github.com/flowhound/flowhound/collector/nat"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -37,9 +36,8 @@ const (
 	opWrite
 )
 
-// templateKeeper keeps templates and sampling rates in a file over restarts, and the
-// port blocks of customers in another one (customers.go). It is a convenience:
-// whatever is wrong with a file, the collector goes on and waits for the exporters
+// templateKeeper keeps templates and sampling rates in a file over restarts. It is a
+// convenience: whatever is wrong with the file, the collector goes on and waits for the exporters
 // to repeat themselves.
 type templateKeeper struct {
 	path    string // empty: nothing is kept
@@ -49,21 +47,17 @@ type templateKeeper struct {
 	namer   *pseudonym.Permuter // of saved's generation
 	current *pseudonym.Permuter // of what will be written; run's
 
-	customers *nat.Table // kept beside the templates
-	portsAt   time.Time  // when they were written; run's
-
 	mu     sync.Mutex // guards errors
 	errors [len(templateFileOps)]uint64
 }
 
 // openTemplates reads the template file.
 func (c *Collector) openTemplates(keys *pseudonym.Keys) *templateKeeper {
-	k := &templateKeeper{path: c.cfg.Templates.File, logger: c.deps.Logger, current: c.permuter.Clone(), customers: c.customers}
+	k := &templateKeeper{path: c.cfg.Templates.File, logger: c.deps.Logger, current: c.permuter.Clone()}
 	if k.path == noTemplates || k.path == "" {
 		k.path = ""
 		return k
 	}
-	k.restorePorts(keys, c.deps.Now().UnixMilli())
 	saved, err := readTemplates(k.path, c.deps.Now().UnixMilli())
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -128,7 +122,6 @@ func (k *templateKeeper) run(ctx context.Context, workers []*worker) {
 		case <-ctx.Done():
 			stopped = true
 		}
-		k.keepPorts(stopped)
 		revision := uint64(1)
 		for _, w := range workers {
 			if k.saved != nil {

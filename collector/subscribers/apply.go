@@ -190,3 +190,24 @@ func (t *Table) addLine(p place, name string, since, now second) {
 	}
 	t.open(&c, lease{place: p, from: since, settled: since, sure: forever, claimed: forever, until: forever, flags: static})
 }
+
+// EndSessions ends all RADIUS sessions at their last record. Without accounting they would keep their addresses for ever.
+func (t *Table) EndSessions(now time.Time) {
+	t.lapseAll(secondOf(now), func(l *lease) bool { return l.session != 0 })
+}
+
+// EndLeases is [Table.EndSessions] for the leases of DHCP.
+func (t *Table) EndLeases(now time.Time) {
+	t.lapseAll(secondOf(now), func(l *lease) bool { return l.session == 0 && l.isPrefix() && l.flags&static == 0 })
+}
+
+func (t *Table) lapseAll(now second, chosen func(*lease) bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i := range t.all {
+		if l := &t.all[i]; l.until > now && chosen(l) {
+			l.until = l.claimed
+			t.save(leaseRef(i))
+		}
+	}
+}

@@ -28,6 +28,9 @@ const DefaultHTTPAddress = defaults.HTTPAddress
 // templateFileName is the template file's name within the state directory.
 const templateFileName = "templates"
 
+// subscribersFileName is that of the table of subscribers in the state directory.
+const subscribersFileName = "subscribers"
+
 // Quiet is a log level above error: an appliance inside another program.
 const Quiet = slog.LevelError + 4
 
@@ -169,6 +172,9 @@ func (c *Config) settle() {
 	c.shareMemory()
 	if c.Collector.Templates.File == "" {
 		c.Collector.Templates.File = filepath.Join(c.StateDir, templateFileName)
+	}
+	if c.Collector.Subscribers.File == "" {
+		c.Collector.Subscribers.File = filepath.Join(c.StateDir, subscribersFileName)
 	}
 }
 

@@ -1,0 +1,242 @@
+package collector
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/collector/subscribers/kea"
+	"github.com/flowhound/flowhound/collector/subscribers/lines"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
+	"github.com/flowhound/flowhound/internal/again"
+)
+
+// Subscribers says where the collector learns who holds an address.
+type Subscribers struct {
+	// RADIUS configures the server that receives a copy of your RADIUS accounting.
+	RADIUS radius.Config `yaml:"radius"`
+	// Kea configures reading the lease files of a Kea DHCP server.
+	Kea kea.Config `yaml:"kea"`
+	// Lines is a CSV file with the prefix and the name of each subscriber with fixed addresses. A
+	// reload (SIGHUP) reads it again. Default: empty.
+	Lines string `yaml:"lines"`
+	// File is the path of the encrypted file that keeps subscribers and CGNAT port blocks across
+	// restarts. The key holder's commands read names from it. Empty means "subscribers" in the state
+	// directory. Default: empty.
+	File string `yaml:"file"`
+}
+
+// Configured reports whether there is a source of subscribers.
+func (s Subscribers) Configured() bool {
+	return s.RADIUS.Listen != "" || len(s.Kea.Files) > 0 || s.Lines != ""
+}
+
+// Validate returns the first setting that cannot work, its key first.
+func (s Subscribers) Validate() error {
+	if err := s.RADIUS.Validate(); err != nil {
+		return fmt.Errorf("radius.%w", err)
+	}
+	if err := s.Kea.Validate(); err != nil {
+		return fmt.Errorf("kea.%w", err)
+	}
+	return nil
+}
+
+// CheckFiles returns what is wrong with the files without which the collector does not start.
+func (s Subscribers) CheckFiles() error {
+	if s.RADIUS.Listen != "" {
+		if _, err := s.RADIUS.Secret(); err != nil {
+			return err
+		}
+	}
+	_, err := s.readLines()
+	return err
+}
+
+func (s Subscribers) readLines() ([]subscribers.Line, error) {
+	if s.Lines == "" {
+		return nil, nil
+	}
+	f, err := os.Open(s.Lines)
+	if err != nil {
+		return nil, fmt.Errorf("subscribers.lines: %w", err)
+	}
+	defer f.Close()
+	all, err := lines.Read(f)
+	if err != nil {
+		return nil, fmt.Errorf("subscribers.lines: %s: %w", s.Lines, err)
+	}
+	return all, nil
+}
+
+const (
+	// holdersEvery is how often Kea's files are read, and what needs no acknowledgement is saved.
+	holdersEvery = time.Second
+	// portsSuffix ends the name of the file in which releases until 0.4.0 kept port blocks. The rest is
+	// that of the template file.
+	portsSuffix = ".ports"
+)
+
+// holders keeps the table of subscribers up to date and on disk.
+type holders struct {
+	*subscribers.Store
+	logger  *slog.Logger
+	now     func() time.Time
+	radius  *radius.Server // nil without
+	kea     *kea.Follower  // run's
+	warning *again.Seldom  // run's
+
+	mu     sync.Mutex // guards counts
+	counts holderCounts
+}
+
+type holderCounts struct {
+	saveErrors, keaErrors, keaSkipped uint64
+	saveErr, keaErr                   error // of the last try
+}
+
+// openHolders reads the table and its sources, so that the first flow finds its subscriber.
+func (c *Collector) openHolders(keys *pseudonym.Keys) error {
+	cfg, path := c.cfg.Subscribers, c.cfg.Subscribers.File
+	if c.cfg.Templates.File == noTemplates && !cfg.Configured() {
+		path = ""
+	}
+	static, err := cfg.readLines()
+	if err != nil {
+		return err
+	}
+	store, err := subscribers.Open(path, keys, c.permuter.Generation(), c.deps.Now)
+	if err != nil {
+		return err
+	}
+	h := &holders{Store: store, logger: c.deps.Logger, now: c.deps.Now, kea: kea.NewFollower(cfg.Kea), warning: again.Every(warnEvery)}
+	c.holders = h
+	if store.Damage != nil {
+		h.logger.Warn("cannot read all saved subscribers, waiting for their next accounting records", "path", path, "err", store.Damage)
+	}
+	if path != "" {
+		h.adoptPorts(c.cfg.Templates.File+portsSuffix, keys)
+	}
+	h.SetLines(static, h.now())
+	if len(cfg.Kea.Files) == 0 {
+		h.EndLeases(h.now())
+	}
+	h.readKea()
+	if cfg.RADIUS.Listen == "" {
+		h.EndSessions(h.now())
+		return nil
+	}
+	h.radius, err = radius.Listen(cfg.RADIUS, h.logger)
+	return err
+}
+
+// adoptPorts moves the port blocks of an earlier release into the table.
+func (h *holders) adoptPorts(path string, keys *pseudonym.Keys) {
+	b, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	if err == nil {
+		err = h.Restore(b, keys, h.now().UnixMilli())
+	}
+	if err == nil {
+		err = h.save()
+	}
+	if err == nil {
+		err = os.Remove(path)
+	}
+	if err != nil {
+		h.logger.Warn("cannot take over the saved CGNAT port blocks: customers who share an address may count as one host until the NAT reports new blocks", "path", path, "err", err)
+	}
+}
+
+// serveRADIUS receives accounting until ctx ends.
+func (h *holders) serveRADIUS(ctx context.Context) error {
+	return h.radius.Serve(ctx, h.now, func(updates []subscribers.Update) error {
+		h.Apply(updates...)
+		return h.save()
+	})
+}
+
+// run reads Kea's files and saves the table, until ctx ends.
+func (h *holders) run(ctx context.Context) {
+	tick := time.NewTicker(holdersEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		h.readKea()
+		if err := h.save(); err != nil && h.warning.Due() {
+			h.logger.Warn("cannot save the subscribers", "err", err)
+		}
+	}
+}
+
+func (h *holders) save() error {
+	err := h.Sync()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.counts.saveErr = err
+	if err != nil {
+		h.counts.saveErrors++
+	}
+	return err
+}
+
+func (h *holders) readKea() {
+	err := h.kea.Poll(h.now(), func(u subscribers.Update) { h.Apply(u) })
+	skipped, lastBad := h.kea.Skipped()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err != nil {
+		h.counts.keaErrors++
+	}
+	isNews := err != nil || skipped > h.counts.keaSkipped
+	if isNews && h.warning.Due() {
+		h.logger.Warn("cannot read all of Kea's leases", "err", cmp.Or(err, lastBad))
+	}
+	h.counts.keaErr, h.counts.keaSkipped = err, skipped
+}
+
+func (h *holders) read() holderCounts {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.counts
+}
+
+// close may be called on nil, and after run has ended.
+func (h *holders) close() error {
+	if h == nil {
+		return nil
+	}
+	h.kea.Close()
+	if h.radius == nil {
+		return h.Close()
+	}
+	return errors.Join(h.radius.Close(), h.Close())
+}
+
+// subscribersNotice says why the table of subscribers is falling behind, "" if it is not.
+func (c *Collector) subscribersNotice() string {
+	if !c.running.Load() {
+		return ""
+	}
+	switch counts := c.holders.read(); {
+	case counts.saveErr != nil:
+		return "subscribers cannot be saved, so accounting is not acknowledged: " + counts.saveErr.Error()
+	case counts.keaErr != nil:
+		return "Kea's leases cannot be read: " + counts.keaErr.Error()
+	}
+	return ""
+}
