@@ -218,7 +218,7 @@ func (k *Known) Watch(p *pseudonym.Permuter) (w *Watch, done func()) {
 	return w, func() {
 		k.note(w)
 		k.allowlist.noteTenants(w.tenants)
-		k.allowlist.note(w.exemptSeen)
+		k.allowlist.note(w.exemptHosts())
 	}
 }
 
@@ -253,9 +253,10 @@ type Watch struct {
 	exempt     *bart.Table[[]string] // nil if all exempt hosts are in the log
 	exemptSeen map[netip.Addr]bool
 
-	holders map[flow.Addr]bool    // the subscribers that feeds list
-	ruled   *bart.Table[[]string] // nil if no subscriber can be a tenant
-	tenants map[tenant]bool
+	holders  map[flow.Addr]bool    // the subscribers that feeds list
+	ruled    *bart.Table[[]string] // nil if no subscriber can be a tenant
+	tenants  map[tenant]bool
+	replaced []netip.Addr // the addresses of these, if there are large exempt prefixes
 }
 
 // Lists reports whether a feed lists a host.

@@ -33,6 +33,18 @@ func (w *Watch) Holds(subscriber, address *flow.Addr) {
 	}
 	prefix, _, _ := w.ruled.LookupPrefixLPM(alone(address.NetIP()))
 	w.tenants[tenant{*subscriber, prefix}] = true
+	if w.exempt != nil {
+		w.replaced = append(w.replaced, w.Cut(*address).NetIP())
+	}
+}
+
+// exemptHosts returns the hosts of the large exempt prefixes that a flush had. An address that a subscriber
+// replaced is named only as evidence, and must not take the subscriber's room.
+func (w *Watch) exemptHosts() map[netip.Addr]bool {
+	for _, a := range w.replaced {
+		delete(w.exemptSeen, a)
+	}
+	return w.exemptSeen
 }
 
 // alone returns the prefix of one address.

@@ -55,6 +55,7 @@ func (x *isp) flush(name, address string) {
 	defer done()
 	subscriber, a := pseudonym.Namer{}.Subscriber(name), flow.AddrFrom(netip.MustParseAddr(address))
 	w.Holds(&subscriber, &a)
+	w.Name(new(flow.Host), &a) // as evidence
 	w.Name(new(flow.Host), &subscriber)
 }
 
@@ -210,7 +211,7 @@ func TestTooManyTenants(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range maxExempt {
-		x.flush(fmt.Sprint(i), "10.0.0.1")
+		x.flush(fmt.Sprint(i), fmt.Sprintf("10.1.%d.%d", i>>8, i&255))
 	}
 	x.at(1)
 	x.flush("alice", "10.0.0.2")
