@@ -240,6 +240,7 @@ func (m *metrics) perExporter() {
 		}
 	}, "exporter")
 	m.labelled(gauge, "exporter_reverse_flows_ratio", "Fraction of an exporter's recent TCP flows whose reverse flow is reported by any exporter. Below 0.2, only one direction is exported. Absent until known.", m.reverseShares, "exporter")
+	m.labelled(gauge, "exporter_subscriber_coverage_ratio", "Fraction of an exporter's recent flows from customers whose subscriber is known. Absent without collector.subscribers, and until enough flows were seen.", m.coverages, "exporter")
 	m.labelled(gauge, "exporter_weakness", "Set to 1 if an exporter's records have a weakness that its settings do not accept, otherwise 0. flowhound exporters says what it costs and how to mend it.", m.weaknesses, "exporter", "kind")
 }
 
