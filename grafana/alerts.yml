@@ -100,6 +100,30 @@ groups:
             {{- else }}Spoofed packets from the Internet can put an innocent customer on the infected list.
             Set uplinks.{{ end }} The settings are in collector.exporters. `flowhound exporters` has the details.
 
+      - alert: FlowHoundSubscribersUnknown
+        # Sessions that began before FlowHound did are known from their next interim update on.
+        expr: flowhound_collector_exporter_subscriber_coverage_ratio < 0.8
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Only {{ $value | humanizePercentage }} of the customer flows of {{ $labels.exporter }} have a known subscriber.
+          runbook: >-
+            The other flows count by address, so a bot that reconnects gets a second ticket, and
+            notices name no account. Check that every BNG sends accounting with interim updates and
+            IPv6 prefixes, and that flowhound_collector_radius_refused_total does not grow. List
+            fixed addresses in collector.subscribers.lines.
+
+      - alert: FlowHoundSubscribersNotSaved
+        expr: increase(flowhound_collector_subscriber_errors_total{reason="save"}[5m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot save its table of subscribers."
+          runbook: >-
+            RADIUS accounting is not acknowledged, and notices lack the names of new sessions.
+            `flowhound exporters` shows the error. Free disk space, or make the directory of
+            collector.subscribers.file writable. FlowHound tries again every second.
+
       - alert: FlowHoundNoticesHeld
         expr: >-
           sum by (job, instance, exporter, reason) (rate(flowhound_collector_exporter_untrusted_times_total[5m]))

@@ -74,6 +74,34 @@ tests:
                 Ping sweeps and ping floods are missed. Export the ICMP type (elements 32 and 139).
                 The settings are in collector.exporters. `flowhound exporters` has the details.
 
+  - name: few known subscribers for an hour, until accounting arrives; a start amid sessions raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_exporter_subscriber_coverage_ratio{job="flowhound", instance="a", exporter="bng"}', values: '0.75x70 0.98x20'}
+      - {series: 'flowhound_collector_exporter_subscriber_coverage_ratio{job="flowhound", instance="a", exporter="starting"}', values: '0+0.02x49 0.98x40'}
+      - {series: 'flowhound_collector_exporter_subscriber_coverage_ratio{job="flowhound", instance="a", exporter="servers"}', values: '0.85x90'}
+    promql_expr_test:
+      - expr: group by (alertname, exporter) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 70m
+        exp_samples: [{labels: '{alertname="FlowHoundSubscribersUnknown", exporter="bng"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 80m
+        exp_samples: []
+
+  - name: subscribers that cannot be saved, until they can; one failure or a bad lease raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_subscriber_errors_total{job="flowhound", instance="full", reason="save"}', values: '0+60x20 1200x20'}
+      - {series: 'flowhound_collector_subscriber_errors_total{job="flowhound", instance="once", reason="save"}', values: '0x5 1x35'}
+      - {series: 'flowhound_collector_subscriber_errors_total{job="flowhound", instance="once", reason="kea_row"}', values: '0+60x40'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="FlowHoundSubscribersNotSaved", instance="full"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 35m
+        exp_samples: []
+
   - name: flow times that are not trusted, until the clock is mended; a few, or for a minute, raise nothing
     interval: 1m
     input_series:

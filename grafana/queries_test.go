@@ -72,6 +72,7 @@ func TestQueriesReturnData(t *testing.T) {
 			wanted[name] = metric
 		}
 	}
+	maps.DeleteFunc(wanted, func(_, expr string) bool { return strings.HasPrefix(expr, coverageMetric) }) // see TestSubscribersUnknown
 	if len(wanted) < 50 {
 		t.Fatalf("got %d queries, want those of some 40 panels and 19 rules", len(wanted))
 	}

@@ -62,7 +62,7 @@ func TestRuleTestsBite(t *testing.T) {
 		t.Fatal(err)
 	}
 	running := `"DetectorBehind"` // see alerts_test.yml
-	for _, file := range []string{"alerts_test.go", "log_alerts_test.go", "mails_test.go", "report_test.go"} {
+	for _, file := range []string{"alerts_test.go", "log_alerts_test.go", "mails_test.go", "report_test.go", "subscribers_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

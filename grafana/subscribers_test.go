@@ -1,0 +1,82 @@
+package grafana_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+const coverageMetric = "flowhound_collector_exporter_subscriber_coverage_ratio"
+
+// subscribersConfig takes the settings of collector.subscribers.
+const subscribersConfig = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], flush: 200ms, grace: 0s, customers: [10.0.0.0/16], subscribers: {%s}}\n"
+
+func writeFile(t *testing.T, text string) (path string) {
+	t.Helper()
+	path = filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// Accounting that never arrives raises an alert. Known subscribers raise none, nor does an appliance without any.
+func TestSubscribersUnknown(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs three appliances, about 10 s")
+	}
+	peer.Need(t, "promtool")
+	radius := fmt.Sprintf("radius: {listen: %q, from: [127.0.0.1], secret_file: %s}", peer.FreeUDP(t), writeFile(t, "a secret of the test\n"))
+	lines := "lines: " + writeFile(t, "10.0.0.0/24,campus\n")
+	s := newScrapes(t, map[string]*appliance{
+		"unknown": startAppliance(t, "run", fmt.Sprintf(subscribersConfig, radius)),
+		"known":   startAppliance(t, "run", fmt.Sprintf(subscribersConfig, lines)),
+		"without": startAppliance(t, "run", fmt.Sprintf(subscribersConfig, "")),
+	})
+	for instance, a := range s.targets {
+		r := newRouter(t, "127.0.0.1", a)
+		a.wait(t, "the coverage", func(sum func(string) float64) bool {
+			r.export(clients(200))
+			_, measured := a.metrics()[coverageMetric+`{exporter="unnamed"}`]
+			return sum("flowhound_detector_hosts") > 0 && (measured || instance == "without")
+		})
+	}
+	s.take(1)
+	s.goOn(70)
+	s.want(`group by (instance) (ALERTS{alertname="FlowHoundSubscribersUnknown", alertstate="firing"})`, 1, `instance="unknown"`)
+	s.want(`sum by (instance) (`+coverageMetric+`{instance!="unknown"})`, 1, `instance="known"`)
+	s.check()
+}
+
+// A file of subscribers that cannot be written raises an alert.
+func TestSubscribersNotSaved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs an appliance, about 5 s")
+	}
+	peer.Need(t, "promtool")
+	dir := filepath.Join(t.TempDir(), "gone")
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	lines := writeFile(t, "prefix,name\n")
+	a := startAppliance(t, "run", fmt.Sprintf(subscribersConfig, fmt.Sprintf("file: %s/subscribers, lines: %s", dir, lines)))
+	s := newScrapes(t, map[string]*appliance{"a": a})
+	a.await(t, "flowhound_detector_epochs_total", 0)
+	s.take(10)
+	if err := errors.Join(os.RemoveAll(dir), os.WriteFile(dir, nil, 0o600), os.WriteFile(lines, []byte("10.0.0.1,alice\n"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if err := a.cmd.Process.Signal(syscall.SIGHUP); err != nil {
+		t.Fatal(err)
+	}
+	a.await(t, `flowhound_collector_subscriber_errors_total{reason="save"}`, 0)
+	s.take(1)
+	s.goOn(10)
+	s.want(`group by (instance) (ALERTS{alertname="FlowHoundSubscribersNotSaved", alertstate="firing"})`, 1, `instance="a"`)
+	s.check()
+}
