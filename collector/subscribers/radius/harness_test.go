@@ -128,3 +128,17 @@ func patient(t testing.TB) context.Context {
 	t.Cleanup(cancel)
 	return ctx
 }
+
+func readFile(t testing.TB, path string) string {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+func readDetail(content, name string) (updates []subscribers.Update, err error) {
+	err = ReadDetail(strings.NewReader(content), name, func(u subscribers.Update) { updates = append(updates, u) })
+	return updates, err
+}
