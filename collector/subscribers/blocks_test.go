@@ -3,20 +3,18 @@ package subscribers
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"testing"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-const start = int64(1_700_000_000_000)
-
-func addr(s string) flow.Addr { return flow.AddrFrom(netip.MustParseAddr(s)) }
-
-// ports are a block of the shared address 203.0.113.7.
-func ports(customer string, first, last uint16, atMS int64) flow.PortBlock {
+// blockOf is a block of the shared address 203.0.113.7.
+func blockOf(customer string, first, last uint16, atMS int64) flow.PortBlock {
 	return flow.PortBlock{Inside: addr(customer), Outside: addr("203.0.113.7"), First: first, Last: last, Step: 1, AtMS: atMS}
 }
 
@@ -40,7 +38,7 @@ func whose(t *testing.T, table *Table, proto uint8, port uint16, fromMS, toMS in
 func TestResolve(t *testing.T) {
 	const second, minute, hour = 1000, 60_000, 3_600_000
 	const shared, anna, ben = "203.0.113.7", "100.64.0.1", "2001:db8:5::"
-	table := New()
+	table := newTable(t)
 	now := start
 	f := func(what string, proto uint8, port uint16, fromMS, toMS int64, want string) {
 		t.Helper()
@@ -49,8 +47,8 @@ func TestResolve(t *testing.T) {
 		}
 	}
 	f("nobody tells", tcp, 1024, now, now, shared)
-	table.Tell(ports(anna, 1024, 2047, now), now)
-	table.Tell(ports(ben, 2048, 3071, now), now)
+	table.Tell(blockOf(anna, 1024, 2047, now), now)
+	table.Tell(blockOf(ben, 2048, 3071, now), now)
 	f("first port", tcp, 1024, now, now, anna)
 	f("last port", udp, 2047, now, now, anna)
 	f("the next one's first", tcp, 2048, now, now, ben)
@@ -58,15 +56,15 @@ func TestResolve(t *testing.T) {
 	f("above all", tcp, 3072, now, now, shared)
 	f("ICMP has no ports", 1, 1024, now, now, shared)
 	f("before the customer had them", tcp, 1024, now-hour, now-2*minute, shared)
-	f("the router's clock is behind", tcp, 1024, now-30*second, now-30*second, anna)
+	f("the router's clock is behind", tcp, 1024, now-2*second, now-2*second, anna)
 
 	// He gives them back; records of flows come later than that.
-	released := ports(anna, 1024, 2047, now+hour)
+	released := blockOf(anna, 1024, 2047, now+hour)
 	released.Released = true
 	table.Tell(released, now+hour)
 	f("a late record", tcp, 1024, now+hour-minute, now+hour, anna)
 	f("after the release", tcp, 1024, now+hour+2*minute, now+hour+3*minute, shared)
-	table.Tell(ports(ben, 1024, 2047, now+2*hour), now+2*hour)
+	table.Tell(blockOf(ben, 1024, 2047, now+2*hour), now+2*hour)
 	f("somebody else has them", tcp, 1024, now+2*hour, now+2*hour, ben)
 	table.Tell(released, now+2*hour) // not his any more
 	f("an old release", tcp, 1024, now+3*hour, now+3*hour, ben)
@@ -75,20 +73,21 @@ func TestResolve(t *testing.T) {
 	const week = 7 * 24 * hour
 	f("for a week", tcp, 1024, now+week, now+week, ben)
 	f("no longer", tcp, 1024, now+week+3*hour, now+week+3*hour, shared)
-	table.Tell(ports(ben, 1024, 2047, now+week), now+week)
+	table.Tell(blockOf(ben, 1024, 2047, now+week), now+week)
 	f("told again", tcp, 1024, now+week+3*hour, now+week+3*hour, ben)
 	f("and since when", tcp, 1024, now+3*hour, now+3*hour, ben)
 
 	// A protocol that is told has blocks of its own.
-	only := ports(anna, 3000, 3999, now)
+	only := blockOf(anna, 3000, 3999, now+hour)
 	only.Proto = udp
-	table.Tell(only, now)
-	f("UDP", udp, 3050, now, now, anna)
-	f("what it replaced", udp, 2048, now, now, shared)
+	table.Tell(only, now+hour)
+	f("UDP", udp, 3050, now+2*hour, now+2*hour, anna)
+	f("what it replaced", udp, 2048, now+2*hour, now+2*hour, shared)
+	f("before that", udp, 3050, now, now, ben)
 	f("TCP", tcp, 3050, now, now, ben)
 
 	// Ports some steps apart: those between them are somebody else's.
-	apart := ports(anna, 10000, 10000+8*511, now)
+	apart := blockOf(anna, 10000, 10000+8*511, now)
 	apart.Step, apart.Outside = 8, addr("203.0.113.8")
 	next := apart
 	next.Inside, next.First, next.Last = addr(ben), apart.First+1, apart.Last+1
@@ -102,44 +101,61 @@ func TestResolve(t *testing.T) {
 	}
 
 	// A clock that is wrong by years.
-	table.Tell(ports(anna, 5000, 5999, 0), now)
+	table.Tell(blockOf(anna, 5000, 5999, 0), now)
 	f("told now", tcp, 5000, now, now, anna)
+}
+
+// A NAT may give a block to the next customer at once (RFC 6888 REQ-8 has exceptions).
+func TestBlockReusedAtOnce(t *testing.T) {
+	const second = 1000
+	const bot, next = "100.64.0.1", "100.64.0.2"
+	changeMS := start + 600*second
+	release := blockOf(bot, 1024, 2047, changeMS)
+	release.Released = true
+	allocation := blockOf(next, 1024, 2047, changeMS)
+	for name, events := range map[string][]flow.PortBlock{
+		"in order":     {release, allocation},
+		"release late": {allocation, release},
+		"release lost": {allocation},
+	} {
+		table := newTable(t)
+		table.Tell(blockOf(bot, 1024, 2047, start), start)
+		for _, event := range events {
+			table.Tell(event, changeMS)
+		}
+		f := func(what string, fromMS, toMS int64, want string) {
+			t.Helper()
+			if got := whose(t, table, tcp, 1500, fromMS, toMS); got != want {
+				t.Errorf("%s: a flow %s counts for %s, want %s", name, what, got, want)
+			}
+		}
+		f("until 11 s before", changeMS-60*second, changeMS-11*second, bot)
+		f("from 11 s after", changeMS+11*second, changeMS+60*second, next)
+		f("at the change", changeMS-second, changeMS-second, flow.Ambiguous.NetIP().String())
+		f("across the change", changeMS-60*second, changeMS+60*second, flow.Ambiguous.NetIP().String())
+	}
 }
 
 // reference does what Table says, port by port.
 type reference map[uint8]map[uint16]*flow.PortBlock
 
 func (r reference) tell(b flow.PortBlock) {
-	for _, proto := range []uint8{tcp, udp} {
-		if b.Proto != 0 && b.Proto != proto {
-			continue
-		}
-		old := map[*flow.PortBlock]bool{}
+	protocols := []uint8{tcp, udp}
+	protocols = slices.DeleteFunc(protocols, func(proto uint8) bool { return b.Proto != 0 && b.Proto != proto })
+	replaced := map[*flow.PortBlock]bool{}
+	for _, proto := range protocols {
 		for port := int(b.First); port <= int(b.Last); port++ {
-			old[r[proto][uint16(port)]] = true
+			replaced[r[proto][uint16(port)]] = true
 		}
-		for port, had := range r[proto] {
-			if old[had] {
-				delete(r[proto], port)
-			}
-		}
+	}
+	for _, owners := range r {
+		maps.DeleteFunc(owners, func(_ uint16, had *flow.PortBlock) bool { return replaced[had] })
+	}
+	for _, proto := range protocols {
 		for port := int(b.First); port <= int(b.Last); port++ {
 			r[proto][uint16(port)] = &b
 		}
 	}
-}
-
-func newKeys(t *testing.T) (*pseudonym.Keys, *pseudonym.Permuter) {
-	t.Helper()
-	keys, err := pseudonym.NewKeys(rand.NewChaCha8([32]byte{1}), "test", 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := keys.Permuter(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return keys, p
 }
 
 // Whatever blocks overlap, a port is whose it was given to last. A restart changes
@@ -148,16 +164,19 @@ func TestAgainstReference(t *testing.T) {
 	keys, p := newKeys(t)
 	for seed := range uint64(10) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		table, want := New(), reference{tcp: {}, udp: {}}
-		for range 100 {
+		table, want := newTable(t), reference{tcp: {}, udp: {}}
+		nowMS := start
+		for customer := range byte(100) {
 			first := rng.IntN(1 << 16)
-			b := ports(netip.AddrFrom4([4]byte{100, 64, 0, byte(rng.IntN(50))}).String(), uint16(first), uint16(min(first+rng.IntN(2000), 1<<16-1)), start)
+			last := min(first+rng.IntN(2000), 1<<16-1)
+			b := blockOf(netip.AddrFrom4([4]byte{100, 64, 0, customer}).String(), uint16(first), uint16(last), nowMS)
 			b.Proto = []uint8{0, 0, tcp, udp, 1}[rng.IntN(5)]
-			table.Tell(b, start)
+			table.Tell(b, nowMS)
 			want.tell(b)
+			nowMS += 10_000
 		}
 		saved := table.AppendSaved(nil, p)
-		restored := New()
+		restored := newTable(t)
 		if err := restored.Restore(saved, keys, start); err != nil || restored.Len() != table.Len() {
 			t.Fatalf("seed %d: restored %d blocks of %d: %v", seed, restored.Len(), table.Len(), err)
 		}
@@ -168,7 +187,7 @@ func TestAgainstReference(t *testing.T) {
 					expect = b.Inside.NetIP().String()
 				}
 				for name, x := range map[string]*Table{"table": table, "restored": restored} {
-					if got := whose(t, x, proto, uint16(port), start, start); got != expect {
+					if got := whose(t, x, proto, uint16(port), nowMS, nowMS); got != expect {
 						t.Fatalf("seed %d %s protocol %d port %d: got %s, want %s", seed, name, proto, port, got, expect)
 					}
 				}
@@ -179,8 +198,8 @@ func TestAgainstReference(t *testing.T) {
 
 func TestRestoreRefuses(t *testing.T) {
 	keys, p := newKeys(t)
-	table := New()
-	table.Tell(ports("100.64.0.1", 1024, 2047, start), start)
+	table := newTable(t)
+	table.Tell(blockOf("100.64.0.1", 1024, 2047, start), start)
 	saved := table.AppendSaved(nil, p)
 	for _, a := range []string{"100.64.0.1", "203.0.113.7"} {
 		if four := netip.MustParseAddr(a).As4(); bytes.Contains(saved, four[:]) {
@@ -190,10 +209,10 @@ func TestRestoreRefuses(t *testing.T) {
 	for i := range saved {
 		damaged := bytes.Clone(saved)
 		damaged[i] ^= 1
-		if err := New().Restore(damaged, keys, start); !errors.Is(err, ErrSaved) {
+		if err := newTable(t).Restore(damaged, keys, start); !errors.Is(err, ErrSaved) {
 			t.Errorf("byte %d changed: got %v", i, err)
 		}
-		if err := New().Restore(saved[:i], keys, start); !errors.Is(err, ErrSaved) {
+		if err := newTable(t).Restore(saved[:i], keys, start); !errors.Is(err, ErrSaved) {
 			t.Errorf("%d bytes: got %v", i, err)
 		}
 	}
@@ -201,50 +220,43 @@ func TestRestoreRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := New().Restore(saved, other, start); !errors.Is(err, pseudonym.ErrWrongKey) {
+	if err := newTable(t).Restore(saved, other, start); !errors.Is(err, pseudonym.ErrWrongKey) {
 		t.Errorf("with other keys: got %v", err)
 	}
-	later := New()
+	later := newTable(t)
 	if err := later.Restore(saved, keys, start+8*24*3_600_000); err != nil || later.Len() != 0 {
 		t.Errorf("blocks of the past: got %d, %v", later.Len(), err)
 	}
 }
 
-// Whatever comes, the table has an end, and room again once the blocks are past.
+// Whatever comes, the table has an end. A block without room still ends that of the holder before.
 func TestBounds(t *testing.T) {
-	table := New()
-	tell := func(pool, n int, atMS int64) {
-		for i := range n {
-			b := ports("100.64.0.1", uint16(i), uint16(i), atMS)
-			b.Outside = flow.AddrFrom(netip.AddrFrom4([4]byte{203, 0, byte(pool >> 8), byte(pool)}))
-			table.Tell(b, atMS)
-		}
+	const greedy, other, shared = "100.64.0.1", "100.64.0.2", "203.0.113.7"
+	const later = start + 60_000
+	table := newTable(t)
+	table.Tell(blockOf(other, 60000, 60999, start), start)
+	for port := range uint16(maxPerHolder + 10) {
+		table.Tell(blockOf(greedy, port, port, start), start)
 	}
-	tell(0, maxPerSet+10, start)
-	if table.Len() != 2*maxPerSet || table.Refused() != 20 {
-		t.Errorf("one address: %d blocks and %d refused, want %d and 20", table.Len(), table.Refused(), 2*maxPerSet)
+	if table.Size() != 1+maxPerHolder || table.Refused() != 10 {
+		t.Errorf("%d leases and %d refused, want %d and 10", table.Size(), table.Refused(), 1+maxPerHolder)
 	}
-	for pool := range maxBlocks / maxPerSet {
-		tell(pool, maxPerSet, start)
-	}
-	if table.Len() != maxBlocks {
-		t.Errorf("%d blocks, want %d", table.Len(), maxBlocks)
-	}
-	tell(1000, 1, start+8*24*3_600_000)
-	if table.Len() != 2 {
-		t.Errorf("a week later: %d blocks, want 2", table.Len())
+	table.Tell(blockOf(greedy, 60000, 60999, later), later)
+	if got := whose(t, table, tcp, 60000, later+10_000, later+10_000); got != shared {
+		t.Errorf("a refused block counts for %s, want %s", got, shared)
 	}
 }
 
 func BenchmarkResolve(b *testing.B) {
 	f := func(name string, addresses int, told bool) {
 		b.Run(name, func(b *testing.B) {
-			table, rng := New(), rand.New(rand.NewPCG(1, 2))
+			table, rng := newTable(b), rand.New(rand.NewPCG(1, 2))
 			if told {
 				for i := range addresses {
 					for first := 1024; first < 1<<16; first += 1024 {
-						p := flow.PortBlock{Inside: addr("100.64.0.1"), First: uint16(first), Last: uint16(first + 1023), Step: 1, AtMS: start}
+						p := flow.PortBlock{First: uint16(first), Last: uint16(first + 1023), Step: 1, AtMS: start}
 						p.Outside = flow.AddrFrom(netip.AddrFrom4([4]byte{203, 0, byte(i >> 8), byte(i)}))
+						p.Inside = flow.AddrFrom(netip.AddrFrom4([4]byte{100, byte(64 + first>>10), byte(i >> 8), byte(i)}))
 						table.Tell(p, start)
 					}
 				}

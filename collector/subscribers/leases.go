@@ -155,7 +155,8 @@ func (ls *leases) isValid(p *place) bool {
 		return !p.isPrefix() && family == 0 && p.first <= p.last && p.step <= maxStep && sharesPorts(p.proto)
 	case p.isPrefix():
 		hasWholeHosts := p.bits <= ls.longest[family]
-		return hasWholeHosts && ls.longest[family]-p.bits < 64 && p.addr == masked(&p.addr, p.bits) && !p.addr.IsZero()
+		isNetwork := p.addr == masked(&p.addr, p.bits) && !p.addr.NetIP().IsUnspecified()
+		return hasWholeHosts && ls.longest[family]-p.bits < 64 && isNetwork
 	}
 	return *p == place{}
 }

@@ -190,8 +190,8 @@ func (t *Table) extend(c *claim, ref leaseRef) {
 	if c.kind == Interim && c.session != "" {
 		t.learnInterval(l, early)
 	}
-	if c.elapsed > 0 && l.isPrefix() {
-		l.settled = min(l.settled, max(l.from, c.late-c.elapsed))
+	if c.elapsed > 0 && l.isPrefix() { // the record with the least delay tells when the session began
+		l.settled = min(l.settled, c.late-c.elapsed)
 	}
 	isRetry := c.kind == Start && c.session != ""
 	if early >= l.sure && !isRetry {
