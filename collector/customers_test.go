@@ -87,7 +87,8 @@ func TestCustomersBehindNAT(t *testing.T) {
 		first.sources[0].feed(natPackets(t)...)
 		// One of anna's flows is the session that the NAT logged.
 		f("NAT heard", first, map[string]uint64{anna: 3, ben: 1, shared: 1})
-		f("after a restart", start("192.0.2.0/24"), map[string]uint64{anna: 2, ben: 1, shared: 1})
+		// ben has given his block back by now.
+		f("after a restart", start("192.0.2.0/24"), map[string]uint64{anna: 2, shared: 2})
 		saved, err := os.ReadFile(filepath.Join(dir, "subscribers"))
 		if err != nil {
 			t.Fatal(err)
