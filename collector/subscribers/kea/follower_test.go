@@ -156,15 +156,15 @@ func TestFollowerTimesReleases(t *testing.T) {
 	f := follow(t)
 	f.now = at(59_500)
 	f.append(new4 + leases(1, 2) + row4(2, 2, 0, 0, released))
-	if old := f.poll(nil, 1, 2, 2)[2]; !old.Time.Equal(at(1)) {
-		t.Errorf("a release before the first poll: got %v, want %v", old.Time, at(1))
+	if old := f.poll(nil, 1, 2, 2)[2]; !old.Time.Equal(at(0)) {
+		t.Errorf("a release before the first poll: got %v, want %v", old.Time, at(0))
 	}
 
 	// The next poll is late, and the address has had its next holder for a while.
 	f.append(row4(1, 1, 0, 0, released) + row4(1, 3, 60, 600, assigned))
 	f.now = at(200_000)
 	live := f.poll(nil, 1, 1)
-	if !live[0].Time.Equal(at(60_500)) || !live[0].Reported.Equal(at(0)) || !live[1].Time.Equal(at(60_501)) {
+	if !live[0].Time.Equal(at(60_000)) || !live[0].Reported.Equal(at(0)) || !live[1].Time.Equal(at(60_000)) {
 		t.Errorf("got %+v, want a release at the first poll, and then the lease", live)
 	}
 }

@@ -3,6 +3,7 @@ package kea
 import (
 	"fmt"
 	"math"
+	"net/netip"
 	"os"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
@@ -107,13 +109,13 @@ func TestTimes(t *testing.T) {
 		name, rows string
 		want       []string // kind and milliseconds after t0, from the second update on
 	}{
-		{"deleted", row4(1, 1, 0, 0, assigned), []string{"stop 1"}},
-		{"released after another lease", row4(2, 2, 90, 600, assigned) + row4(1, 1, 0, 0, released), []string{"lease 90000", "stop 90001"}},
-		{"released, reclaimed and flushed", row4(1, 1, 0, 0, released) + row4(1, 1, 0, 0, reclaimed), []string{"stop 1"}},
+		{"deleted", row4(1, 1, 0, 0, assigned), []string{"stop 0"}},
+		{"released after another lease", row4(2, 2, 90, 600, assigned) + row4(1, 1, 0, 0, released), []string{"lease 90000", "stop 90000"}},
+		{"released, reclaimed and flushed", row4(1, 1, 0, 0, released) + row4(1, 1, 0, 0, reclaimed), []string{"stop 0"}},
 		{"expired and flushed", row4(1, 1, 0, 600, reclaimed) + row4(1, 1, 0, 0, reclaimed), []string{"stop 600000"}},
-		{"declined and recovered", row4(1, 0, 5, 86400, declined) + row4(1, 0, 5, 0, declined), []string{"stop 5001"}},
+		{"declined and recovered", row4(1, 0, 5, 86400, declined) + row4(1, 0, 5, 0, declined), []string{"stop 5000"}},
 		{"registered", row4(1, 1, 7, 600, registered), []string{"lease 7000"}},
-		{"back within the second", row4(1, 1, 0, 0, released) + lease + row4(1, 1, 0, 0, released), []string{"stop 1", "lease 2", "stop 3"}},
+		{"back within the second", row4(1, 1, 0, 0, released) + lease + row4(1, 1, 0, 0, released), []string{"stop 0", "lease 0", "stop 0"}},
 	} {
 		var got []string
 		updates := read(t, new4+lease+c.rows, HWAddress)[1:]
@@ -122,6 +124,24 @@ func TestTimes(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// The table must end up the same if a restart reads the rows again.
+func TestHolders(t *testing.T) {
+	file := new4 + row4(1, 1, 0, 600, assigned) + row4(1, 1, 300, 600, assigned) + row4(9, 9, 400, 60, assigned) +
+		row4(1, 1, 300, 0, released) + row4(1, 1, 400, 600, assigned) + // back within the second
+		row4(9, 9, 500, 60, assigned) + row4(1, 1, 400, 0, assigned) + row4(1, 2, 700, 600, assigned) +
+		row4(1, 2, 700, 600, reclaimed) + row4(1, 3, 2000, 600, assigned) + row4(1, 0, 2100, 86400, declined)
+	table := subscribers.New(pseudonym.Namer{}, pseudonym.DefaultIPv6Prefix)
+	for range 2 {
+		table.Apply(read(t, file, HWAddress)...)
+		for second, want := range map[int64]string{-10: "", 100: "01", 350: "01", 450: "01", 600: "", 800: "02", 1400: "", 2050: "03", 2200: ""} {
+			holding := table.Holder(netip.MustParseAddr("192.0.2.1"), 0, 0, at(1000*second))
+			if got := strings.TrimPrefix(holding.Name, "02:00:00:00:00:"); got != want || holding.Certainty == subscribers.Ambiguous {
+				t.Errorf("second %d: got %+v, want %q", second, holding, want)
+			}
 		}
 	}
 }

@@ -151,17 +151,17 @@ func TestRealKea4(t *testing.T) {
 	s.lease4(alice, a, true)
 	var lastPoll time.Time
 	s.await("renewal", func() bool {
-		lastPoll = time.Now()
+		lastPoll = time.Now().Truncate(time.Second)
 		return s.awaitUpdate("lease 198.51.100.7/32 DEU.ACME.0001, flat 2").Expires.After(lease.Expires)
 	})
 	s.send(alice.message4(release4, a, true))
 	stop := s.awaitUpdate("stop 198.51.100.7/32 DEU.ACME.0001, flat 2")
-	if stop.Time.Before(lastPoll) || stop.Time.After(time.Now().Add(time.Second)) {
+	if stop.Time.Before(lastPoll) || stop.Time.After(time.Now()) {
 		t.Errorf("got a release at %v, want it after %v", stop.Time, lastPoll)
 	}
 
 	s.lease4(bob, a, false)
-	if next := s.awaitUpdate("lease 198.51.100.7/32 00:06:fe:01"); !next.Time.After(stop.Time) {
+	if next := s.awaitUpdate("lease 198.51.100.7/32 00:06:fe:01"); next.Time.Before(stop.Time) {
 		t.Errorf("the next lease begins at %v, want it after the release at %v", next.Time, stop.Time)
 	}
 	s.lease4(alice, inUse, false)
