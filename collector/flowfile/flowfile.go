@@ -83,6 +83,7 @@ type File struct {
 	from      netip.Addr    // their exporter
 	faults    faults
 	bots      map[flow.Addr]bool
+	sender    func(flow.Record) flow.Addr // may be nil
 }
 
 // bufferSize is what is kept of a file at a time. It bounds a line.

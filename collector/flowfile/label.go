@@ -24,7 +24,7 @@ var (
 )
 
 // label notes what a label says of a flow's source.
-func (f *File) label(source flow.Addr, v *values) {
+func (f *File) label(r *flow.Record, v *values) {
 	text := v[label]
 	if !isSet(text) || string(text) == "<none>" { // as nfdump says
 		return
@@ -39,8 +39,18 @@ func (f *File) label(source flow.Addr, v *values) {
 		}
 	}
 	if bot && (v[detail] == nil || !strings.HasPrefix(strings.ToLower(string(v[detail])), "from_benign")) {
-		f.bots[source] = true
+		f.bots[f.senderOf(*r)] = true
 	}
+}
+
+// SetSender says which host sent a record, for [File.Bots]. By default that is its source address.
+func (f *File) SetSender(sender func(flow.Record) flow.Addr) { f.sender = sender }
+
+func (f *File) senderOf(r flow.Record) flow.Addr {
+	if f.sender == nil {
+		return r.Src
+	}
+	return f.sender(r)
 }
 
 func isBot(text string) (bot, known bool) {

@@ -23,7 +23,7 @@ func (f *File) flow(v *values) error {
 	if err := f.times(v, &r); err != nil {
 		return err
 	}
-	f.label(r.Src, v)
+	f.label(&r, v)
 	f.read++
 	f.counters.addLine(v, x.uncounted)
 	if !f.program.biflow {
