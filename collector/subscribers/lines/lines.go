@@ -64,6 +64,19 @@ func Read(r io.Reader) ([]subscribers.Line, error) {
 	return disjoint(rows)
 }
 
+// Join returns the lines of two files as [Read] would return those of one.
+func Join(earlier, more []subscribers.Line) ([]subscribers.Line, error) {
+	var rows []row
+	for _, line := range slices.Concat(earlier, more) {
+		rows = append(rows, row{Line: line})
+	}
+	all, err := disjoint(rows)
+	if err != nil {
+		return nil, errors.New("a prefix overlaps one of an earlier file, and the names differ")
+	}
+	return all, nil
+}
+
 // readRows returns the rows below the header.
 func (l *layout) readRows() ([]row, error) {
 	var rows []row
