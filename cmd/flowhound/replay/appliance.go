@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/collector/filter"
 	"github.com/flowhound/flowhound/collector/intake"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/visit"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -31,7 +32,8 @@ const (
 // them. Its hashes have fixed seeds, so that the same records always give the same result.
 type appliance struct {
 	flushMS, sliceMS int64
-	feeds            *seeds.Index
+	hosts            plain
+	subscribers      *subscribers.Table // may be nil
 	observe          func([]flow.Record)
 	routers          *routers
 
@@ -46,6 +48,7 @@ type appliance struct {
 	peak                 int         // most contacts that the table has held
 	contacts             []flow.Contact
 	spans                []flow.Span
+	observed             []flow.Record
 }
 
 func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance {
@@ -54,12 +57,17 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 	filtering := filter.Config{Slice: slice, Host: Cut, Ignore: cfg.Ignore, KeepLoopback: cfg.KeepLoopback, CountEgress: dedup.CountsEgress()}
 	a := &appliance{
 		flushMS: collector.DefaultConfig().Flush.Milliseconds(), sliceMS: slice.Milliseconds(),
-		routers: routers, feeds: seeds.NewIndex(cfg.Feeds, HostBits), observe: cfg.Observe,
+		routers: routers, subscribers: cfg.Subscribers, observe: cfg.Observe,
 		pipeline: intake.NewPipeline(0, visit.Config{KeepAll: cfg.KeepVisits}), table: newTable(), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
 	}
+	a.hosts = plain{Holders: new(Holders), feeds: seeds.NewIndex(cfg.Feeds, HostBits)}
+	if cfg.Subscribers != nil {
+		a.hosts.held = a.hosts.feeds.SubscriberSeeds(cfg.Subscribers)
+	}
+	a.pipeline.Subscribers = cfg.Subscribers
 	a.pipeline.Customers.Store(routers.customers)
 	a.lane = a.pipeline.NewLane(intake.Config{
-		Exporters: routers.registry, FirstCome: dedup.Table(seed0, seed1),
+		Exporters: routers.registry, NAT: cfg.Subscribers, FirstCome: dedup.Table(seed0, seed1),
 		Transition: cfg.Transition, Orient: seeds.NewServers(cfg.Feeds).Orient, Filter: filtering, Connections: connections,
 	}, a)
 	a.graph.Expire(0) // the window begins
@@ -100,8 +108,11 @@ func (a *appliance) advance(nowMS int64) {
 
 // Add implements [intake.Table]. It limits no exporter, and flushes early if the table is full.
 func (a *appliance) Add(records []flow.Record, slices []flow.Slice, _ []flow.Span, _ int64) {
+	if a.subscribers != nil {
+		a.hosts.noteShared(records)
+	}
 	if a.observe != nil {
-		a.observe(records)
+		a.show(records)
 	}
 	for len(records) > 0 {
 		n := a.table.Add(records, slices)
@@ -112,11 +123,20 @@ func (a *appliance) Add(records []flow.Record, slices []flow.Slice, _ []flow.Spa
 	}
 }
 
+// show passes records to the observer, with the hosts that the graph will have.
+func (a *appliance) show(records []flow.Record) {
+	if a.subscribers != nil {
+		a.observed = identified(a.observed[:0], records, a.subscribers)
+		records = a.observed
+	}
+	a.observe(records)
+}
+
 // flush moves the table's contacts into the graph.
 func (a *appliance) flush() {
 	held := a.table.Len()
 	const split = false // there is no other collector
-	a.contacts = a.pipeline.Drain(a.contacts[:0], plain{a.feeds}, split, a.table)
+	a.contacts = a.pipeline.Drain(a.contacts[:0], a.hosts, split, a.table)
 	for i := range a.contacts {
 		c := &a.contacts[i]
 		if c.Slice = a.slice; c.Remote.Less(&c.Local) { // an IPv4 and an IPv6 host: the log has the lesser one first
@@ -140,11 +160,14 @@ func (a *appliance) result() (r Result) {
 	a.flush()
 	a.graph.EndSlice()
 	a.table, a.contacts = nil, nil
-	r.Freeze(a.graph, func(v *graph.View) map[string][]wire.Seed { return listed(v, a.feeds) })
+	r.Freeze(a.graph, func(v *graph.View) map[string][]wire.Seed { return listed(v, a.hosts) })
 	ends := a.ends
 	r.Slice, r.End = a.slice, func(s flow.Slice) time.Time { return ends[min(int(s), len(ends)-1)] }
+	r.Holders = *a.hosts.Holders
 	r.Unresolved = a.lane.Unresolved().Records
-	_, r.Probes = a.lane.Counts()
+	filtered, probes := a.lane.Counts()
+	r.Ambiguous = filtered.Dropped[filter.Ambiguous] + a.pipeline.Ambiguous()
+	r.Probes = probes
 	r.Probes.Add(a.pipeline.Counts())
 	return r
 }

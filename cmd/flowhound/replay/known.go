@@ -3,20 +3,29 @@ package replay
 import (
 	"github.com/gaissmai/bart"
 
+	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/config"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // source stands for the collector's name in the seeds and the rules of a window.
 const source = "files"
 
 // listed returns the seeds of the hosts of a view that feeds list, by source.
-func listed(v *graph.View, feeds *seeds.Index) map[string][]wire.Seed {
+func listed(v *graph.View, hosts plain) map[string][]wire.Seed {
 	var all []wire.Seed
 	for x := range graph.Vertex(v.Len()) {
-		if a := Addr(v.Host(x)); feeds.Lists(&a) {
-			all = append(all, feeds.Seeds(v.Host(x), a)...)
+		h := v.Host(x)
+		a := Addr(h)
+		for _, seed := range hosts.held[a] {
+			seed.Host = h
+			all = append(all, seed)
+		}
+		if !a.IsSubscriber() && hosts.feeds.Lists(&a) {
+			all = append(all, hosts.feeds.Seeds(h, a)...)
 		}
 	}
 	if len(all) == 0 {
@@ -25,16 +34,37 @@ func listed(v *graph.View, feeds *seeds.Index) map[string][]wire.Seed {
 	return map[string][]wire.Seed{source: all}
 }
 
-// exemptions returns the rules that exempt hosts of a view, by source.
-func exemptions(v *graph.View, exempt seeds.Exempt) map[string]wire.Rules {
-	hosts := map[string][]wire.Host{}
-	for kind, prefixes := range exempt {
-		var table bart.Lite
-		for _, p := range prefixes {
-			table.Insert(seeds.Cut(p.Prefix, HostBits))
+// Within returns a test for the hosts in some prefixes, and for the subscribers with traffic there.
+func (h *Holders) Within(prefixes []config.Prefix) func(flow.Addr) bool {
+	var table bart.Lite
+	for _, p := range prefixes {
+		table.Insert(seeds.Cut(p.Prefix, HostBits))
+	}
+	holders := map[flow.Addr]bool{}
+	for subscriber, address := range h.All {
+		if table.Contains(address.NetIP()) {
+			holders[subscriber] = true
 		}
-		for x := range graph.Vertex(v.Len()) {
-			if h := v.Host(x); table.Contains(Addr(h).NetIP()) {
+	}
+	return func(host flow.Addr) bool {
+		if host.IsSubscriber() {
+			return holders[host]
+		}
+		return table.Contains(host.NetIP())
+	}
+}
+
+// exemptions returns the rules that exempt hosts of a result, by source.
+func exemptions(r *Result, exempt seeds.Exempt) map[string]wire.Rules {
+	hosts := map[string][]wire.Host{}
+	for kind := range exempt {
+		isWithin := r.Holders.Within(exempt.Prefixes(kind))
+		isNamed := map[flow.Addr]bool{}
+		for _, subscriber := range exempt.Subscribers(kind, pseudonym.Namer{}) {
+			isNamed[subscriber] = true
+		}
+		for x := range graph.Vertex(r.View.Len()) {
+			if h := r.View.Host(x); isWithin(Addr(h)) || isNamed[Addr(h)] {
 				hosts[kind] = append(hosts[kind], wire.Host{Host: h})
 			}
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -33,6 +34,8 @@ type Config struct {
 	Feeds      seeds.Lists       // as read from collector.feeds and collector.seeds
 	Exempt     seeds.Exempt      // as collector.harmless.exempt, but of any size
 	Transition *transition.Rules // as collector.transition
+	// Subscribers take the place of their addresses, unless it is nil. Its namer must be the zero value.
+	Subscribers *subscribers.Table
 	// Exporters is collector.exporters, nil for none. Unlike in an appliance, it refuses no exporter, and
 	// its sampling rates are for the source to apply.
 	Exporters    *exporters.List
@@ -61,6 +64,8 @@ type Result struct {
 	Probes     probe.Counts // all 0 without customers
 	Unresolved int          // records that [transition.Unresolved] explains
 	Spoofed    uint64       // records that entered on an uplink with a customer's source address
+	Holders    Holders      // of the subscribers' addresses
+	Ambiguous  uint64       // records of addresses that two holders fit
 	// Weaknesses has those of each exporter that has any.
 	Weaknesses map[netip.Addr][]exporters.Weakness
 }
@@ -129,7 +134,7 @@ func RunExports(cfg Config, source Exports) (r Result, err error) {
 	}
 	r.Spoofed = routers.spoofed
 	r.Weaknesses = routers.weaknesses()
-	r.Rules = exemptions(r.View, cfg.Exempt)
+	r.Rules = exemptions(&r, cfg.Exempt)
 	if covered.fromMS > 0 {
 		r.From, r.To = time.UnixMilli(covered.fromMS), time.UnixMilli(covered.toMS)
 	}
