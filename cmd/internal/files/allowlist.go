@@ -3,8 +3,6 @@ package files
 import (
 	"slices"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/cases"
@@ -16,19 +14,16 @@ import (
 
 // allowlisted returns the groups of an epoch as the cases of an appliance with the given allowlist
 // rules. It returns nil if there are no such rules.
-func allowlisted(e *epoch.Epoch, harmless seeds.Harmless) *cases.Cases {
+func allowlisted(e *epoch.Epoch, harmless seeds.Harmless, holders *replay.Holders) *cases.Cases {
 	hasRules := len(harmless.Infrastructure) > 0 || len(harmless.Ports) > 0 || harmless.FileSharing
 	if !hasRules {
 		return nil
 	}
-	var own bart.Lite
-	for _, p := range harmless.Infrastructure {
-		own.Insert(seeds.Cut(p.Prefix, replay.HostBits))
-	}
+	isOwn := holders.Within(harmless.Infrastructure)
 	rules := wire.Rules{Ports: harmless.Ports, FileSharing: harmless.FileSharing}
 	for _, g := range e.Groups {
 		for _, m := range g.Members {
-			if own.Contains(replay.Addr(m.Host).NetIP()) {
+			if isOwn(replay.Addr(m.Host)) {
 				rules.Infrastructure = append(rules.Infrastructure, wire.Host{Host: m.Host})
 			}
 		}

@@ -15,6 +15,14 @@ type loneBeat struct {
 	PeriodSeconds float64 `json:"period_seconds"`
 	Jitter        float64 `json:"jitter"` // standard deviation of the pauses, as a share of their mean
 	Score         float64 `json:"score"`  // 0 to 1
+	// The names of the two hosts, if they are subscribers.
+	ClientSubscriber string `json:"client_subscriber,omitempty"`
+	ServerSubscriber string `json:"server_subscriber,omitempty"`
+}
+
+// captions returns the two hosts as people read them.
+func (b *loneBeat) captions() (client, server string) {
+	return caption(b.Client, b.ClientSubscriber), caption(b.Server, b.ServerSubscriber)
 }
 
 // mostBeats is how many lone beats are listed.
@@ -38,7 +46,12 @@ func loneBeats(g *loadedGraph, e *epoch.Epoch) []loneBeat {
 	for _, b := range beacon.Singles(g.view, g.window.Chains) {
 		s, in := service{b.Server, b.Port, b.Proto}, group(b.Client)
 		if len(found) < mostBeats && !listed[s] && (in == 0 || in != group(b.Server)) {
-			found, listed[s] = append(found, loneBeat{g.name(b.Client), g.name(b.Server), b.Port, b.Proto, b.Pause, b.Jitter, b.Score}), true
+			listed[s] = true
+			found = append(found, loneBeat{
+				Client: g.name(b.Client), ClientSubscriber: g.account(b.Client).Subscriber,
+				Server: g.name(b.Server), ServerSubscriber: g.account(b.Server).Subscriber,
+				Port: b.Port, Proto: b.Proto, PeriodSeconds: b.Pause, Jitter: b.Jitter, Score: b.Score,
+			})
 		}
 	}
 	return found

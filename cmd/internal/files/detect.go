@@ -57,11 +57,16 @@ types, one direction only, an unstated sampling rate and spoofed sources. Each w
 what is lost and how to fix it.
 
 --config applies an appliance's slice and its collector's customers, feeds, seeds, harmless,
-ignore, keep_loopback, transition, dedup, v5_raw_sampling and exporters. It needs no state
-directory, keys or certificates. --c2, --seeds and --exempt add to the configuration. The
-other flags replace their key. As in the appliance, flows from a router that is not in
-collector.exporters are dropped. Flows that name no router are kept, and belong to the only
-entry if there is just one.
+ignore, keep_loopback, transition, dedup, v5_raw_sampling, exporters and subscribers. It needs
+no state directory, keys or certificates. --c2, --seeds, --exempt and --subscribers add to the
+configuration. The other flags replace their key. As in the appliance, flows from a router
+that is not in collector.exporters are dropped. Flows that name no router are kept, and belong
+to the only entry if there is just one.
+
+--subscribers makes a subscriber one host over all its addresses. The output shows it by the
+address of its evidence flow, with its name; JSON and CSV have the fields "subscriber" and
+"session". The name is RADIUS's User-Name or Kea's hardware address, unless --config chooses
+another. Flows that two holders fit are dropped.
 
 --sampling gives the rate for routers' flows that state none, as in nfdump's output. Counts
 that are already multiplied by the rate are not multiplied again. A note on standard error
@@ -93,6 +98,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
   flowhound detect export.pcap --config /etc/flowhound/flowhound.yaml
   nfdump -R /var/cache/nfdump -o json | flowhound detect - --sampling 1000 --customers prefixes.txt
   flowhound detect conn.log --c2 feodo.csv --exempt spam=192.0.2.25
+  flowhound detect export.pcap --subscribers detail-20260114.gz --subscribers lines.csv
   flowhound detect conn.log --families known.txt
   flowhound detect --edges links.txt --top 20`,
 	}
@@ -104,7 +110,8 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 	configFile := cmd.Flags().StringP("config", "c", "", "apply the settings of an appliance's configuration `file` (YAML)")
 	sampling := cmd.Flags().Int("sampling", 0, "the routers sample 1 in `N` packets, where the files state no rate; 1 means unsampled")
 	cmd.Flags().StringArrayVar(&f.c2, "c2", nil, "`file` of C2 servers, read like a feed with the role c2; flags the hosts that connect to them; may be repeated")
-	exempt := cmd.Flags().StringArray("exempt", nil, "`kind=prefixes`: hosts to exempt from one kind of finding, as in spam=192.0.2.25,192.0.2.26; may be repeated")
+	cmd.Flags().StringArrayVar(&f.subscribers, "subscribers", nil, "`file` that says who held which address: FreeRADIUS's detail file, Kea's leases, or a CSV of prefix and name; may be repeated")
+	exempt := cmd.Flags().StringArray("exempt", nil, "`kind=prefixes`: hosts to exempt from one kind of finding, as in spam=192.0.2.25,192.0.2.26 or spam=subscriber:alice; may be repeated")
 	cmd.Flags().DurationVar(&f.slice, "slice", 0, "`length` of a slice, as in the configuration (default 5m; 10s for files that cover less than 15 minutes)")
 	transitionRules := addTransitionFlags(cmd)
 	output := cli.AddOutputFlag(cmd, cli.CSV, html)
@@ -174,7 +181,8 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		if err != nil {
 			return err
 		}
-		g.cases = allowlisted(e, f.collector().Harmless)
+		g.cases = allowlisted(e, f.collector().Harmless, &g.names.holders)
+		g.takeEvidence(e)
 		if g.ids != nil && len(e.Groups) > 0 {
 			fmt.Fprintln(cmd.ErrOrStderr(), noPorts)
 		}

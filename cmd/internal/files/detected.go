@@ -36,6 +36,8 @@ type detectedGroup struct {
 	Members []any          `json:"members"`         // one that has a role first
 	Role    string         `json:"role,omitempty"`  // of the first member: the server of a star, the caller of a fan
 	Rule    string         `json:"rule,omitempty"`  // the allowlist rule that makes it harmless
+	// Subscribers has the name of each member, "" for one that is no subscriber. It is nil without --subscribers.
+	Subscribers []string `json:"subscribers,omitempty"`
 
 	hosts []graph.Vertex // the Members
 	kept  *cases.Group   // the same as a case would keep it
@@ -50,6 +52,7 @@ type detectedHost struct {
 	Suspect    bool     `json:"suspect"`
 	Evidence   []string `json:"evidence,omitempty"`
 	BotScore   int      `json:"bot_score"`
+	account
 }
 
 func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output cli.Format) error {
@@ -65,6 +68,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 	hosts, lists := make([]detectedHost, len(order)), score.Compute(e, g.cases)
 	for i, v := range order {
 		h := detectedHost{ID: g.name(v), Score: e.Score(v), ClientRank: e.Ranks.Client[v] * float64(n), ServerRank: e.Ranks.Server[v] * float64(n)}
+		h.account = g.account(v)
 		h.BotScore = lists.Of(g.view.Host(v).Pseudonym).Score
 		if place, ok := e.Place(v); ok {
 			h.Suspect, h.Cluster, h.Evidence = true, e.Suspects[place].Group, e.Suspects[place].Evidence
@@ -106,6 +110,9 @@ func groups(g *loadedGraph, e *epoch.Epoch) []detectedGroup {
 		}
 		for _, v := range x.hosts {
 			x.Members = append(x.Members, g.name(v))
+			if g.names.table != nil {
+				x.Subscribers = append(x.Subscribers, g.account(v).Subscriber)
+			}
 		}
 		x.applyAllowlist(g.cases)
 		all[i] = x

@@ -83,6 +83,27 @@ func cutMember(line string) (host, name string) {
 	return host, strings.TrimRight(name, around)
 }
 
+// withHolders returns the members, and the subscribers that had traffic on their addresses. The file has
+// no times, so an address with several holders stands for none of them.
+func (m members) withHolders(holders *replay.Holders, note func(string)) members {
+	holdersOf := map[flow.Addr][]flow.Addr{}
+	for subscriber, address := range holders.All {
+		if m[address] != "" {
+			holdersOf[address] = append(holdersOf[address], subscriber)
+		}
+	}
+	all := maps.Clone(m)
+	for _, address := range slices.SortedFunc(maps.Keys(holdersOf), func(a, b flow.Addr) int { return a.NetIP().Compare(b.NetIP()) }) {
+		delete(all, address)
+		if found := holdersOf[address]; len(found) > 1 {
+			note(fmt.Sprintf("--families: %s is not applied: %d subscribers had that address", hostName(address), len(found)))
+			continue
+		}
+		all[holdersOf[address][0]] = m[address]
+	}
+	return all
+}
+
 // families returns the members as an appliance has the bots of confirmed cases.
 func (m members) families() (all []finding.Family) {
 	bots := map[string][]finding.KnownBot{}
@@ -103,10 +124,12 @@ type alike struct {
 	// among all hosts; of several kinds of behaviour the most telling one's.
 	Times float64  `json:"times"`
 	Hosts []string `json:"hosts"` // by address, without the known members
+	// Subscribers has the name of each host, "" for one that is no subscriber. It is nil without --subscribers.
+	Subscribers []string `json:"subscribers,omitempty"`
 }
 
 // compare returns an entry for each family that hosts behave like, by name.
-func (m members) compare(chains *family.Chains) ([]alike, error) {
+func (m members) compare(chains *family.Chains, n *names) ([]alike, error) {
 	hosts := chains.Hosts(runtime.GOMAXPROCS(0))
 	points, known := make([]family.Point, len(hosts)), make(map[int]string)
 	for i, h := range hosts {
@@ -125,7 +148,10 @@ func (m members) compare(chains *family.Chains) ([]alike, error) {
 			all = slices.Insert(all, i, alike{Family: x.Family})
 		}
 		all[i].Times = max(all[i].Times, x.Times)
-		all[i].Hosts = append(all[i].Hosts, hostName(hosts[x.Host].Addr))
+		all[i].Hosts = append(all[i].Hosts, n.id(hosts[x.Host].Addr))
+		if n.table != nil {
+			all[i].Subscribers = append(all[i].Subscribers, n.account(hosts[x.Host].Addr).Subscriber)
+		}
 	}
 	return all, nil
 }
@@ -138,7 +164,7 @@ func describeFamilies(all []alike) string {
 	}
 	text := "\nThese hosts behave like known members of a family. Similar behaviour alone does not prove an infection.\n"
 	for _, x := range all {
-		text += fmt.Sprintf("  %s, %d hosts, behaviour up to %.0f times as common among its members: %s\n", escape.Line(x.Family), len(x.Hosts), x.Times, firstOf(x.Hosts))
+		text += fmt.Sprintf("  %s, %d hosts, behaviour up to %.0f times as common among its members: %s\n", escape.Line(x.Family), len(x.Hosts), x.Times, firstOf(captions(x.Hosts, x.Subscribers)))
 	}
 	return text + needs
 }

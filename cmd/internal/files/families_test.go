@@ -73,6 +73,15 @@ func TestFamilies(t *testing.T) {
 	if got, want := describeFamilies(found.Families), "rustock, 3 hosts, behaviour up to"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
 	}
+	var lines strings.Builder
+	for host := range s.Len() {
+		fmt.Fprintf(&lines, "%v,line of %[1]v\n", s.Addr(host))
+	}
+	named := detect(conn, "--families", members, "--subscribers", file("lines.csv", lines.String()))
+	_, similar, _ := strings.Cut(named, "rustock, 3 hosts, behaviour up to")
+	if !strings.Contains(similar, want[0]+" (line of "+want[0]+")") || !strings.Contains(named, "behaves like rustock") {
+		t.Errorf("with subscribers: got %q, want the same hosts by name", named)
+	}
 	f := func(want string, args ...string) {
 		t.Helper()
 		if got := detect(args...); !strings.Contains(got, want) {

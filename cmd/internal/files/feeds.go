@@ -82,6 +82,8 @@ func (f *graphFlags) checkEdgeList() error {
 		return errors.New("--customers: an edge list has no addresses")
 	case len(f.c2) > 0:
 		return errors.New("--c2: an edge list does not show which host opened a connection")
+	case len(f.subscribers) > 0:
+		return errors.New("--subscribers: an edge list has no times")
 	case len(f.exempt) > 0:
 		return errors.New("--exempt: an edge list has no data on host behaviour")
 	}

@@ -36,6 +36,7 @@ type flowFiles struct {
 
 	said    []string           // what each was taken for
 	labeled map[flow.Addr]bool // bots
+	names   names
 	damaged error
 	edges   *loadedGraph // if the only file is an edge list
 	noEdges bool         // it may be none
@@ -75,6 +76,7 @@ func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) 
 	file.SetDates(f.dates)
 	file.SetTransition(f.transition)
 	file.SetRepeats(&f.repeats)
+	file.SetSender(f.names.sender)
 	f.sources.configure(file, path)
 	err = file.ReadByExporter(func(exporter netip.Addr, records []flow.Record) error {
 		if f.sources.admit(exporter, records) {
@@ -113,20 +115,27 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	}
 	known, unread := f.readFeed(cmd, feeds, seeds.Feed{Path: f.seeds}) // those of an edge list are no addresses
 	missingFeeds := f.readConfiguredFeeds(cmd, feeds)
+	held, missingSubscribers, err := f.readSubscribers(cmd.ErrOrStderr())
+	if err != nil {
+		return nil, nil, err
+	}
 	cfg, chains := f.replayConfig(feeds), family.NewChains()
+	cfg.Subscribers = held.table
 	if members != nil {
 		cfg.Observe = func(records []flow.Record) { chains.AddAll(records, 1) }
 	}
 	files := flowFiles{graphFlags: f, cmd: cmd, paths: paths, labeled: make(map[flow.Addr]bool), noEdges: members != nil}
 	files.sources = f.newSources()
-	files.damaged = missingFeeds
+	files.names.table = held.table
+	files.damaged = errors.Join(missingFeeds, missingSubscribers)
 	r, err := replay.RunExports(cfg, files.read)
 	switch {
 	case err != nil || files.edges != nil:
 		return files.edges, nil, err
 	case unread != nil:
 		return nil, nil, unread
-	case known > 0 && len(r.Seeds) == 0 && len(f.customers) == 0: // else they may have sent only probes
+	// With customers they may have sent only probes, and with subscribers have had several holders.
+	case known > 0 && len(r.Seeds) == 0 && len(f.customers) == 0 && held.table == nil:
 		return nil, nil, fmt.Errorf("%s: none of its %d listed hosts is in the files", f.seeds, known)
 	}
 	if err := files.sources.checkAdmitted(); err != nil {
@@ -136,7 +145,12 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	if r.Spoofed > 0 {
 		files.note(fmt.Sprintf("%d flow records were dropped as spoofed: they entered on an uplink with a customer's source address", r.Spoofed))
 	}
+	held.explain(&r, files.note)
+	if members != nil {
+		members = members.withHolders(&r.Holders, files.note)
+	}
 	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said, notes: files.notes}
+	g.names = names{table: held.table, holders: r.Holders}
 	g.weaknesses = files.sources.addWeaknesses(files.weaknesses, r.Weaknesses)
 	if len(f.customers) > 0 {
 		g.files = append(g.files, probesLine(r.Probes))
@@ -150,7 +164,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	g.bots = slices.Compact(g.bots) // addresses of one IPv6 host
 	if members != nil {
 		g.window.Families = members.families()
-		if g.alike, err = members.compare(chains); err != nil {
+		if g.alike, err = members.compare(chains, &g.names); err != nil {
 			return nil, nil, errors.Join(files.damaged, err)
 		}
 	}
@@ -206,7 +220,7 @@ func (g *loadedGraph) name(x graph.Vertex) any {
 	if g.ids != nil {
 		return g.ids[x]
 	}
-	return hostName(replay.Addr(g.view.Host(x)))
+	return g.names.id(replay.Addr(g.view.Host(x)))
 }
 
 // hostName returns the address of a host, of IPv6 the subscriber's network.

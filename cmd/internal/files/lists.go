@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/epoch"
@@ -17,6 +18,7 @@ type listedHost struct {
 	ID       any          `json:"id"`
 	Score    int          `json:"score"` // the bot score
 	Findings []score.Part `json:"findings"`
+	account
 }
 
 // listed returns the hosts of a list by their names in the files.
@@ -24,7 +26,8 @@ func listed(g *loadedGraph, entries []score.Entry) []listedHost {
 	hosts := make([]listedHost, 0, len(entries))
 	for _, h := range entries {
 		if x, ok := g.view.Find(h.Host); ok {
-			hosts = append(hosts, listedHost{g.name(x), h.Score, withServerNames(g, withoutCases(h.Parts))})
+			findings := withAddresses(withServerNames(g, withoutCases(h.Parts)))
+			hosts = append(hosts, listedHost{g.name(x), h.Score, findings, g.account(x)})
 		}
 	}
 	return hosts
@@ -60,10 +63,10 @@ func sayLists(g *loadedGraph, e *epoch.Epoch, top int) string {
 		fmt.Fprintf(&b, "%s: %s\n", title, finding.Plural(len(entries), "host"))
 		hosts, width := listed(g, entries[:min(most, len(entries))]), 0
 		for _, h := range hosts {
-			width = max(width, len(fmt.Sprint(h.ID)))
+			width = max(width, utf8.RuneCountInString(h.caption()))
 		}
 		for _, h := range hosts {
-			words.SayFindings(&b, fmt.Sprintf("  %-*v  %3d  ", width, h.ID, h.Score), h.Findings)
+			words.SayFindings(&b, fmt.Sprintf("  %-*v  %3d  ", width, h.caption(), h.Score), h.Findings)
 		}
 		if more := len(entries) - len(hosts); more > 0 {
 			finding.English.Fprintf(&b, "  and %d more: --top N or --output json lists them\n", more)

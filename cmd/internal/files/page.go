@@ -43,7 +43,8 @@ func printPage(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int) error {
 		p.Things = append(p.Things, pieces)
 	}
 	for _, b := range loneBeats(g, e) {
-		p.Beats = append(p.Beats, report.Beat{Client: fmt.Sprint(b.Client), Server: fmt.Sprint(b.Server), Service: words.Service(b.Proto, b.Port), Clock: finding.Every(b.PeriodSeconds, b.Jitter)})
+		client, server := b.captions()
+		p.Beats = append(p.Beats, report.Beat{Client: client, Server: server, Service: words.Service(b.Proto, b.Port), Clock: finding.Every(b.PeriodSeconds, b.Jitter)})
 	}
 	if labels := newLabelReport(g, e); labels != nil {
 		p.Notes = append(p.Notes, strings.TrimSpace(labels.String()))
@@ -57,7 +58,7 @@ func printPage(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int) error {
 // pageList returns a list as the page shows it.
 func pageList(g *loadedGraph, entries []score.Entry) (list report.List) {
 	for _, h := range listed(g, entries) {
-		list = append(list, report.Scored{Name: fmt.Sprint(h.ID), Score: h.Score, Findings: h.Findings})
+		list = append(list, report.Scored{Name: h.caption(), Score: h.Score, Findings: h.Findings})
 	}
 	return list
 }
@@ -98,7 +99,7 @@ func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Host
 	list := make([]report.Host, len(x.hosts))
 	for i, v := range x.hosts {
 		at, _ := slices.BinarySearchFunc(members, g.view.Host(v), func(m result.Member, h flow.Host) int { return m.Compare(h) })
-		list[i] = report.Host{Name: fmt.Sprint(g.name(v)), Partners: members[at].Partners, Bot: members[at].Listed}
+		list[i] = report.Host{Name: caption(g.name(v), g.account(v).Subscriber), Partners: members[at].Partners, Bot: members[at].Listed}
 	}
 	list[0].Role = x.Role
 	return list
@@ -106,11 +107,15 @@ func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Host
 
 // listGroupMembers lists all members of the first groups, a row each, for programs.
 func listGroupMembers(g *loadedGraph, e *epoch.Epoch, top int) cli.Listing {
-	list := cli.Listing{Columns: []string{"group", "thing", "level", "says", "kind", "host", "role", "partners", "known_bot"}}
+	list := cli.Listing{Columns: []string{"group", "thing", "level", "says", "kind", "host", "role", "partners", "known_bot", "subscriber", "session", "attribution"}}
 	for _, thing := range things(first(top, groups(g, e))) {
 		for _, x := range thing {
-			for _, m := range pageMembers(g, e, &x) {
-				list.Rows = append(list.Rows, []any{x.ID, x.Thing, string(x.Level), x.Says, x.Kind, m.Name, m.Role, m.Partners, m.Bot})
+			for i, m := range pageMembers(g, e, &x) {
+				host, held := fmt.Sprint(x.Members[i]), g.account(x.hosts[i])
+				list.Rows = append(list.Rows, []any{
+					x.ID, x.Thing, string(x.Level), x.Says, x.Kind, host, m.Role, m.Partners, m.Bot,
+					held.Subscriber, held.Session, string(held.Attribution),
+				})
 			}
 		}
 	}

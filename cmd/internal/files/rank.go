@@ -26,16 +26,17 @@ import (
 // graphFlags are an edge list and the known bots among its hosts.
 type graphFlags struct {
 	*cli.EdgeFlags
-	seeds      string
-	c2         []string           // of flows: files
-	exempt     seeds.Exempt       // of flows
-	transition *transition.Rules  // of flows
-	dates      flowfile.DateOrder // of flows
-	customers  []netip.Prefix     // of flows
-	repeats    flowfile.Repeats   // of flows, among all files
-	slice      time.Duration      // of flows
-	sampling   uint32             // of flows: the rate where a file states none, 0 if not given
-	appliance  *appliance         // of flows: nil without --config
+	seeds       string
+	c2          []string           // of flows: files
+	subscribers []string           // of flows: files
+	exempt      seeds.Exempt       // of flows
+	transition  *transition.Rules  // of flows
+	dates       flowfile.DateOrder // of flows
+	customers   []netip.Prefix     // of flows
+	repeats     flowfile.Repeats   // of flows, among all files
+	slice       time.Duration      // of flows
+	sampling    uint32             // of flows: the rate where a file states none, 0 if not given
+	appliance   *appliance         // of flows: nil without --config
 }
 
 func addGraphFlags(cmd *cobra.Command) *graphFlags {
@@ -65,6 +66,7 @@ type loadedGraph struct {
 	// from and to are the first and the last time of flows, zero if none has any.
 	from, to time.Time
 	window   epoch.Window // of flows: all that the replay tells
+	names    names        // of flows: the subscribers
 
 	weaknesses []weakness   // of flows: what the files cannot show
 	notes      []string     // of flows: how the settings were applied to each file

@@ -32,7 +32,8 @@ func listGroups(g *loadedGraph, e *epoch.Epoch, top int) cli.Listing {
 		list.Rows = append(list.Rows, []any{x.ID, x.Kind, x.Hosts, x.Links, gain, clockOf(x.PeriodSeconds, x.Jitter), services(x.Ports), x.names()})
 	}
 	for _, b := range loneBeats(g, e) {
-		list.Rows = append(list.Rows, []any{nil, "beat", 2, 1, nil, clockOf(b.PeriodSeconds, b.Jitter), words.Service(b.Proto, b.Port), fmt.Sprint(b.Client, ", ", b.Server)})
+		client, server := b.captions()
+		list.Rows = append(list.Rows, []any{nil, "beat", 2, 1, nil, clockOf(b.PeriodSeconds, b.Jitter), words.Service(b.Proto, b.Port), client + ", " + server})
 	}
 	list.Outro = fmt.Sprintf("\ngroups: %d, hosts: %d, directed links: %d\n", len(found), g.view.Len(), g.view.Links())
 	for _, file := range g.files {
@@ -101,10 +102,11 @@ func firstOf[H any](hosts []H) string {
 
 // names names the first members, with the role of the one that has one.
 func (x *detectedGroup) names() string {
-	if x.Role == "" {
-		return firstOf(x.Members)
+	members := captions(x.Members, x.Subscribers)
+	if x.Role != "" {
+		members[0] += " (" + x.Role + ")"
 	}
-	return firstOf(slices.Concat([]any{fmt.Sprintf("%v (%s)", x.Members[0], x.Role)}, x.Members[1:]))
+	return firstOf(members)
 }
 
 // services names the ports that the members of a group use most among them.

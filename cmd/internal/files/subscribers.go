@@ -1,0 +1,193 @@
+package files
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/collector/subscribers/kea"
+	"github.com/flowhound/flowhound/collector/subscribers/lines"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/textfile"
+)
+
+const (
+	// headSize is how much of a file shows its format, in bytes.
+	headSize = 64 << 10
+	// longestSilence is how long the accounting of a small network may have no record.
+	longestSilence = 15 * time.Minute
+)
+
+// accounts are what the files of subscribers say. The zero value stands for no such files.
+type accounts struct {
+	table               *subscribers.Table
+	radiusName, keaName string // what names a subscriber
+	notes               io.Writer
+
+	lines      []subscribers.Line
+	lastRecord time.Time // of RADIUS accounting
+	// Of the current file:
+	records, unnamed, partial int
+}
+
+// readSubscribers reads the files of --subscribers and those in --config. missing names the configured
+// files that could not be read; the others count nevertheless.
+func (f *graphFlags) readSubscribers(notes io.Writer) (a accounts, missing, err error) {
+	cfg := f.collector().Subscribers
+	if len(f.subscribers) == 0 && len(cfg.Kea.Files) == 0 && cfg.Lines == "" {
+		return accounts{}, nil, nil
+	}
+	a = accounts{table: subscribers.New(pseudonym.Namer{}, replay.HostBits), radiusName: cfg.RADIUS.Name, keaName: cfg.Kea.Name, notes: notes}
+	for _, path := range f.subscribers {
+		if path == "" {
+			return accounts{}, nil, errors.New("--subscribers: want a file")
+		}
+		if err := a.readFile(path); err != nil {
+			return accounts{}, nil, fmt.Errorf("--subscribers: %w", err)
+		}
+	}
+	if cfg.Lines != "" {
+		missing = a.readFile(cfg.Lines)
+	}
+	for _, path := range cfg.Kea.Files {
+		missing = errors.Join(missing, a.readKea(path))
+	}
+	if missing != nil {
+		missing = fmt.Errorf("not applied: %w", missing)
+	}
+	a.table.SetLines(a.lines, time.Time{})
+	if refused := a.table.Refused(); refused > 0 {
+		return accounts{}, nil, fmt.Errorf("subscribers: no room for %d sessions and leases: analyse a shorter period", refused)
+	}
+	return a, missing, nil
+}
+
+func (a *accounts) readFile(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	text, err := textfile.Open(file)
+	if err == nil {
+		err = a.read(text)
+	}
+	a.endFile(path, err)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
+}
+
+func (a *accounts) read(text *bufio.Reader) error {
+	head, err := text.Peek(headSize)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	switch {
+	case kea.IsLeases(head):
+		return kea.Read(text, a.keaName, a.add)
+	case radius.IsDetail(head):
+		return radius.ReadDetail(text, a.radiusName, a.add)
+	}
+	more, err := lines.Read(text)
+	if err != nil {
+		return fmt.Errorf("%w (read as a CSV of prefix and name, as it is no lease file of Kea and no detail file of FreeRADIUS)", err)
+	}
+	all, err := lines.Join(a.lines, more)
+	if err != nil {
+		return err
+	}
+	a.lines = all
+	for _, l := range more {
+		a.count(l.Name, l.Prefix.Bits())
+	}
+	return nil
+}
+
+// readKea reads a lease file that Kea is using, and what its cleanup has left beside it.
+func (a *accounts) readKea(path string) error {
+	follower := kea.NewFollower(kea.Config{Files: []string{path}, Name: a.keaName})
+	defer follower.Close()
+	err := follower.Poll(time.Now(), a.add)
+	a.endFile(path, err)
+	if rows, last := follower.Skipped(); rows > 0 {
+		err = errors.Join(err, fmt.Errorf("%w (%s)", last, finding.Plural(int(rows), "bad row")))
+	}
+	return err
+}
+
+func (a *accounts) add(u subscribers.Update) {
+	a.table.Apply(u)
+	if u.Session != "" && u.Time.After(a.lastRecord) {
+		a.lastRecord = u.Time
+	}
+	isOnlyAnEnd := u.Kind == subscribers.Restart || u.Kind == subscribers.Stop && u.Session == ""
+	if isOnlyAnEnd {
+		return
+	}
+	shortest := 0
+	for i, p := range u.Prefixes {
+		if i == 0 || p.Bits() < shortest {
+			shortest = p.Bits()
+		}
+	}
+	a.count(u.Name, shortest)
+}
+
+// count counts a record by its name, and by the length of its shortest prefix.
+func (a *accounts) count(name string, bits int) {
+	a.records++
+	switch {
+	case name == "":
+		a.unnamed++
+	case bits > replay.HostBits:
+		a.partial++
+	}
+}
+
+// endFile says which records of a file that was read without an error name no host.
+func (a *accounts) endFile(path string, err error) {
+	records, unnamed, partial := a.records, a.unnamed, a.partial
+	a.records, a.unnamed, a.partial = 0, 0, 0
+	if err != nil {
+		return
+	}
+	if records == 0 {
+		fmt.Fprintf(a.notes, "%s: no subscriber in it\n", path)
+	}
+	if unnamed > 0 {
+		fmt.Fprintf(a.notes, "%s: %d of %d records have no name: check the name setting in collector.subscribers\n", path, unnamed, records)
+	}
+	if partial > 0 {
+		fmt.Fprintf(a.notes, "%s: %d of %d records are not applied: an IPv6 /%d is one host, and they have only a part of one\n", path, partial, records, replay.HostBits)
+	}
+}
+
+// explain says what the subscribers did to a replay, and whether their files cover it.
+func (a *accounts) explain(r *replay.Result, note func(string)) {
+	if a.table == nil {
+		return
+	}
+	note(subscribersLine(r))
+	endsEarly := !a.lastRecord.IsZero() && r.To.Sub(a.lastRecord) > longestSilence
+	if endsEarly {
+		note(fmt.Sprintf("the accounting ends at %s UTC, the flows at %s UTC: the later flows may be given to former holders; add the next detail file",
+			a.lastRecord.UTC().Format(time.DateTime), r.To.UTC().Format(time.DateTime)))
+	}
+}
+
+// subscribersLine says what the subscribers did to the flows.
+func subscribersLine(r *replay.Result) string {
+	if r.Holders.Len() == 0 && r.Ambiguous == 0 {
+		return "no flow belongs to a known subscriber: check that the files cover the same addresses and times"
+	}
+	return finding.English.Sprintf("subscribers with traffic: %d; flow records dropped because two holders fit: %d", r.Holders.Len(), r.Ambiguous)
+}
