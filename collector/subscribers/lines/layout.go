@@ -43,6 +43,7 @@ func findLayout(text string) (*layout, error) {
 		if !isBlankOrComment(line) {
 			if separator, ok := separatorOf(line); ok {
 				l.separator = separator
+				l.takeFirstRow(split(line, separator))
 				return l, l.takeHeader(heading)
 			}
 			if addressLike.MatchString(line) {
@@ -64,6 +65,15 @@ func findLayout(text string) (*layout, error) {
 		return nil, fmt.Errorf("line %d: %w, then a comma and a name", firstText, errPrefix)
 	}
 	return l, nil
+}
+
+// takeFirstRow swaps the columns if the first row has a name and then a prefix.
+func (l *layout) takeFirstRow(cells []string) {
+	_, err := parsePrefix(cells[0])
+	hasNameFirst := err != nil && len(cells) == 2 && !addressLike.MatchString(cells[0])
+	if hasNameFirst {
+		l.prefix, l.name = 1, 0
+	}
 }
 
 // takeHeader sets the columns by the last line of the heading.

@@ -117,8 +117,16 @@ func (l *layout) parse(cells []string) (subscribers.Line, error) {
 	if err != nil {
 		return subscribers.Line{}, err
 	}
-	name := cell(cells, l.name)
+	name := strings.Map(plainSpace, cell(cells, l.name))
 	return subscribers.Line{Prefix: prefix, Name: name}, checkName(name)
+}
+
+// plainSpace replaces a no-break space and its like, which would make two subscribers that look like one.
+func plainSpace(r rune) rune {
+	if unicode.Is(unicode.Zs, r) {
+		return ' '
+	}
+	return r
 }
 
 func cell(cells []string, column int) string {

@@ -15,6 +15,8 @@ func TestRead(t *testing.T) {
 		"quotes":      "\"prefix\",\"name\"\n\"192.0.2.8/29\",\"bakery\"\n\"2001:db8:100::/48\",\"bakery\"\n\"198.51.100.7\",\"Müller, Jo\"\n",
 		"Windows":     "192.0.2.8/29;bakery\r\n2001:db8:100::/48;bakery\r\n198.51.100.7;M\xfcller, Jo\r\n",
 		"columns":     "note\tname\taddress\tprefix\n\tbakery\tHigh St\t192.0.2.8/29\n\"a\nb\"\tbakery\t\t2001:db8:100::/48\n\tMüller, Jo\t\t198.51.100.7\n",
+		"name first":  "bakery,192.0.2.8/29\nbakery,2001:db8:100::/48\n\"Müller, Jo\",198.51.100.7\n",
+		"no-break":    "192.0.2.8/29;bakery\n2001:db8:100::/48;bakery\u00a0\n198.51.100.7;Müller,\u00a0Jo\n",
 		"nested":      "192.0.2.9,bakery\n192.0.2.8/29,bakery\n192.0.2.8/30,bakery\n192.0.2.8/29,bakery\n2001:db8:100::/48,bakery\n198.51.100.7,\"Müller, Jo\"",
 	} {
 		lines, err := Read(strings.NewReader(file))
