@@ -97,7 +97,11 @@ func (a *accounts) read(text *bufio.Reader) error {
 	case radius.IsDetail(head):
 		return radius.ReadDetail(text, a.radiusName, a.add)
 	}
+	wasLeases := kea.IsAltered(head) // reading overwrites head
 	more, err := lines.Read(text)
+	if err != nil && wasLeases {
+		return errors.New("a lease file that was edited: want it as Kea writes it, with its header in line 1 and unquoted cells between commas")
+	}
 	if err != nil {
 		return fmt.Errorf("%w (read as a CSV of prefix and name, as it is no lease file of Kea and no detail file of FreeRADIUS)", err)
 	}

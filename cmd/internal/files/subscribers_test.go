@@ -278,9 +278,11 @@ func TestConfiguredSubscribers(t *testing.T) {
 
 func TestBadSubscribers(t *testing.T) {
 	flows, first := writeFile(t, "flows.csv", homeFlows), writeFile(t, "first.csv", "198.19.0.0/24,alice\n")
+	resaved := strings.ReplaceAll(keaHeader, ",", ";") + "198.19.1.1;;;60;1798073900;1;0;0;;0;\n"
 	for content, want := range map[string]string{
 		"198.19.0.7,bob\n":                       "bad: a prefix overlaps one of an earlier file",
 		homeFlows:                                "read as a CSV of prefix and name",
+		resaved:                                  "bad: a lease file that was edited",
 		keaHeader + "198.19.1.1\n":               "bad: line 2: 1 columns, want 11",
 		session("bob", "s", 0, 1, framed("1.2")): "bad: line 6",
 	} {

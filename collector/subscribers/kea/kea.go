@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -18,6 +20,8 @@ const maxRow = 64 << 10
 var (
 	errNoHeader = errors.New("not a lease file of Kea: want a header with address, valid_lifetime and expire")
 	errLongRow  = fmt.Errorf("longer than %d bytes", maxRow)
+
+	lifetimeTitle = regexp.MustCompile(`(?i)valid[_ ]lifetime`)
 )
 
 // IsLeases reports whether a file that begins with head is a lease file.
@@ -26,6 +30,9 @@ func IsLeases(head []byte) bool {
 	_, ok := parseHeader(string(first))
 	return ok
 }
+
+// IsAltered reports whether a file that begins with head was a lease file, and no longer has Kea's format.
+func IsAltered(head []byte) bool { return !IsLeases(head) && lifetimeTitle.Match(head) }
 
 // Read passes the leases and releases in a file to add. name is as [Config.Name]. Bad rows are
 // skipped, and reported at the end. Errors quote nothing of the file.
@@ -113,7 +120,8 @@ func (p *parser) endLine(add func(subscribers.Update)) {
 	line := string(bytes.TrimSpace(p.partial))
 	p.partial = p.partial[:0]
 	p.number++
-	if line == "" || p.foreign {
+	isEmpty := strings.Trim(line, ",") == ""
+	if isEmpty || p.foreign {
 		return
 	}
 	// Files that were joined with cat have several headers.

@@ -104,7 +104,7 @@ func (h *header) parse(line, name string) (r row, err error) {
 	r.state = state(s)
 	switch name {
 	case RemoteID, CircuitID:
-		r.name = relayName(unescape(c.text(h.context)), name)
+		r.name = relayName(unescape(unquote(c.text(h.context))), name)
 	default:
 		r.name = hardwareName(c.text(h.hwaddr))
 	}
@@ -147,6 +147,15 @@ func (h *header) times(c cells) (renewed time.Time, lifetime time.Duration, err 
 		return time.Time{}, 0, errors.New("expire: less than valid_lifetime")
 	}
 	return time.Unix(int64(expire-seconds), 0), time.Duration(seconds) * time.Second, nil
+}
+
+// unquote undoes the quotes that a spreadsheet puts around a user context (RFC 4180 §2).
+func unquote(text string) string {
+	inner, isQuoted := strings.CutPrefix(text, `"`)
+	if !isQuoted {
+		return text
+	}
+	return strings.ReplaceAll(strings.TrimSuffix(inner, `"`), `""`, `"`)
 }
 
 // unescape undoes Kea's escapes, such as &#x2c for a comma.
