@@ -81,6 +81,7 @@ func TestManual(t *testing.T) {
 	o.keepKeys()
 	o.reload()
 	o.repeat()
+	o.learnSubscribers()
 	o.alone()
 	o.stop()
 }
