@@ -54,7 +54,7 @@ func (s Subscribers) Validate() error {
 func (s Subscribers) CheckFiles() error {
 	if s.RADIUS.Listen != "" {
 		if _, err := s.RADIUS.Secret(); err != nil {
-			return err
+			return fmt.Errorf("subscribers.radius.%w", err)
 		}
 	}
 	_, err := s.readLines()
@@ -134,8 +134,10 @@ func (c *Collector) openHolders(keys *pseudonym.Keys) error {
 		h.EndSessions(h.now())
 		return nil
 	}
-	h.radius, err = radius.Listen(cfg.RADIUS, h.logger)
-	return err
+	if h.radius, err = radius.Listen(cfg.RADIUS, h.logger); err != nil {
+		return fmt.Errorf("subscribers.radius.%w", err)
+	}
+	return nil
 }
 
 // adoptPorts moves the port blocks of an earlier release into the table.

@@ -23,7 +23,7 @@ type Config struct {
 	// Packets from other sources are dropped and counted. Required with `listen`. Default: empty.
 	From []config.Prefix `yaml:"from"`
 	// SecretFile is a file that holds the shared secret, on one line. Required with `listen`.
-	// Default: empty.
+	// A new secret needs a restart. Default: empty.
 	SecretFile string `yaml:"secret_file"`
 	// Name is the attribute that names a subscriber line: User-Name, Calling-Station-Id,
 	// NAS-Port-Id, Class, Chargeable-User-Identity, Agent-Circuit-Id or Agent-Remote-Id. Give any

@@ -48,7 +48,8 @@ type waiting struct {
 	control  []byte // sends the response from the address that got the request
 }
 
-// Listen reads the secret and opens the socket. c.Listen must not be empty.
+// Listen reads the secret and opens the socket. c.Listen must not be empty. An error begins with the
+// key of the setting.
 func Listen(c Config, logger *slog.Logger) (*Server, error) {
 	if c.Listen == "" {
 		return nil, errors.New("listen: empty, want host:port or :port")
@@ -66,7 +67,7 @@ func Listen(c Config, logger *slog.Logger) (*Server, error) {
 	}
 	conn, err := net.ListenUDP("udp", local)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("listen: %w", err)
 	}
 	tune(conn)
 
