@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"net/netip"
@@ -14,7 +15,9 @@ import (
 
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/publish"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -32,8 +35,13 @@ func (*discard) Last(context.Context, string) (wire.Entry, error) { return wire.
 // 3's mix, at a quarter of a million records per 100 ms of one core.
 const benchContacts = 200_000
 
+// benchCustomer returns the address of the nth customer.
+func benchCustomer(n uint32) netip.Addr {
+	return netip.AddrFrom4([4]byte{10, byte(n >> 8), byte(n), byte(1 + n>>16)})
+}
+
 // benchPackets encodes every record of a flush, in random order.
-func benchPackets(b *testing.B, p exporter.Protocol, perPacket int, nowMS int64) (packets []udp.Packet, records int) {
+func benchPackets(b *testing.B, p exporter.Protocol, perPacket int, customers uint32, nowMS int64) (packets []udp.Packet, records int) {
 	b.Helper()
 	rng := rand.New(rand.NewPCG(1, 2))
 	order := make([]uint32, 12*benchContacts)
@@ -44,7 +52,7 @@ func benchPackets(b *testing.B, p exporter.Protocol, perPacket int, nowMS int64)
 	all := make([]flow.Record, len(order))
 	for i, o := range order {
 		r := flow.Record{
-			Src:     flow.AddrFrom(netip.AddrFrom4([4]byte{10, byte(o % 7919 >> 8), byte(o % 7919), 1})),
+			Src:     flow.AddrFrom(benchCustomer(o % customers)),
 			Dst:     flow.AddrFrom(netip.AddrFrom4([4]byte{100, byte(o >> 16), byte(o >> 8), byte(o)})),
 			Packets: 10, Bytes: 5000, StartMS: nowMS - 5000, EndMS: nowMS - int64(rng.IntN(5000)),
 			SrcPort: 40000, DstPort: 443, Proto: 6, TCPFlags: 0x1b, Sampling: 1, Version: 9,
@@ -74,12 +82,15 @@ func cpu(b *testing.B) time.Duration {
 // BenchmarkToLog is everything after the socket: decode, contacts, pseudonyms
 // and encoded batches, on one core's CPU time.
 func BenchmarkToLog(b *testing.B) {
+	customers, sessions := uint32(7919), uint32(0)
+	var listed []config.Prefix
 	f := func(name string, protocol exporter.Protocol, perPacket int, toLog bool) {
 		b.Run(name, func(b *testing.B) {
 			now := time.Now()
-			packets, records := benchPackets(b, protocol, perPacket, now.UnixMilli())
+			packets, records := benchPackets(b, protocol, perPacket, customers, now.UnixMilli())
 			cfg := DefaultConfig()
 			cfg.Keys.File = filepath.Join(b.TempDir(), "keys")
+			cfg.Customers, cfg.KeepVisits = listed, true
 			cfg.NewContacts = 1 << 30 // the clock stands
 			c, err := New(cfg, Deps{Log: &discard{}, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler),
 				Now: func() time.Time { return now }, Input: fakeInput{{make(chan []udp.Packet), nil}}})
@@ -91,6 +102,10 @@ func BenchmarkToLog(b *testing.B) {
 			}
 			if err := c.Stop(b.Context()); err != nil { // its goroutines; the parts go on
 				b.Fatal(err)
+			}
+			for n := range sessions {
+				prefixes := []netip.Prefix{netip.PrefixFrom(benchCustomer(n), 32)}
+				c.holders.Apply(subscribers.Update{Name: fmt.Sprint("line", n), Session: "1", Prefixes: prefixes, Time: now.Add(-time.Hour)})
 			}
 			p, written := publish.New(&discard{}, slog.Default(), publish.Config{Collector: cfg.Name, Queue: cfg.Queue}), make(chan struct{})
 			c.flusher.publisher = p
@@ -125,4 +140,10 @@ func BenchmarkToLog(b *testing.B) {
 	f("ipfix/24-per-packet", exporter.IPFIX, 24, true)
 	f("v5/24-per-packet", exporter.NetFlow5, 24, true)
 	f("v9/5-per-packet", exporter.NetFlow9, 5, true)
+	// Nearly each contact of a flush has another customer, so that no cache helps the table.
+	customers = 130_003
+	listed = []config.Prefix{{Prefix: netip.MustParsePrefix("10.0.0.0/8")}}
+	f("subscribers/none", exporter.NetFlow9, 24, true)
+	sessions = 1_000_000
+	f("subscribers/million", exporter.NetFlow9, 24, true)
 }

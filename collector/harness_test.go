@@ -202,7 +202,8 @@ func (r *rig) conserved() {
 	f("datagrams", r.metric("datagrams_total"),
 		sum(n.decoders, func(d *decode.Stats) uint64 { return d.Accepted }), r.metric("datagrams_dropped_total"))
 	added := sum(n.tables, func(t *contact.Counts) uint64 { return t.Records })
-	f("records", r.metric("records_total"), r.metric("records_filtered_total"), added,
+	filtered := r.metric("records_filtered_total") - float64(n.ambiguous) // those are in contacts
+	f("records", r.metric("records_total"), filtered, added,
 		r.metric("probes_dropped_total")-r.metric("probes_dropped_total", "unsolicited")-r.metric("probes_dropped_total", "thinned")) // those are in contacts
 	f("records in contacts", added, float64(n.publish.Records), float64(n.publish.DroppedRecords),
 		sum(n.tables, func(t *contact.Counts) uint64 { return t.Waiting }))

@@ -1,0 +1,159 @@
+package collector
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+const webServer = "198.51.100.9"
+
+// subscriber returns the host of a name.
+func (r *rig) subscriber(name string) flow.Host {
+	r.t.Helper()
+	keys, err := pseudonym.ReadKeyFile(r.cfg.Keys.File)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return r.permuterOf().Host(keys.Namer().Subscriber(name))
+}
+
+// account tells the collector that a session begins now.
+func (r *rig) account(name, session, address string) {
+	prefix := netip.PrefixFrom(netip.MustParseAddr(address), 32)
+	r.holders.Apply(subscribers.Update{Name: name, Session: session, NAS: "bng", Prefixes: []netip.Prefix{prefix}, Time: r.deps.Now()})
+}
+
+// visit sends a flow to the web server that ended some time ago.
+func (r *rig) visit(address string, port uint16, ago time.Duration) {
+	r.sources[0].feed(r.v5("192.0.2.1", record{src: address, dst: webServer, sport: port, dport: 443, start: -ago, end: -ago}))
+}
+
+// visitors stops the collector, and returns the contacts with the web server by their other host.
+func (r *rig) visitors() map[flow.Host][]flow.Contact {
+	r.t.Helper()
+	r.stop()
+	r.conserved()
+	byHost := map[flow.Host][]flow.Contact{}
+	for _, c := range paired(r.t, r.log.read(r.t).contacts) {
+		if c.Remote != r.host(webServer) {
+			c = c.Flip()
+		}
+		byHost[c.Local] = append(byHost[c.Local], c)
+	}
+	return byHost
+}
+
+func wantFlows(t *testing.T, visitors map[flow.Host][]flow.Contact, want map[flow.Host]uint64) {
+	t.Helper()
+	got := map[flow.Host]uint64{}
+	for h, contacts := range visitors {
+		got[h] = flows(contacts)
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("flows by host: got %v, want %v", got, want)
+	}
+}
+
+// A line is one host on each of its addresses, and an address is each of its holders in turn.
+func TestFlowsOfSubscribers(t *testing.T) {
+	const first, second, unknown = "203.0.113.1", "203.0.113.2", "203.0.113.3"
+	synctest.Test(t, func(t *testing.T) {
+		r := startRig(t, setup{})
+		r.visit(first, 40001, 0)
+		r.account("anna", "a1", first) // after its flow
+		time.Sleep(time.Minute)
+		r.account("anna", "a2", second)
+		r.account("ben", "b1", first)
+		r.visit(first, 40002, 0) // of either
+		time.Sleep(time.Minute)
+		r.visit(first, 40003, 90*time.Second) // exported late
+		time.Sleep(time.Minute)
+		r.visit(first, 40004, 0)
+		r.visit(second, 40005, 0)
+		r.visit(unknown, 40006, 0)
+
+		visitors := r.visitors()
+		wantFlows(t, visitors, map[flow.Host]uint64{r.subscriber("anna"): 3, r.subscriber("ben"): 1, r.host(unknown): 1})
+		if n := r.metric("records_filtered_total", "ambiguous"); n != 1 {
+			t.Errorf("%v records are ambiguous, want 1", n)
+		}
+		for _, c := range visitors[r.subscriber("anna")] {
+			want := r.host(first).Pseudonym
+			if c.OutFlow.SrcPort == 40005 {
+				want = r.host(second).Pseudonym
+			}
+			if !c.OutFlow.Translated || c.Public != want {
+				t.Errorf("the flow %+v lacks its own address", c.OutFlow)
+			}
+		}
+	})
+}
+
+func TestStaticLinesAreReloaded(t *testing.T) {
+	const address = "203.0.113.1"
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "lines.csv")
+		write := func(text string) {
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write("203.0.113.0/29,anna\n")
+		r := startRig(t, setup{config: func(c *Config) { c.Subscribers.Lines = path }})
+		visitLater := func(port uint16) {
+			time.Sleep(time.Minute)
+			r.visit(address, port, 0)
+			time.Sleep(time.Minute)
+		}
+		visitLater(40001)
+
+		write("203.0.113.0/29,ben\n203.0.113.256,carl\n")
+		if err := r.Reload(t.Context(), r.cfg); err == nil || !strings.Contains(err.Error(), "line 2") || strings.Contains(err.Error(), "carl") {
+			t.Errorf("a bad file: got %v, want its line and no name", err)
+		}
+		visitLater(40002)
+
+		write("203.0.113.0/29,ben\n")
+		if err := r.Reload(t.Context(), r.cfg); err != nil {
+			t.Fatal(err)
+		}
+		visitLater(40003)
+		wantFlows(t, r.visitors(), map[flow.Host]uint64{r.subscriber("anna"): 2, r.subscriber("ben"): 1})
+	})
+}
+
+// testdata/30b91a3 has the key file and the port blocks that this release saved after cgnat.pcap.
+func TestPortBlocksOfAnEarlierRelease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("testdata/30b91a3")); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Chmod(filepath.Join(dir, "keys"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for range 2 { // from the former file, then from the table's
+			r := startRig(t, setup{keys: filepath.Join(dir, "keys"), config: func(c *Config) {
+				c.Templates.File = filepath.Join(dir, "templates")
+				c.Subscribers.File = filepath.Join(dir, "subscribers")
+			}})
+			r.visit("203.0.113.7", 1024, 0)
+			wantFlows(t, r.visitors(), map[flow.Host]uint64{r.host("100.64.0.1"): 1})
+			if _, err := os.Stat(filepath.Join(dir, "templates.ports")); !errors.Is(err, fs.ErrNotExist) {
+				t.Errorf("the former file is still there: %v", err)
+			}
+		}
+	})
+}
