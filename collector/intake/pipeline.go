@@ -48,7 +48,7 @@ func (p *Pipeline) Drain(dst []flow.Contact, hosts Hosts, split bool, tables ...
 	p.probes.SetIdentify(p.identify(hosts))
 	keep := p.probes.Begin(customers, hosts.Lists)
 	for _, table := range tables {
-		dst = table.DrainSome(dst, hosts, keep)
+		dst = table.DrainAhead(dst, hosts, keep, p.prefetch)
 	}
 	dst = p.probes.End(dst, hosts)
 	if !customers.Known() {
@@ -60,12 +60,20 @@ func (p *Pipeline) Drain(dst []flow.Contact, hosts Hosts, split bool, tables ...
 
 // identify returns the step that puts subscribers in place of addresses, nil while there are none.
 func (p *Pipeline) identify(hosts Hosts) contact.Keep {
-	if p.Subscribers == nil || !p.Subscribers.InUse() {
+	if !p.hasSubscribers() {
 		return nil
 	}
 	x := &identifier{table: p.Subscribers, hosts: hosts, dropped: &p.ambiguous}
 	x.holdings, _ = hosts.(holdings)
 	return x.identify
+}
+
+func (p *Pipeline) hasSubscribers() bool { return p.Subscribers != nil && p.Subscribers.InUse() }
+
+func (p *Pipeline) prefetch(contacts [][2]flow.Addr) {
+	if p.hasSubscribers() {
+		p.Subscribers.Prefetch(contacts)
+	}
 }
 
 // Ambiguous returns how many records Drain has dropped until now because two holders fit an address. Only

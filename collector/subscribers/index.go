@@ -1,7 +1,7 @@
 package subscribers
 
-// index is an open-addressed hash table of references. Their keys stay where the references point, so an
-// entry takes 5 to 11 bytes, a fifth of what it takes in a map.
+// index is an open-addressed hash table of references. Their keys stay where the references point, so each
+// collision costs a cache miss, and three quarters of the slots stay free.
 type index[R ~uint32] struct {
 	slots []R // 0 is free
 	used  int
@@ -17,10 +17,13 @@ func (x *index[R]) find(hash uint64, accepts func(R) bool) *R {
 	}
 }
 
+// first returns the slot at which find begins.
+func (x *index[R]) first(hash uint64) *R { return &x.slots[hash&uint64(len(x.slots)-1)] }
+
 // filled notes that a free slot was given a reference. Slots found before are invalid afterwards.
 func (x *index[R]) filled(hashOf func(R) uint64) {
 	x.used++
-	if x.used <= len(x.slots)/4*3 {
+	if x.used <= len(x.slots)/4 {
 		return
 	}
 	old := x.slots

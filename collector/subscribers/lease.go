@@ -54,6 +54,19 @@ func (p *place) prefix() netip.Prefix {
 	return netip.PrefixFrom(p.addr.NetIP(), int(p.bits))
 }
 
+// classes yields the first 16 bits of the addresses of a prefix, and nothing for another place.
+func (p *place) classes(yield func(uint16) bool) {
+	if !p.isPrefix() {
+		return
+	}
+	_, first := classOf(&p.addr)
+	for n := range 1 << max(0, 16-p.prefix().Bits()) {
+		if !yield(first + uint16(n)) {
+			return
+		}
+	}
+}
+
 // replaces reports whether a line usually has only one of two prefixes at a time.
 func (p *place) replaces(o *place) bool {
 	return p.isPrefix() && p.bits == o.bits && p.addr.Is4() == o.addr.Is4()

@@ -197,10 +197,9 @@ func (ls *leases) indexPrefix(ref leaseRef) {
 	if l.olderHere == 0 {
 		ls.byPrefix.filled(func(ref leaseRef) uint64 { return ls.hash(&ls.all[ref].addr, ls.all[ref].bits) })
 	}
-	family, first := classOf(&l.addr)
-	classes := 1 << max(0, 16-l.prefix().Bits())
-	for class := range classes {
-		ls.widths[family][int(first)+class] |= 1 << (ls.longest[family] - l.bits)
+	family, _ := classOf(&l.addr)
+	for class := range l.classes {
+		ls.widths[family][class] |= 1 << (ls.longest[family] - l.bits)
 	}
 }
 

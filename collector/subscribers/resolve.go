@@ -101,6 +101,9 @@ func (ls *leases) resolvePort(a *flow.Addr, port uint16, r *flow.Record) bool {
 // Identify returns the subscriber who held a whole address from one time to another, in Unix milliseconds.
 // That is [flow.Ambiguous] if two holders fit. ok is false if no holder is known.
 func (t *Table) Identify(a *flow.Addr, fromMS, toMS int64) (subscriber flow.Addr, ok bool) {
+	if !t.leased.mayHave(a) {
+		return subscriber, false
+	}
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	m := t.fitAddress(a, secondOfMS(fromMS), secondOfMS(toMS))
@@ -113,10 +116,7 @@ func (t *Table) Identify(a *flow.Addr, fromMS, toMS int64) (subscriber flow.Addr
 
 // Behind reports whether an address is that of a customer who has a NAT's port block, or had one.
 func (t *Table) Behind(a *flow.Addr) bool {
-	if t.blocks.Load() == 0 {
-		return false
-	}
-	if _, class := classOf(a); t.inside[class/64].Load()>>(class%64)&1 == 0 {
+	if t.blocks.Load() == 0 || !t.inside.mayHave(a) {
 		return false
 	}
 	t.mu.RLock()

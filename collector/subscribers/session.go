@@ -279,13 +279,17 @@ func (t *Table) restart(c *claim) {
 
 // noteHolder publishes what a new lease changes for those who ask without the lock.
 func (t *Table) noteHolder(ref leaseRef) {
-	h := &t.holders[t.all[ref].holder]
+	l := &t.all[ref]
+	h := &t.holders[l.holder]
+	for class := range l.classes {
+		t.leased.add(class)
+	}
 	if h.name != 0 {
 		t.named.Store(true)
 	}
 	if !h.addr.IsSubscriber() {
 		_, class := classOf(&h.addr)
-		t.inside[class/64].Or(1 << (class % 64))
+		t.inside.add(class)
 	}
 	t.blocks.Store(int64(t.ports.blocks))
 }

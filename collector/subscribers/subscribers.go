@@ -28,8 +28,8 @@ type Table struct {
 	blocks  atomic.Int64 // see Len
 	named   atomic.Bool  // see InUse
 	refused atomic.Uint64
-	// inside has a bit for each class of addresses with a host behind a NAT: spares most a look.
-	inside [1 << 16 / 64]atomic.Uint64
+	// Where there are hosts behind a NAT, and leased prefixes: spares most addresses the lock.
+	inside, leased classes
 
 	mu sync.RWMutex // guards all below
 	*leases
