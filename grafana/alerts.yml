@@ -113,6 +113,32 @@ groups:
             IPv6 prefixes, and that flowhound_collector_radius_refused_total does not grow. List
             fixed addresses in collector.subscribers.lines.
 
+      - alert: FlowHoundAccountingRefused
+        # Anybody on the Internet can cause unknown_source, and not_stored has its own alert.
+        expr: rate(flowhound_collector_radius_refused_total{reason=~"wrong_secret|malformed|overload"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses RADIUS accounting: {{ $labels.reason }}."
+          runbook: >-
+            Sessions are missing from the table of subscribers. For wrong_secret, compare
+            collector.subscribers.radius.secret_file with the secret of the sender that the service's
+            log names. For malformed, check that it sends only accounting to this port. For overload,
+            put collector.subscribers.file on a faster disk.
+
+      - alert: FlowHoundAccountingStopped
+        # The coverage stays high while old sessions last. At 20 records an hour, a silent hour is no chance.
+        expr: >-
+          increase(flowhound_collector_radius_records_total[1h]) == 0
+          and increase(flowhound_collector_radius_records_total[1d]) > 480
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has received no RADIUS accounting for an hour."
+          runbook: >-
+            Reconnects go unnoticed, so flows can count for the former holder of an address. Check the
+            BNG or RADIUS proxy that sends the copy, the firewall, and that its address is in
+            collector.subscribers.radius.from.
+
       - alert: FlowHoundSubscribersNotSaved
         expr: increase(flowhound_collector_subscriber_errors_total{reason="save"}[5m]) > 0
         for: 5m

@@ -88,6 +88,35 @@ tests:
         eval_time: 80m
         exp_samples: []
 
+  - name: a wrong secret, until it is mended; strangers or one bad packet raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_radius_refused_total{job="flowhound", instance="a", reason="wrong_secret"}', values: '0+2x25 50x15'}
+      - {series: 'flowhound_collector_radius_refused_total{job="flowhound", instance="a", reason="unknown_source"}', values: '0+60x40'}
+      - {series: 'flowhound_collector_radius_refused_total{job="flowhound", instance="a", reason="malformed"}', values: '0x5 1x35'}
+    promql_expr_test:
+      - expr: group by (alertname, reason) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 25m
+        exp_samples: [{labels: '{alertname="FlowHoundAccountingRefused", reason="wrong_secret"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 35m
+        exp_samples: []
+
+  - name: accounting that stops, until it is back; a restart, few records or no RADIUS raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_radius_records_total{job="flowhound", instance="stopped"}', values: '0+100x20 2000x70 2100+100x10'}
+      - {series: 'flowhound_collector_radius_records_total{job="flowhound", instance="restarted"}', values: '0+100x20 0x10 0+100x70'}
+      - {series: 'flowhound_collector_radius_records_total{job="flowhound", instance="small"}', values: '0+1x20 20x81'}
+      - {series: 'flowhound_collector_radius_records_total{job="flowhound", instance="without"}', values: '0x102'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 90m
+        exp_samples: [{labels: '{alertname="FlowHoundAccountingStopped", instance="stopped"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 100m
+        exp_samples: []
+
   - name: subscribers that cannot be saved, until they can; one failure or a bad lease raises nothing
     interval: 1m
     input_series:

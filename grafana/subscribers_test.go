@@ -1,14 +1,18 @@
 package grafana_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"testing"
 
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/peer"
+	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
 const coverageMetric = "flowhound_collector_exporter_subscriber_coverage_ratio"
@@ -25,13 +29,20 @@ func writeFile(t *testing.T, text string) (path string) {
 	return path
 }
 
+const radiusSecret = "a secret of the test"
+
+func radiusConfig(t *testing.T, listen string) string {
+	t.Helper()
+	return fmt.Sprintf("radius: {listen: %q, from: [127.0.0.1], secret_file: %s}", listen, writeFile(t, radiusSecret))
+}
+
 // Accounting that never arrives raises an alert. Known subscribers raise none, nor does an appliance without any.
 func TestSubscribersUnknown(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs three appliances, about 10 s")
 	}
 	peer.Need(t, "promtool")
-	radius := fmt.Sprintf("radius: {listen: %q, from: [127.0.0.1], secret_file: %s}", peer.FreeUDP(t), writeFile(t, "a secret of the test\n"))
+	radius := radiusConfig(t, peer.FreeUDP(t).String())
 	lines := "lines: " + writeFile(t, "10.0.0.0/24,campus\n")
 	s := newScrapes(t, map[string]*appliance{
 		"unknown": startAppliance(t, "run", fmt.Sprintf(subscribersConfig, radius)),
@@ -50,6 +61,43 @@ func TestSubscribersUnknown(t *testing.T) {
 	s.goOn(70)
 	s.want(`group by (instance) (ALERTS{alertname="FlowHoundSubscribersUnknown", alertstate="firing"})`, 1, `instance="unknown"`)
 	s.want(`sum by (instance) (`+coverageMetric+`{instance!="unknown"})`, 1, `instance="known"`)
+	s.check()
+}
+
+// A BNG whose secret was changed raises an alert for its packets, and then one for the missing records.
+func TestAccountingLost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs an appliance, about 5 s")
+	}
+	peer.Need(t, "promtool")
+	server := peer.FreeUDP(t).String()
+	a := startAppliance(t, "run", fmt.Sprintf(subscribersConfig, radiusConfig(t, server)))
+	s := newScrapes(t, map[string]*appliance{"a": a})
+	a.await(t, "flowhound_detector_epochs_total", 0)
+	s.take(10)
+	sessions := make([]subscribers.Update, 1000)
+	for i := range sessions {
+		sessions[i] = subscribers.Update{Name: fmt.Sprint("line-", i), Session: fmt.Sprint(i)}
+	}
+	if err := (exporter.Accounting{Server: server, Secret: radiusSecret}).Send(t.Context(), sessions...); err != nil {
+		t.Fatal(err)
+	}
+	a.await(t, "flowhound_collector_radius_records_total", float64(len(sessions)-1))
+	s.take(11)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var bng sync.WaitGroup
+	defer bng.Wait()
+	defer cancel()
+	bng.Go(func() { _ = exporter.Accounting{Server: server, Secret: "another"}.Send(ctx, sessions[0]) }) // never answered
+	a.await(t, `flowhound_collector_radius_refused_total{reason="wrong_secret"}`, 0)
+	s.take(1)
+	const firing = `group by (alertname) (ALERTS{alertname=~"FlowHoundAccounting.*", alertstate="firing"})`
+	s.want(firing, 1)
+	s.goOn(20)
+	s.want(firing, 1, `alertname="FlowHoundAccountingRefused"`)
+	s.goOn(40)
+	s.want(firing, 1, `alertname="FlowHoundAccountingRefused"`, `alertname="FlowHoundAccountingStopped"`)
 	s.check()
 }
 
