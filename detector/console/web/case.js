@@ -79,7 +79,7 @@ function draw([c, links]) {
         el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
         sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
         el("h2", {}, "IP addresses"),
-        el("p", {}, "The console shows only ", help("Pseudonym", "pseudonyms"), ". An operator with the pseudonymisation key can reveal the addresses."),
+        el("p", {}, "The console shows only ", help("Pseudonym", "pseudonyms"), ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."),
         requestButton(c),
         el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
     el("h2", {}, `Members (${shown})`),

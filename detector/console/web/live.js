@@ -40,11 +40,15 @@ function draw(tag) {
   }
 }
 
-// Who looks for a customer types the address, which the detector must not be sent.
+// Who looks for a customer types the address or the account, which the detector must not be sent.
+// Only an account with a realm can be told from a keyword.
+function refusal(text) {
+  if (objection(text).includes("address")) return "The console cannot search by IP address. Run flowhound lookup ADDRESS instead.";
+  return text.includes("@") ? "The console cannot search by subscriber name. Run flowhound lookup NAME instead." : "";
+}
+
 main.addEventListener("input", ({ target }) => {
-  if (target.id !== "search") return;
-  const address = objection(target.value).includes("address");
-  target.setCustomValidity(address ? "The console cannot search by IP address. Run flowhound lookup ADDRESS instead." : "");
+  if (target.id === "search") target.setCustomValidity(refusal(target.value));
 });
 
 // live keeps the page current, and calls finish whenever it was written anew.
