@@ -123,3 +123,12 @@ func (c *Collector) Listening() []string {
 	}
 	return addresses
 }
+
+// AccountingAddress returns the address at which a started collector receives RADIUS accounting, with the
+// port that was found for port 0. It is the zero value without collector.subscribers.radius.
+func (c *Collector) AccountingAddress() netip.AddrPort {
+	if c.holders.radius == nil {
+		return netip.AddrPort{}
+	}
+	return c.holders.radius.Addr()
+}

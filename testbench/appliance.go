@@ -33,6 +33,9 @@ type Appliance struct {
 	slice    time.Duration
 	keys     *pseudonym.KeyFile
 	permuter *pseudonym.Permuter
+	namer    pseudonym.Namer
+	names    map[flow.Addr]string // of the subscribers, by their cut addresses
+	secret   string               // of RADIUS accounting
 	end      func() error
 }
 
@@ -42,6 +45,8 @@ type ApplianceConfig struct {
 	Customers    []netip.Prefix // collector.customers
 	C2           []byte         // the content of a feed with the role c2, if there is one
 	Infected     []byte         // and of one with the role infected
+	// Named are the customers that RADIUS accounting makes subscribers, by an address of each.
+	Named []netip.Addr
 }
 
 // StartAppliance starts an appliance, which log tells about.
@@ -70,6 +75,12 @@ func (a *Appliance) start(ctx context.Context, log io.Writer, c ApplianceConfig)
 	if err := errors.Join(a.addFeed(cfg.Collector.Feeds, "demo-feed", wire.C2, c.C2), a.addFeed(cfg.Collector.Feeds, "honeypot", wire.Infected, c.Infected)); err != nil {
 		return err
 	}
+	hasSubscribers := len(c.Named) > 0
+	if hasSubscribers {
+		if cfg.Collector.Subscribers.RADIUS, err = a.listenForAccounting(); err != nil {
+			return err
+		}
+	}
 	cfg.Logging.Level = app.Quiet
 	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging)}); err != nil {
 		return err
@@ -85,8 +96,13 @@ func (a *Appliance) start(ctx context.Context, log io.Writer, c ApplianceConfig)
 	if a.keys, err = pseudonym.ReadKeyFile(app.KeyFileIn(a.StateDir)); err != nil {
 		return err
 	}
-	a.permuter, err = a.keys.Permuter(a.keys.Newest())
-	return err
+	if a.permuter, err = a.keys.Permuter(a.keys.Newest()); err != nil {
+		return err
+	}
+	if !hasSubscribers {
+		return nil
+	}
+	return a.account(ctx, c.Named)
 }
 
 // addFeed writes a feed into the state directory, unless it has no content.
@@ -105,9 +121,9 @@ func (a *Appliance) Stop() error { return errors.Join(a.end(), os.RemoveAll(a.St
 // Received returns how many flow records were decoded.
 func (a *Appliance) Received() uint64 { return a.Collector().Status().Records }
 
-// pseudonym returns the printed pseudonym of an address.
+// pseudonym returns the printed pseudonym of the host with an address.
 func (a *Appliance) pseudonym(addr netip.Addr) string {
-	return a.permuter.Host(flow.AddrFrom(addr)).Pseudonym.Text(a.permuter.Generation())
+	return a.permuter.Host(a.hostAt(flow.AddrFrom(addr))).Pseudonym.Text(a.permuter.Generation())
 }
 
 // AwaitEpoch waits for an epoch that covers all flow records that were received.
@@ -142,7 +158,7 @@ func (a *Appliance) Found() (found []Found) {
 	return found
 }
 
-// Members returns the addresses of a case's hosts.
+// Members returns the addresses of a case's hosts, none of which may be [ApplianceConfig.Named].
 func (a *Appliance) Members(x *cases.Case) (hosts []netip.Addr, err error) {
 	for _, m := range x.Members {
 		h, err := a.keys.Reveal(m.Host.Pseudonym, m.Generation)

@@ -33,6 +33,7 @@ func TestConsole(t *testing.T) {
 	}
 	v := viewer{b, t, "http://" + demo.Appliance.HTTPAddress() + "/", fmt.Sprint(demo.Cases[botnet].Number)}
 	v.look("routers", "All 3 routers are exporting flows") // first: minutes after the last flow they count as silent
+	v.coverage()
 	v.look("", fmt.Sprintf("%d infected customers", len(demo.Appliance.Detector().Scores().Infected)))
 	v.look("customers?sort=first_seen", "First seen")
 	v.look("cases", "Case "+v.botnet)
@@ -103,6 +104,15 @@ func (v *viewer) check(what string) {
 	}
 	if found := v.Axe(); found != "" {
 		v.t.Errorf("%s: axe finds\n%s", what, found)
+	}
+}
+
+// coverage wants all subscribers known at each router, on the page that is open.
+func (v *viewer) coverage() {
+	v.t.Helper()
+	got := v.Eval(`[...document.querySelectorAll("main tr > :last-child")].map((cell) => cell.innerText.trim()).join()`).(string)
+	if want := "Known subscribers,100 %,100 %,100 %"; !strings.EqualFold(got, want) {
+		v.t.Errorf("the last column of the routers is %q, want %q", got, want)
 	}
 }
 

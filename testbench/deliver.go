@@ -30,10 +30,12 @@ type Delivery struct {
 func startDemoAppliance(ctx context.Context, progress io.Writer, c ApplianceConfig) (*Appliance, error) {
 	c.Slice, c.Flush = 5*time.Second, 500*time.Millisecond
 	a, err := StartAppliance(ctx, progress, c)
-	if err == nil {
-		_, _ = fmt.Fprintf(progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.NetFlow, a.HTTPAddress())
+	if err != nil {
+		return nil, err
 	}
-	return a, err
+	_, _ = fmt.Fprintf(progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.NetFlow, a.HTTPAddress())
+	_, _ = fmt.Fprintf(progress, "sent RADIUS accounting for %d subscribers to %s\n", len(c.Named), a.Collector().AccountingAddress())
+	return a, nil
 }
 
 // deliver sends records from three routers that sample 1:sampling, and waits until they are ranked. It

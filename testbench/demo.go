@@ -136,11 +136,11 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	if err != nil {
 		return nil, err
 	}
-	customers := n.Prefixes()
-	if c.NoPrefixes {
-		customers = nil
+	settings := ApplianceConfig{C2: c2Feed(), Named: customersOf(n)}
+	if !c.NoPrefixes {
+		settings.Customers = n.Prefixes()
 	}
-	a, err := startDemoAppliance(ctx, c.Progress, ApplianceConfig{Customers: customers, C2: c2Feed()})
+	a, err := startDemoAppliance(ctx, c.Progress, settings)
 	if err != nil {
 		return nil, err
 	}

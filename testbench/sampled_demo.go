@@ -73,7 +73,11 @@ func RunSampledDemo(ctx context.Context, c SampledDemoConfig) (*SampledDemo, err
 	for _, host := range n.Feed() {
 		feed = fmt.Appendln(feed, host.NetIP())
 	}
-	a, err := startDemoAppliance(ctx, c.Progress, ApplianceConfig{Customers: []netip.Prefix{sampled.Prefix}, Infected: feed})
+	settings := ApplianceConfig{Customers: []netip.Prefix{sampled.Prefix}, Infected: feed}
+	for i := range n.Truth {
+		settings.Named = append(settings.Named, sampled.Address(i).NetIP())
+	}
+	a, err := startDemoAppliance(ctx, c.Progress, settings)
 	if err != nil {
 		return nil, fmt.Errorf("demo: %w", err)
 	}
@@ -105,7 +109,7 @@ func lastDay(n *sampled.Network, now time.Time) iter.Seq[flow.Record] {
 func (r *SampledDemoResult) judge(n *sampled.Network, a *Appliance) {
 	truth := make(map[flow.Host]*sampled.Customer, len(n.Truth))
 	for i := range n.Truth {
-		truth[a.permuter.Host(sampled.Address(i))] = &n.Truth[i]
+		truth[a.permuter.Host(a.hostAt(sampled.Address(i)))] = &n.Truth[i]
 	}
 	e, _ := a.Detector().Epoch()
 	r.Result = n.JudgeAs(e, a.Detector().Scores(), func(h flow.Host) *sampled.Customer { return truth[h] })

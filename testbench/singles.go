@@ -59,8 +59,8 @@ type Customers struct {
 // judgeCustomers compares the lists with the truth. singles has the finding of each single bot.
 func judgeCustomers(n *traffic.Network, singles map[netip.Addr]string, a *Appliance) Customers {
 	const overlay = "overlay" // no finding has this name
-	// An IPv6 host is a network, and its pseudonym reveals no more than that.
-	cut := func(host netip.Addr) netip.Addr { return a.permuter.Cut(flow.AddrFrom(host)).NetIP() }
+	// A pseudonym reveals a subscriber, or of an IPv6 address no more than its network.
+	cut := func(host netip.Addr) netip.Addr { return a.hostAt(flow.AddrFrom(host)).NetIP() }
 	t := truth.New()
 	for h := range uint32(n.Config.Hosts) {
 		if n.Subscriber(h) {

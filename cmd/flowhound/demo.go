@@ -28,8 +28,9 @@ func newDemoCommand() *cobra.Command {
 		Use:   "demo",
 		Short: "find infected customers and a botnet in generated traffic, on loopback",
 		Long: `Starts a temporary appliance on free loopback ports, and sends it generated ISP traffic as
-NetFlow v5, v9 and IPFIX over UDP. It then prints the output of flowhound infected and
-flowhound cases, and compares the result with the ground truth.
+NetFlow v5, v9 and IPFIX over UDP, and RADIUS accounting for each customer. It then prints
+the output of flowhound infected and flowhound cases, names some infected subscribers with
+flowhound reveal, and compares the result with the ground truth.
 
 The traffic hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan,
 two send spam, and three connect to listed C2 servers. Background scanning and web traffic
@@ -89,7 +90,7 @@ The exit status is then 0 if all of these hold:
 			err = printDemo(ctx, cmd.OutOrStdout(), demo)
 		}
 		if *keep {
-			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir, firstCase(ctx, demo))
+			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir, firstCase(ctx, demo), demo.Appliance.InfectedName())
 			<-ctx.Done()
 		} else {
 			fmt.Fprintf(next, whatNext, os.Args[0])
@@ -127,7 +128,7 @@ const (
 )
 
 // lookAround says what to do with a demonstration's appliance; its arguments are the
-// program, the appliance's HTTP address, its state directory and a case.
+// program, the appliance's HTTP address, its state directory, a case and a subscriber.
 const lookAround = `
 The appliance runs until Ctrl-C. Its console is at http://%[2]s/
 Try these commands in another terminal:
@@ -137,6 +138,7 @@ Try these commands in another terminal:
   %[1]s cases
   %[1]s case %[4]d
   %[1]s judge %[4]d botnet
+  %[1]s lookup %[5]s
   %[1]s reveal --case %[4]d --reason demonstration
 `
 
@@ -144,7 +146,7 @@ Try these commands in another terminal:
 const whatNext = `
 Next steps:
 
-  %[1]s demo --keep     keep the demo running, to explore cases, verdicts and addresses
+  %[1]s demo --keep     keep the demo running, to explore cases, verdicts and subscribers
   %[1]s run             start the appliance, and point a router's NetFlow at UDP port 2055
 `
 
@@ -164,7 +166,10 @@ func printDemo(ctx context.Context, w io.Writer, demo *shownDemo) error {
 	}
 	cases := query.ListCases(&seen)
 	cases.Short.Intro = "\n" + cases.Short.Intro
-	return errors.Join(query.ListInfected(infected).Print(w, cli.Table), cases.Print(w, cli.Table), demo.truth.Print(w, cli.Table))
+	if err := errors.Join(query.ListInfected(infected).Print(w, cli.Table), cases.Print(w, cli.Table)); err != nil {
+		return err
+	}
+	return errors.Join(printNames(ctx, w, demo.Appliance, infected), demo.truth.Print(w, cli.Table))
 }
 
 // firstCase returns the number of the case that flowhound cases lists first, 1 if there is none.

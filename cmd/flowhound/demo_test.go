@@ -32,7 +32,7 @@ func TestDemoKeep(t *testing.T) {
 	_, commands, _ := strings.Cut(out.String(), "\n  export")
 	shown, err := exec.Command("sh", "-ec", "export"+commands).CombinedOutput()
 	first := regexp.MustCompile(`case \d+`).FindString(commands)
-	for _, want := range []string{" open of ", first + ": open", first + ": botnet", "ADDRESS"} {
+	for _, want := range []string{" open of ", first + ": open", first + ": botnet", "ADDRESS", "SUBSCRIBER", "@example.net (session ", "infected, bot score"} {
 		if !strings.Contains(string(shown), want) {
 			t.Errorf("want %q, got error %v after%s\n%s", want, err, commands, shown)
 		}
@@ -56,7 +56,8 @@ func TestDemoTeaches(t *testing.T) {
 	}
 	var out, said peer.Said
 	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000", "--probes", "20", "--web", "5"}, nil, &out, &said)
-	want := regexp.MustCompile(`(?s)^SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*This is the ground truth.*` +
+	want := regexp.MustCompile(`(?s)^SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
+		`names the subscribers:\n\n(  p1\S+  \S+ [a-z]+\d+@example\.net\n){3}.*This is the ground truth.*` +
 		`overlay: a P2P group.*Significance \(gain\) measures.*the botnet was found.*3 of 3 scanners\n +2 of 2 spammers\n +3 of 3 bots that.*\s0 of \d+ benign.*` +
 		`edge sees only 1?\d(\.\d)? % of them`)
 	if code != 0 || !want.MatchString(out.String()) {
