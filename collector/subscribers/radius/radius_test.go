@@ -1,19 +1,23 @@
 package radius
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"layeh.com/radius"
 
+	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -283,25 +287,41 @@ func TestClientRetries(t *testing.T) {
 	}
 }
 
-// BenchmarkServe includes the client, and a disk that takes 5 ms for each batch.
+// BenchmarkServe sends the Starts of a million sessions, as after the restart of BNGs, until all are on disk
+// and acknowledged. The senders run on the same cores.
 func BenchmarkServe(b *testing.B) {
-	s := serve(b, testConfig(b), func([]subscribers.Update) error {
-		time.Sleep(5 * time.Millisecond)
-		return nil
-	})
-	const senders, each = 8, 5000
-	updates := slices.Repeat([]subscribers.Update{session(1)}, each)
-	bng := exporter.Accounting{Server: s.Addr().String(), Secret: secret}
-	errs := make(chan error)
+	const senders, each = 8, 125_000
+	keys, err := pseudonym.NewKeys(rand.Reader, "test", 64)
+	if err != nil {
+		b.Fatal(err)
+	}
+	updates := make([]subscribers.Update, senders*each)
+	for n := range updates {
+		updates[n] = session(n)
+	}
 	for b.Loop() {
-		for range senders {
-			go func() { errs <- bng.Send(b.Context(), updates...) }()
+		store, err := subscribers.Open(filepath.Join(b.TempDir(), "subscribers"), keys, 1, func() time.Time { return arrival })
+		if err != nil {
+			b.Fatal(err)
 		}
-		for range senders {
-			if err := <-errs; err != nil {
-				b.Error(err)
-			}
+		s := serve(b, testConfig(b), func(updates []subscribers.Update) error {
+			store.Apply(updates...)
+			return store.Sync()
+		})
+		bng := exporter.Accounting{Server: s.Addr().String(), Secret: secret}
+		var wg sync.WaitGroup
+		for some := range slices.Chunk(updates, each) {
+			wg.Go(func() {
+				if err := bng.Send(b.Context(), some...); err != nil {
+					b.Error(err)
+				}
+			})
+		}
+		wg.Wait()
+		s.stop()
+		if err := store.Close(); err != nil || store.Size() != len(updates) {
+			b.Fatalf("%d leases (%v), want %d", store.Size(), err, len(updates))
 		}
 	}
-	b.ReportMetric(float64(b.N*senders*each)/b.Elapsed().Seconds(), "records/s")
+	b.ReportMetric(float64(b.N*len(updates))/b.Elapsed().Seconds(), "records/s")
 }
