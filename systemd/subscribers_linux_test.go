@@ -36,11 +36,11 @@ func (o operator) learnSubscribers() {
 	o.run(keaLease)
 	o.run("cp /etc/flowhound/flowhound.yaml /tmp && echo '" + subscribersConfig + "' >/etc/flowhound/flowhound.yaml")
 
-	o.run(radiusDropIn)
+	o.run(o.printed(radiusDropIn))
 	o.run(accountingStart)
 	o.await(metrics, "flowhound_collector_leases 1\n")
 	o.await("journalctl --no-pager -u flowhound", "permission denied")
-	o.run(keaDropIn)
+	o.run(o.printed(keaDropIn))
 	o.await(metrics, "flowhound_collector_leases 2\n")
 	o.run("systemctl reload flowhound")
 	o.run("rm -r /etc/systemd/system/flowhound.service.d && cp /tmp/flowhound.yaml /etc/flowhound/")

@@ -265,3 +265,12 @@ func TestStatusServerOfRadclient(t *testing.T) {
 		t.Errorf("got %+v, want 1 ignored", c)
 	}
 }
+
+func TestManualHasTheTestedSettings(t *testing.T) {
+	manual := readFile(t, "../../../docs/manual/subscribers.md")
+	for _, name := range []string{"mods-enabled/flowhound", "sites-enabled/flowhound"} {
+		if !strings.Contains(manual, readFile(t, filepath.Join("testdata", "freeradius", name))) {
+			t.Errorf("the manual does not have %s", name)
+		}
+	}
+}
