@@ -164,14 +164,20 @@ func needRestart(before, after Config) (paths []string) {
 		old[f.Path] = f.Default
 	}
 	for _, f := range config.Fields(after) {
-		if strings.HasPrefix(f.Path, "http.roles") || f.Path == "collector.feeds" || f.Path == "collector.seeds" || f.Path == "collector.customers" || strings.HasPrefix(f.Path, "collector.harmless.") || strings.HasPrefix(f.Path, "collector.exporters") {
-			continue
-		}
-		if old[f.Path] != f.Default {
+		if old[f.Path] != f.Default && !isReloaded(f.Path) {
 			paths = append(paths, f.Path)
 		}
 	}
 	return paths
+}
+
+// isReloaded reports whether a reload takes over a key.
+func isReloaded(path string) bool {
+	switch path {
+	case "collector.feeds", "collector.seeds", "collector.customers", "collector.subscribers.lines":
+		return true
+	}
+	return strings.HasPrefix(path, "http.roles") || strings.HasPrefix(path, "collector.harmless.") || strings.HasPrefix(path, "collector.exporters")
 }
 
 // NewLogger returns the program's logger as the configuration wants it.

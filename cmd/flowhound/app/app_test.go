@@ -185,6 +185,7 @@ func TestNeedRestart(t *testing.T) {
 	changed.Collector.Harmless.FileSharing = true
 	changed.Detector.Damping = 0.85
 	changed.Slice = 2 * old.Slice
+	changed.Collector.Subscribers.Lines = "lines.csv"
 	if got := strings.Join(needRestart(old, changed), " "); got != "slice detector.damping" {
 		t.Errorf("got %q, want slice and detector.damping", got)
 	}
