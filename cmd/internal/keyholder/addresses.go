@@ -30,7 +30,7 @@ type revealedHost struct {
 	api.Contact
 	identity
 
-	routes   []netip.Prefix // see [register.routable]
+	routes   []target // see [register.routable]
 	unrouted string
 }
 
@@ -98,14 +98,16 @@ func (r *revealCall) identify(g register, hosts []revealedHost) (added []flow.Ad
 		}
 		switch {
 		case isRoutes(r.output):
-			h.routes, h.unrouted = g.routable(h)
+			var prefixes []netip.Prefix
+			prefixes, h.unrouted = g.routable(h)
+			h.routes = g.targets(prefixes)
 		case r.output == xarfOutput && !isSubscriber: // a report has no name
 		case !found.IsZero():
 			added = append(added, found)
 		}
-		for _, p := range h.routes {
+		for _, t := range h.routes {
 			if isSubscriber {
-				added = append(added, flow.AddrFrom(p.Addr()))
+				added = append(added, flow.AddrFrom(t.prefix.Addr()))
 			}
 		}
 	}

@@ -35,6 +35,16 @@ type route struct {
 	routeKey
 	Announced time.Time `json:"announced"`
 	Withdrawn time.Time `json:"withdrawn,omitzero"`
+	// Holder is the subscriber who held the prefix when it was announced, in the form of Host, or "".
+	Holder string `json:"holder,omitempty"`
+
+	holder flow.Addr // what Holder stands for
+}
+
+// target is a prefix that gets a route, with its subscriber if one is known.
+type target struct {
+	prefix netip.Prefix
+	holder flow.Addr
 }
 
 type routeKey struct {
@@ -96,13 +106,16 @@ func (l *ledger) parse(b []byte) error {
 	}
 	for i := range l.Routes {
 		r := &l.Routes[i]
-		name, err := hex.DecodeString(r.Host)
-		if err != nil || len(name) != len(flow.Pseudonym{}) || !isRoutes(r.Speaker) {
+		address, ok := l.decode(r.Host)
+		if !ok || !isRoutes(r.Speaker) {
 			return fmt.Errorf("route %d is damaged", i+1)
 		}
-		address, err := l.lasting.Reveal(flow.Pseudonym(name))
-		if err != nil {
-			return fmt.Errorf("route %d: %w", i+1, err)
+		if r.Holder != "" {
+			holder, ok := l.decode(r.Holder)
+			if !ok {
+				return fmt.Errorf("route %d is damaged", i+1)
+			}
+			r.holder = flow.AddrFrom(holder)
 		}
 		r.prefix = hostOf(l.keys, address)
 		if r.Bits < 0 || r.Bits > r.prefix.Bits() {
@@ -115,6 +128,21 @@ func (l *ledger) parse(b []byte) error {
 	return nil
 }
 
+// encode returns an address or a subscriber as the file has it.
+func (l *ledger) encode(a flow.Addr) string {
+	name := l.lasting.Host(a).Pseudonym
+	return hex.EncodeToString(name[:])
+}
+
+func (l *ledger) decode(text string) (a netip.Addr, ok bool) {
+	name, err := hex.DecodeString(text)
+	if err != nil || len(name) != len(flow.Pseudonym{}) {
+		return a, false
+	}
+	a, err = l.lasting.Reveal(flow.Pseudonym(name))
+	return a, err == nil
+}
+
 // save writes the ledger to disk, without the routes that were withdrawn long ago.
 func (l *ledger) save(now time.Time) error {
 	l.Routes = slices.DeleteFunc(l.Routes, func(r route) bool { return !r.Withdrawn.IsZero() && now.Sub(r.Withdrawn) > keepWithdrawn })
@@ -125,21 +153,25 @@ func (l *ledger) save(now time.Time) error {
 }
 
 // announce records that a case wants routes.
-func (l *ledger) announce(speaker cli.Format, number string, hosts []netip.Prefix, now time.Time) {
+func (l *ledger) announce(speaker cli.Format, number string, targets []target, now time.Time) {
 	places := make(map[routeKey]int, len(l.Routes))
 	for i, r := range l.Routes {
 		places[r.routeKey] = i
 	}
-	for _, h := range hosts {
-		name := l.lasting.Host(flow.AddrFrom(h.Addr())).Pseudonym
-		key := routeKey{Case: number, Speaker: speaker, Host: hex.EncodeToString(name[:]), prefix: h}
+	for _, t := range targets {
+		h := t.prefix
+		key := routeKey{Case: number, Speaker: speaker, Host: l.encode(flow.AddrFrom(h.Addr())), prefix: h}
 		if h != hostOf(l.keys, h.Addr()) {
 			key.Bits = h.Bits()
 		}
+		r := route{routeKey: key, Announced: now, holder: t.holder}
+		if !t.holder.IsZero() {
+			r.Holder = l.encode(t.holder)
+		}
 		if i, ok := places[key]; !ok {
-			places[key], l.Routes = len(l.Routes), append(l.Routes, route{routeKey: key, Announced: now})
-		} else if !l.Routes[i].Withdrawn.IsZero() {
-			l.Routes[i] = route{routeKey: key, Announced: now}
+			places[key], l.Routes = len(l.Routes), append(l.Routes, r)
+		} else if !l.Routes[i].Withdrawn.IsZero() || l.Routes[i].holder != t.holder {
+			l.Routes[i] = r
 		}
 	}
 }

@@ -51,27 +51,31 @@ func printRoutes(w io.Writer, command string, hosts []netip.Prefix) error {
 }
 
 // routesOf returns the prefixes that hosts get routes for, each once, and says which hosts get none.
-func (r *revealCall) routesOf(hosts []revealedHost) (prefixes []netip.Prefix) {
+func (r *revealCall) routesOf(hosts []revealedHost) (targets []target) {
 	seen := map[netip.Prefix]bool{} // an address may be in a case beside its subscriber
 	for _, h := range hosts {
 		if h.unrouted != "" {
 			r.warnings = append(r.warnings, "no route for "+h.Pseudonym+": "+h.unrouted)
 		}
-		for _, p := range h.routes {
-			if !seen[p] {
-				seen[p] = true
-				prefixes = append(prefixes, p)
+		for _, t := range h.routes {
+			if !seen[t.prefix] {
+				seen[t.prefix] = true
+				targets = append(targets, t)
 			}
 		}
 	}
-	return prefixes
+	return targets
 }
 
 // announce prints the routes of a case, once they are on disk.
-func announce(w io.Writer, keyFile string, speaker cli.Format, number string, prefixes []netip.Prefix) error {
+func announce(w io.Writer, keyFile string, speaker cli.Format, number string, targets []target) error {
+	prefixes := make([]netip.Prefix, len(targets))
+	for i, t := range targets {
+		prefixes[i] = t.prefix
+	}
 	return withLedger(keyFile, func(l *ledger) error {
 		now := time.Now().UTC().Truncate(time.Second)
-		l.announce(speaker, caseName(number), prefixes, now)
+		l.announce(speaker, caseName(number), targets, now)
 		if err := l.save(now); err != nil {
 			return err
 		}

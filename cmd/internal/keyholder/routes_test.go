@@ -139,7 +139,7 @@ func TestAnnounceAtOnce(t *testing.T) {
 	for i := range 8 {
 		all.Go(func() {
 			host := netip.MustParsePrefix(fmt.Sprintf("192.0.2.%d/32", i))
-			if err := announce(io.Discard, d.keyFile, gobgp, "7", []netip.Prefix{host}); err != nil {
+			if err := announce(io.Discard, d.keyFile, gobgp, "7", []target{{prefix: host}}); err != nil {
 				t.Error(err)
 			}
 		})
@@ -162,7 +162,7 @@ func FuzzLedger(f *testing.F) {
 	}
 	empty := ledger{Keys: keys.Fingerprint(), keys: keys, lasting: lasting}
 	seed := empty
-	seed.announce(gobgp, "7", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32"), netip.MustParsePrefix("2001:db8::/64")}, time.Unix(1, 0).UTC())
+	seed.announce(gobgp, "7", []target{{prefix: netip.MustParsePrefix("192.0.2.1/32")}, {prefix: netip.MustParsePrefix("2001:db8::/64")}}, time.Unix(1, 0).UTC())
 	b, _ := json.Marshal(seed)
 	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -147,6 +147,24 @@ func (g register) routable(h *revealedHost) (prefixes []netip.Prefix, whyNot str
 	return prefixes, ""
 }
 
+// targets returns prefixes with their present holders.
+func (g register) targets(prefixes []netip.Prefix) (targets []target) {
+	for _, p := range prefixes {
+		targets = append(targets, target{p, g.table.Holder(p.Addr(), 0, 0, g.now).Subscriber})
+	}
+	return targets
+}
+
+// hasMoved reports whether a route may no longer block the one for whom it was announced.
+func (g register) hasMoved(r route) bool {
+	now := g.table.Holder(r.prefix.Addr(), 0, 0, g.now)
+	holder := r.holder
+	if holder.IsZero() { // the accounting may have come after the route
+		holder = g.table.Holder(r.prefix.Addr(), 0, 0, r.Announced).Subscriber
+	}
+	return now.Certainty == subscribers.Ambiguous || now.Subscriber != holder
+}
+
 // changedHands reports whether an address may now be another subscriber's than at the time of its evidence.
 func (g register) changedHands(h *revealedHost) bool {
 	now := g.table.Holder(h.Address, 0, 0, g.now)

@@ -172,6 +172,49 @@ func TestRoutesFollowHolders(t *testing.T) {
 	l.withdraws("192.0.2.4/32 192.0.2.11/32 2001:db8:10::/56", "", "--all")
 }
 
+func TestWithdrawMoved(t *testing.T) {
+	l := newLines(t)
+	announce := func(m api.CaseMember) { l.reveal(m, "--case", "7", "--output", "gobgp") }
+	send := func(kind subscribers.Kind, name, session string, minutes int, prefix string) {
+		store, err := subscribers.Open(l.beside("subscribers"), l.keys.Keys, 1, time.Now)
+		l.check(err)
+		prefixes := []netip.Prefix{netip.MustParsePrefix(prefix)}
+		store.Apply(subscribers.Update{Kind: kind, Name: name, Session: session, Time: l.ago(minutes), Prefixes: prefixes})
+		l.check(errors.Join(store.Sync(), store.Close()))
+	}
+	announce(l.member("alice", "192.0.2.11", 10))
+	announce(l.member("carol", "192.0.2.2", 10))
+	announce(l.member("", "192.0.2.4", 40)) // dave's
+	announce(l.member("", "192.0.2.8", 10)) // its accounting is late
+	announce(l.member("", "192.0.2.9", 10)) // nobody's
+	send(subscribers.Start, "erin", "e1", 15, "192.0.2.8/32")
+	l.withdraws("", "", "--moved")
+
+	send(subscribers.Stop, "alice", "a2", 5, "192.0.2.11/32")
+	send(subscribers.Start, "frank", "f1", 5, "192.0.2.4/32") // dave's Stop is lost
+	l.withdraws("", "", "--moved", "--case", "8")
+	for range 2 {
+		l.withdraws("192.0.2.4/32 192.0.2.11/32 2001:db8:10::/56", "", "--moved")
+	}
+	l.check(withLedger(l.keyFile, func(routes *ledger) error {
+		for i, r := range routes.Routes {
+			if !r.Withdrawn.IsZero() {
+				routes.Routes[i].Withdrawn = r.Withdrawn.Add(-repeatMoved)
+			}
+		}
+		return routes.save(l.now)
+	}))
+	l.withdraws("", "", "--moved")
+
+	send(subscribers.Start, "grace", "g1", 4, "192.0.2.2/32") // the route that carol had is now for grace
+	announce(l.member("grace", "192.0.2.2", 2))
+	l.withdraws("", "", "--moved")
+
+	l.withdraws("", "want --case N", "--moved", "--all")
+	l.check(os.Remove(l.beside("subscribers")))
+	l.withdraws("", "has no subscribers", "--moved")
+}
+
 func TestLookUpSubscriber(t *testing.T) {
 	l := newLines(t)
 	alice := l.subscriber("alice")

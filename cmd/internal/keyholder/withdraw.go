@@ -17,15 +17,22 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
+// repeatMoved is how long --moved prints a withdrawal again. It runs from a timer, so a later run makes up for
+// a command that the speaker missed.
+const repeatMoved = 10 * time.Minute
+
 // withdrawCall is one call of routes withdraw.
 type withdrawCall struct {
 	cmd   *cobra.Command
 	audit func() string
+	table tableFile
 
 	number, reason string
 	speaker        cli.Format
-	all            bool
+	all, moved     bool
 	within         []netip.Prefix // the hosts that are named; none for all
+
+	holders register // with --moved
 }
 
 func newWithdrawCommand() *cobra.Command {
@@ -39,16 +46,21 @@ case stays until you withdraw it for that case too.
 If you pass addresses or prefixes, only their routes are withdrawn. Without --case, they are
 withdrawn for every case. Each host is logged in the audit file.
 
+--moved withdraws only the routes of addresses that their subscriber no longer holds. Run it
+every minute, so that no route blocks the next holder. It repeats a command for 10 minutes.
+
 If the commands did not reach the BGP speaker, run the same command again. It prints
 withdrawn routes for another 90 days.`,
 		Example: `  flowhound routes withdraw --case 7 --output gobgp | sh
   flowhound routes withdraw 198.51.100.7 --output gobgp --reason "router replaced" | sh
+  flowhound routes withdraw --moved --output gobgp | sh
   flowhound routes withdraw --all --output exabgp > /run/exabgp/exabgp.in`,
 	}
 	key := AddKeyFlag(cmd)
-	c := &withdrawCall{cmd: cmd, audit: addAuditFlag(cmd, key)}
+	c := &withdrawCall{cmd: cmd, audit: addAuditFlag(cmd, key), table: addTableFlag(cmd, key)}
 	cmd.Flags().StringVar(&c.number, "case", "", "withdraw the routes of case `N`, or of the ticket number that you passed to reveal")
 	cmd.Flags().BoolVar(&c.all, "all", false, "withdraw the routes of all cases")
+	cmd.Flags().BoolVar(&c.moved, "moved", false, "withdraw the routes of addresses that their subscriber no longer holds")
 	cmd.Flags().StringVar(&c.reason, "reason", "", "the `reason`, for the audit file")
 	cmd.Flags().StringVar((*string)(&c.speaker), "output", "", "print commands for `gobgp|exabgp` (required)")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
@@ -64,8 +76,8 @@ func (c *withdrawCall) check(args []string) error {
 	if !isRoutes(c.speaker) {
 		return errors.New("withdraw: want --output gobgp or --output exabgp")
 	}
-	if c.all == (c.number != "" || len(args) > 0) {
-		return errors.New("withdraw: want --case N, addresses, or --all alone; flowhound routes list shows the cases")
+	if c.all == (c.number != "" || len(args) > 0 || c.moved) {
+		return errors.New("withdraw: want --case N, addresses, --moved, or --all alone; flowhound routes list shows the cases")
 	}
 	for _, text := range args {
 		p, err := parseHosts(text)
@@ -80,15 +92,45 @@ func (c *withdrawCall) check(args []string) error {
 
 // chosen reports whether a route is asked for, of whichever speaker.
 func (c *withdrawCall) chosen(r route) bool {
+	if c.moved && !c.isDue(r) {
+		return false
+	}
 	return (c.number == "" || r.Case == c.number) && (len(c.within) == 0 || slices.ContainsFunc(c.within, r.prefix.Overlaps))
+}
+
+// isDue reports whether --moved prints a route.
+func (c *withdrawCall) isDue(r route) bool {
+	isRecent := r.Withdrawn.IsZero() || c.holders.now.Sub(r.Withdrawn) < repeatMoved
+	return isRecent && c.holders.hasMoved(r)
+}
+
+// readHolders refuses a table without subscribers, by which every route would seem to have moved.
+func (c *withdrawCall) readHolders(keys *pseudonym.Keys, now time.Time) error {
+	table, err := c.table.read(keys)
+	if err != nil {
+		return err
+	}
+	if !table.InUse() {
+		return fmt.Errorf("withdraw --moved: %s has no subscribers: pass the collector's file with --subscribers", c.table.path())
+	}
+	c.holders = register{keys, table, now}
+	return nil
 }
 
 func (c *withdrawCall) run(l *ledger) error {
 	now := time.Now().UTC().Truncate(time.Second)
+	if c.moved {
+		if err := c.readHolders(l.keys, now); err != nil {
+			return err
+		}
+	}
 	free, kept := l.withdraw(c.speaker, c.chosen, now)
 	c.warn("still announced for that case", kept)
 	c.warn("run this again with that --output", slices.DeleteFunc(slices.Clone(l.Routes), func(r route) bool { return !c.chosen(r) || !r.Withdrawn.IsZero() }))
-	if len(free)+len(kept) == 0 {
+	switch isNone := len(free)+len(kept) == 0; {
+	case isNone && c.moved:
+		return nil
+	case isNone:
 		return fmt.Errorf("withdraw: %s has no such route for %s; flowhound routes list shows what it has", l.path, c.speaker)
 	}
 	if err := c.note(l.keys, free); err != nil {
