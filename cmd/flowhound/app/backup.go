@@ -10,7 +10,7 @@ import (
 // Machine returns where this configuration has its state, for a backup or a restore.
 func (c Config) Machine() backup.Machine {
 	c.settle()
-	return backup.Machine{Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log()}
+	return backup.Machine{Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log(), Subscribers: c.Collector.Subscribers.File}
 }
 
 // offerBackups lets flowhound backup read the log, unless this machine is a collector or was
