@@ -1,169 +1,239 @@
 package report
 
 import (
-	"fmt"
-	"maps"
-	"math/rand/v2"
+	"flag"
 	"net/netip"
-	"slices"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
+	"github.com/flowhound/flowhound/collector/contact"
+	"github.com/flowhound/flowhound/collector/exporters"
+	"github.com/flowhound/flowhound/collector/filter"
+	"github.com/flowhound/flowhound/collector/intake"
+	"github.com/flowhound/flowhound/collector/probe"
+	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/collector/visit"
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-const (
-	poolLines   = 1000 // that reconnect daily
-	poolBots    = 100  // the first lines
-	poolSpare   = 5    // addresses, so that a free one is soon taken
-	poolSlice   = 5 * time.Minute
-	poolInterim = 30 * time.Minute
-	poolDay     = 24 * time.Hour
+var (
+	linesFlag = flag.Int("lines", 200, "the lines of TestDailyReconnects")
+	botsFlag  = flag.Int("bots", 40, "how many of them have a bot")
+	sliceFlag = flag.Duration("slice", 2*time.Hour, "the time between two epochs, which must divide two hours")
 )
 
-// tenure is the truth about one session.
-type tenure struct {
-	name        string
-	address     netip.Addr
-	from, until time.Time
+const (
+	flushEvery = 10 * time.Second
+	// warmUp is how long before the flows the accounting begins, in the middle of sessions.
+	warmUp = 2 * time.Hour
+)
+
+// chain is an appliance and its report service in simulated time. It has their steps from accounting updates
+// and flow records to events, without the sockets, the decoders, the log and the HTTP API.
+type chain struct {
+	*bench
+	ring  *keyring
+	slice time.Duration
+	now   time.Duration // since poolBegin
+
+	store    *subscribers.Store
+	pipeline *intake.Pipeline
+	lane     *intake.Lane
+	contacts *contact.Table
+
+	graph *graph.Graph
+	cases *cases.Cases
+
+	reader *subscribers.Reader
+	state  notice.State
 }
 
-// arrival is an accounting record on its way.
-type arrival struct {
-	at time.Time
-	subscribers.Update
+// unlisted names hosts without a feed.
+type unlisted struct{ *pseudonym.Permuter }
+
+func (unlisted) Lists(*flow.Addr) bool { return false }
+
+func newChain(t *testing.T, slice, now time.Duration) *chain {
+	c := &chain{bench: newBench(t), slice: slice, now: now, graph: graph.New(graph.DefaultConfig())}
+	c.cases = cases.New(flow.Slice(poolDay / slice))
+	var err error
+	c.ring, err = openKeyring(c.deps.KeyFile)
+	c.must(err)
+	path := filepath.Join(t.TempDir(), "subscribers")
+	c.store, err = subscribers.Open(path, c.ring.Keys, c.ring.Newest(), c.time)
+	c.must(err)
+	t.Cleanup(func() { c.must(c.store.Close()) })
+	c.reader = subscribers.NewReader(path)
+
+	c.contacts = contact.New(contact.Config{IPv4: 1 << 9, IPv6: 1 << 9})
+	c.pipeline = intake.NewPipeline(1, visit.Config{})
+	c.pipeline.Subscribers = c.store.Table
+	c.pipeline.Customers.Store(probe.NewCustomers([]netip.Prefix{poolPrefix}, c.ring.IPv6Prefix(), nil))
+	c.lane = c.pipeline.NewLane(intake.Config{
+		Exporters: exporters.New(new(exporters.List)), NAT: c.store.Table, Connections: 1 << 12,
+		Filter: filter.Config{Slice: slice, Host: c.hosts().Cut},
+	}, c)
+	return c
 }
 
-// planSessions returns three days of sessions from begin on, by line.
-func planSessions(random *rand.Rand, begin time.Time) [][]tenure {
-	free := make([]netip.Addr, poolLines+poolSpare)
-	for i := range free {
-		free[i] = netip.AddrFrom4([4]byte{100, 64, byte(i >> 8), byte(i)})
+func (c *chain) time() time.Time { return poolBegin.Add(c.now) }
+
+func (c *chain) hosts() unlisted { return unlisted{c.ring.permuters[c.ring.Newest()]} }
+
+// Add implements [intake.Table].
+func (c *chain) Add(records []flow.Record, slices []flow.Slice, _ []flow.Span, _ int64) {
+	for n := c.contacts.Add(records, slices); n < len(records); n += c.contacts.Add(records[n:], slices[n:]) {
+		if !c.contacts.Grow() {
+			c.t.Fatal("the table of contacts is full")
+		}
 	}
-	lines := make([][]tenure, poolLines)
-	order := random.Perm(poolLines)
-	for day := range 4 {
-		for turn, i := range order {
-			from := begin.Add(time.Duration(day-1)*poolDay + time.Duration(turn)*poolDay/poolLines).Truncate(time.Second)
-			if day > 0 {
-				free = append(free, lines[i][day-1].address)
+}
+
+// collect runs the collector for a slice, and returns that.
+func (c *chain) collect(p *pool) flow.Slice {
+	open := flow.SliceOf(c.time().UnixMilli(), c.slice.Milliseconds())
+	router := flow.Span{Exporter: netip.MustParseAddr("192.0.2.1"), Trusted: true}
+	end := c.now + c.slice
+	p.play(c.now, end)
+	for c.now < end {
+		c.now += flushEvery
+		c.store.Apply(takeArrived(&p.accounting, c.now)...)
+		records := takeArrived(&p.flows, c.now)
+		if len(records) == 0 {
+			continue
+		}
+		c.lane.Collect(records, router, c.time().UnixMilli())
+		c.lane.Finish(c.time().UnixMilli())
+		contacts := c.pipeline.Drain(nil, c.hosts(), false, c.contacts)
+		for i := range contacts {
+			x := &contacts[i]
+			x.Slice = open
+			if x.Remote.Less(&x.Local) { // as in the log
+				*x = x.Flip()
 			}
-			lines[i] = append(lines[i], tenure{fmt.Sprint("line-", i), free[0], from, from.Add(poolDay - 10*time.Second)})
-			free = free[1:]
 		}
+		c.graph.Apply(c.ring.Newest(), contacts)
 	}
-	return lines
+	c.must(c.store.Sync())
+	return open
 }
 
-// planAccounting returns the records of sessions in the order of their arrival. A share of them is
-// lost, and the same share up to 20 minutes late.
-func planAccounting(random *rand.Rand, lines [][]tenure, share float64) (records []arrival) {
-	for id, s := range slices.Concat(lines...) {
-		send := func(kind subscribers.Kind, at time.Time) {
-			u := subscribers.Update{Kind: kind, Name: s.name, Session: fmt.Sprint(id), NAS: "bng", Time: at, Elapsed: at.Sub(s.from)}
-			u.Prefixes = []netip.Prefix{netip.PrefixFrom(s.address, 32)}
-			switch luck := random.Float64(); {
-			case luck < share:
-			case luck < 2*share:
-				records = append(records, arrival{at.Add(time.Duration(random.Int64N(int64(20 * time.Minute)))), u})
-			default:
-				records = append(records, arrival{at, u})
-			}
-		}
-		send(subscribers.Start, s.from)
-		for at := s.from.Add(poolInterim); at.Before(s.until); at = at.Add(poolInterim) {
-			send(subscribers.Interim, at)
-		}
-		send(subscribers.Stop, s.until)
+// detect runs the epoch that ends a slice, and returns the infected list.
+func (c *chain) detect(last flow.Slice) (list []api.ListedHost) {
+	c.graph.Expire(last - flow.Slice(poolDay/c.slice) + 1)
+	w := epoch.Window{Slice: last}
+	w.End = func(s flow.Slice) time.Time { return time.UnixMilli(int64(s+1) * c.slice.Milliseconds()).UTC() }
+	w.Usual = func(server flow.Host) bool { return c.cases.Usual(server, last) }
+	w.Freeze(c.graph, nil)
+	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
+	c.must(err)
+	c.cases.Advance(&e.Result)
+	for _, h := range score.Compute(&e.Result, c.cases).Infected {
+		list = append(list, api.ListedHost{Pseudonym: h.Pseudonym(), Score: h.Score, Findings: h.Parts})
 	}
-	slices.SortStableFunc(records, func(a, b arrival) int { return a.at.Compare(b.at) })
-	return records
+	return list
 }
 
-func (s tenure) has(at time.Time) bool { return !at.Before(s.from) && !at.After(s.until) }
-
-// collect lists a bot's flow under the host that a collector gives it now.
-func collect(keys *keyring, table *subscribers.Table, listed map[string]notice.Host, s tenure, at time.Time) {
-	sent := &flow.Evidence{Time: at, Proto: 6, SrcPort: 40000, DstPort: 23}
-	host := keys.name(flow.AddrFrom(s.address))
-	switch h := table.Holder(s.address, sent.Proto, sent.SrcPort, at); h.Certainty {
-	case subscribers.Ambiguous:
-		return
-	case subscribers.Confirmed, subscribers.Unconfirmed:
-		sent.Public = host
-		host = keys.name(h.Subscriber)
+// report returns the events that follow from a list, by the default rules but without their hourly limit.
+func (c *chain) report(list []api.ListedHost) (events []queued) {
+	table, err := c.reader.Read(c.ring.Keys)
+	c.must(err)
+	listed, _ := c.ring.customers(list, []netip.Prefix{poolPrefix})
+	v, _ := hindsight{c.ring, table, c.state.Customers}.attribute(listed)
+	v.Now, v.Watched = c.time(), c.slice
+	rules := DefaultConfig().rules()
+	rules.MaxPerHour = 1 << 30
+	for _, e := range c.state.Step(v, rules) {
+		events = append(events, queued{Event: e})
 	}
-	listed[host] = notice.Host{Score: 85, Findings: []score.Part{{Kind: "scan", Weight: 85, Case: 1, Time: at, Flow: sent}}}
+	return events
 }
 
 // tally is what an abuse desk got.
-type tally struct{ incidents, named, wrong, quiet int }
+type tally struct {
+	incidents int
+	unnamed   int // incidents that began without a subscriber
+	named     int // bots with an event in their name
+	wrong     int // events whose subscriber, session, address or time is not a bot's
+	quiet     int // all are false
+	// misled counts the innocent subscribers that were on the infected list for a time.
+	misled int
+}
 
-// reconnect plays three days in which the bots never pause.
-func reconnect(t *testing.T, seed uint64, share float64) (got tally) {
-	keys, err := openKeyring(newBench(t).deps.KeyFile)
-	if err != nil {
-		t.Fatal(err)
+// reconnect plays the days of a pool.
+func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
+	c := newChain(t, slice, -warmUp)
+	isBot := map[string]bool{}
+	for _, s := range p.sessions {
+		isBot[s.name] = s.isBot
 	}
-	random, begin := rand.New(rand.NewPCG(seed, 0)), time.Date(2026, 12, 17, 0, 0, 0, 0, time.UTC)
-	lines := planSessions(random, begin)
-	records := planAccounting(random, lines, share)
-	table := subscribers.New(keys.Namer(), keys.IPv6Prefix())
-	rules := DefaultConfig().rules()
-	rules.MaxPerHour = poolLines
-	listed, named := map[string]notice.Host{}, map[string]bool{}
-	var st notice.State
-	for now := begin; now.Before(begin.Add(3 * poolDay)); now = now.Add(poolSlice) {
-		for ; len(records) > 0 && !records[0].at.After(now); records = records[1:] {
-			table.Apply(records[0].Update)
-		}
-		for _, s := range slices.Concat(lines[:poolBots]...) {
-			if s.has(now) {
-				collect(keys, table, listed, s, now)
+	named, misled := map[string]bool{}, map[string]bool{}
+	for c.now < poolDays*poolDay {
+		list := c.detect(c.collect(p))
+		for _, h := range list {
+			host := c.ring.address(h.Pseudonym)
+			if holder.IsSubscriber(host) && !isBot[c.store.Name(flow.AddrFrom(host))] {
+				misled[h.Pseudonym] = true
 			}
 		}
-		maps.DeleteFunc(listed, func(_ string, h notice.Host) bool { return now.Sub(h.Findings[0].Time) > poolDay })
-		v, _ := hindsight{keys, table, st.Customers}.attribute(listed)
-		v.Now, v.Watched = now, poolSlice
-		for _, e := range st.Step(v, rules) {
-			events, err := keys.reveal([]queued{{Event: e}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			name, address := events[0].Subscriber, events[0].Host.Addr()
-			isRight := func(s tenure) bool { return s.name == name && s.address == address && s.has(e.Flow().Time) }
+		events, err := c.ring.reveal(c.report(list))
+		c.must(err)
+		for _, e := range events {
+			truth := p.holder(e.Host.Addr(), e.Flow().Time)
+			isNamed := e.Subscriber != ""
+			namesAnother := isNamed && (e.Subscriber != truth.name || e.Session != truth.session)
 			switch {
-			case name == "":
-			case slices.ContainsFunc(slices.Concat(lines[:poolBots]...), isRight):
-				named[name] = true
-			default:
+			case !truth.isBot || namesAnother:
 				got.wrong++
+				t.Logf("%v: %s names %q in session %q for a flow of %v, which is of %+v", c.now, e.Type, e.Subscriber, e.Session, e.Flow().Time.Sub(poolBegin), truth)
+			case isNamed:
+				named[e.Subscriber] = true
 			}
 			if e.Incident == e.ID {
 				got.incidents++
+			}
+			if e.Incident == e.ID && !isNamed {
+				got.unnamed++
 			}
 			if e.Type == notice.Quiet {
 				got.quiet++
 			}
 		}
 	}
-	got.named = len(named)
+	got.named, got.misled = len(named), len(misled)
 	return got
 }
 
+// Bots scan three times a day for three days, while each line gets another address daily.
 func TestDailyReconnects(t *testing.T) {
-	if got, want := reconnect(t, 1, 0), (tally{incidents: poolBots, named: poolBots}); got != want {
-		t.Errorf("with all accounting: got %+v, want %+v", got, want)
+	lines, bots, slice := *linesFlag, *botsFlag, *sliceFlag
+	if bots < 1 || bots > lines || slice < flushEvery || warmUp%slice != 0 || slice%flushEvery != 0 {
+		t.Fatalf("-lines %d -bots %d -slice %v: want 1 to %[1]d bots, and a multiple of %[4]v that divides %v", lines, bots, slice, flushEvery, warmUp)
 	}
-	for seed := range uint64(2) {
-		// A bot whose Start is missing is an address until its next record, and may get a notice as that.
-		got := reconnect(t, seed, 0.05)
-		t.Logf("seed %d: %+v", seed, got)
-		if got.wrong > 0 || got.quiet > 0 || got.named != poolBots {
-			t.Errorf("seed %d, 5 %% lost and 5 %% late: got %+v, want all bots named, nobody else, and none quiet", seed, got)
+	t.Run("all accounting", func(t *testing.T) {
+		t.Parallel()
+		got := reconnect(t, newPool(1, lines, bots, 0), slice)
+		t.Logf("%d bots among %d lines: %+v", bots, lines, got)
+		if want := (tally{incidents: bots, named: bots}); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
 		}
-	}
+	})
+	t.Run("lost and late", func(t *testing.T) {
+		t.Parallel()
+		// A bot whose Start is missing is an address until its next record, and may get a notice as that.
+		got := reconnect(t, newPool(1, lines, bots, 0.05), slice)
+		t.Logf("%d bots among %d lines, 5 %% of the accounting lost and 5 %% late: %+v", bots, lines, got)
+		if got.wrong > 0 || got.quiet > 0 || got.named != bots {
+			t.Errorf("got %+v, want all bots named, nobody else, and none quiet", got)
+		}
+	})
 }
