@@ -34,7 +34,9 @@ func startDemoAppliance(ctx context.Context, progress io.Writer, c ApplianceConf
 		return nil, err
 	}
 	_, _ = fmt.Fprintf(progress, "the appliance listens for NetFlow on %s, console http://%s/\n", a.NetFlow, a.HTTPAddress())
-	_, _ = fmt.Fprintf(progress, "sent RADIUS accounting for %d subscribers to %s\n", len(c.Named), a.Collector().AccountingAddress())
+	if a.HasSubscribers() {
+		_, _ = fmt.Fprintf(progress, "sent RADIUS accounting for %d subscribers to %s\n", len(c.Named), a.Collector().AccountingAddress())
+	}
 	return a, nil
 }
 

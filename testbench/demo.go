@@ -68,7 +68,7 @@ type DemoConfig struct {
 	// Around is the scanning and web traffic around the network. The default is a part of a real
 	// day's, which would take many minutes to send.
 	Around traffic.Edge
-	// NoPrefixes leaves collector.customers empty.
+	// NoPrefixes leaves collector.customers empty. It sends no accounting, which would tell the customers too.
 	NoPrefixes bool
 	// Progress takes the progress bar, or lines if it is no terminal.
 	Progress io.Writer
@@ -136,9 +136,10 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	if err != nil {
 		return nil, err
 	}
-	settings := ApplianceConfig{C2: c2Feed(), Named: customersOf(n)}
+	settings := ApplianceConfig{C2: c2Feed()}
 	if !c.NoPrefixes {
 		settings.Customers = n.Prefixes()
+		settings.Named = customersOf(n)
 	}
 	a, err := startDemoAppliance(ctx, c.Progress, settings)
 	if err != nil {

@@ -74,6 +74,9 @@ func (a *Appliance) account(ctx context.Context, customers []netip.Addr) error {
 	return bng.Send(ctx, updates...)
 }
 
+// HasSubscribers reports whether the appliance got accounting.
+func (a *Appliance) HasSubscribers() bool { return len(a.names) > 0 }
+
 // hostAt returns what the appliance takes an address for: its subscriber, or else the address, cut.
 func (a *Appliance) hostAt(addr flow.Addr) flow.Addr {
 	cut := a.permuter.Cut(addr)

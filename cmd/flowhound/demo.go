@@ -60,7 +60,7 @@ The exit status is then 0 if all of these hold:
 	cmd.Flags().StringVar((*string)(&c.View), "view", string(c.View), "`full|edge`: export all traffic, or only the links to and from subscribers, as an ISP's edge does")
 	cmd.Flags().Float64Var(&c.Around.Probes, "probes", c.Around.Probes, "`number` of probes from the Internet per subscriber address")
 	cmd.Flags().Float64Var(&c.Around.Web, "web", c.Around.Web, "`number` of additional web connections per subscriber")
-	cmd.Flags().BoolVar(&c.NoPrefixes, "no-prefixes", false, "leave collector.customers empty, so that probes reach the graph")
+	cmd.Flags().BoolVar(&c.NoPrefixes, "no-prefixes", false, "leave collector.customers empty and send no accounting, so that probes reach the graph")
 	runSampled := addSampledDemo(cmd)
 	keep := cmd.Flags().Bool("keep", false, "keep the appliance running until Ctrl-C, so that you can explore it")
 	output := cli.AddOutputFlag(cmd)
@@ -90,7 +90,7 @@ The exit status is then 0 if all of these hold:
 			err = printDemo(ctx, cmd.OutOrStdout(), demo)
 		}
 		if *keep {
-			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir, firstCase(ctx, demo), demo.Appliance.InfectedName())
+			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir, firstCase(ctx, demo), lookupLine(os.Args[0], demo.Appliance))
 			<-ctx.Done()
 		} else {
 			fmt.Fprintf(next, whatNext, os.Args[0])
@@ -128,7 +128,7 @@ const (
 )
 
 // lookAround says what to do with a demonstration's appliance; its arguments are the
-// program, the appliance's HTTP address, its state directory, a case and a subscriber.
+// program, the appliance's HTTP address, its state directory, a case and [lookupLine].
 const lookAround = `
 The appliance runs until Ctrl-C. Its console is at http://%[2]s/
 Try these commands in another terminal:
@@ -138,8 +138,7 @@ Try these commands in another terminal:
   %[1]s cases
   %[1]s case %[4]d
   %[1]s judge %[4]d botnet
-  %[1]s lookup %[5]s
-  %[1]s reveal --case %[4]d --reason demonstration
+%[5]s  %[1]s reveal --case %[4]d --reason demonstration
 `
 
 // whatNext ends a demonstration; its argument is the program.

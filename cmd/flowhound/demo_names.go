@@ -19,7 +19,7 @@ const (
 
 // printNames runs flowhound reveal for the first hosts of the infected list.
 func printNames(ctx context.Context, w io.Writer, a *testbench.Appliance, infected *api.Infected) error {
-	if len(infected.Hosts) == 0 {
+	if !a.HasSubscribers() || len(infected.Hosts) == 0 {
 		return nil
 	}
 	fmt.Fprint(w, namesIntro)
@@ -38,4 +38,12 @@ func printNames(ctx context.Context, w io.Writer, a *testbench.Appliance, infect
 		}
 	}
 	return nil
+}
+
+// lookupLine returns the line of lookAround that looks up a subscriber, "" if there are none.
+func lookupLine(program string, a *testbench.Appliance) string {
+	if !a.HasSubscribers() {
+		return ""
+	}
+	return fmt.Sprintf("  %s lookup %s\n", program, a.InfectedName())
 }

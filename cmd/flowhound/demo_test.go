@@ -64,3 +64,16 @@ func TestDemoTeaches(t *testing.T) {
 		t.Errorf("exit status %d, want %v in\n%s%s", code, want, out.String(), said.String())
 	}
 }
+
+// Without prefixes a demonstration shows what it costs to know no customer, so it names none.
+func TestDemoWithoutPrefixes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an end-to-end test")
+	}
+	var out peer.Said
+	cli.Run(t.Context(), newRoot(), []string{"demo", "--no-prefixes", "--hosts", "5000", "--probes", "0", "--web", "0"}, nil, &out, &out)
+	got := out.String()
+	if !strings.Contains(got, "because no customer prefixes are set") || strings.Contains(got, "RADIUS") || strings.Contains(got, "names the subscribers") {
+		t.Errorf("want outside hosts on the infected list, and no subscribers, in\n%s", got)
+	}
+}
