@@ -89,6 +89,10 @@ func TestFlowsOfSubscribers(t *testing.T) {
 		if n := r.metric("records_filtered_total", "ambiguous"); n != 1 {
 			t.Errorf("%v records are ambiguous, want 1", n)
 		}
+		// Without prefixes nobody is marked, or the unknown address would be an outside host.
+		if c := visitors[r.subscriber("ben")][0]; c.Bits&flow.BitCustomer != 0 {
+			t.Error("a subscriber is marked as a customer")
+		}
 		for _, c := range visitors[r.subscriber("anna")] {
 			want := r.host(first).Pseudonym
 			if c.OutFlow.SrcPort == 40005 {

@@ -61,8 +61,9 @@ func (c *Customers) Prefixes() int { return c.prefixes.Size() }
 // behind the NAT may be a customer too.
 func (c *Customers) Listed() bool { return c.Prefixes() > 0 }
 
-// Known reports whether anybody is a customer.
-func (c *Customers) Known() bool { return c.Listed() || c.hasNAT() || c.hasSubscribers() }
+// Known reports whether anybody is a customer. Subscribers alone do not count: an address whose accounting
+// is missing would be taken for an outside host.
+func (c *Customers) Known() bool { return c.Listed() || c.hasNAT() }
 
 // Has reports whether a host is a customer.
 func (c *Customers) Has(a *flow.Addr) bool {
@@ -90,9 +91,3 @@ func (c *Customers) hasEach(a, b *flow.Addr) (hasA, hasB bool) {
 
 // hasNAT reports whether any host is known to be behind a NAT.
 func (c *Customers) hasNAT() bool { return c.nat != nil && c.nat.Len() > 0 }
-
-// hasSubscribers reports whether the NAT's table also knows subscribers, all of whom are customers.
-func (c *Customers) hasSubscribers() bool {
-	table, ok := c.nat.(interface{ InUse() bool })
-	return ok && table.InUse()
-}
