@@ -62,6 +62,32 @@ func TestCloser(t *testing.T) {
 	f(at(106, 0), 0) // no clock fits
 }
 
+// A Close that reaches the log after commits that end later slices does not make a right
+// clock look wrong, nor a wrong one right.
+func TestLateClose(t *testing.T) {
+	commit := func(ended flow.Slice) wire.Message { return wire.Commit{Collector: "a", Ended: ended}.Message() }
+	closed := func(s flow.Slice) wire.Message { return wire.Close{Slice: s}.Message() }
+	f := func(what string, want flow.Slice, log ...wire.Message) {
+		t.Helper()
+		m := New(flow.AllShards(), Config{Ahead: 100}, &recorded{})
+		for i, message := range log {
+			if err := m.Step(wire.Entry{Seq: uint64(i + 1), Message: message}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got, _ := NewCloser(time.Minute, 5*time.Minute).Decide(m, 1000, time.Now())
+		if got.Slice != want {
+			t.Errorf("%s: closes slice %d next, want %d", what, got.Slice, want)
+		}
+	}
+	f("the first Close", 99, commit(0), commit(98), commit(99), closed(98))
+	f("a later Close", 101, commit(98), closed(98), commit(99), commit(100), commit(101), closed(99))
+	f("the slice after it", 101, commit(98), closed(98), commit(99), commit(100), closed(99), closed(100), commit(101))
+	f("a step before the Close", 0, commit(98), closed(98), commit(99), commit(101), closed(99))
+	f("a step after the Close", 0, commit(98), closed(98), commit(99), commit(100), closed(99), commit(102))
+	f("a clock that is ahead from the start", 0, commit(107), commit(108), commit(109), commit(110), closed(107))
+}
+
 // A collector that was left out counts while the window holds its contacts, and
 // not for ever: it was switched off for good.
 func TestGone(t *testing.T) {

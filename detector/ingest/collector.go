@@ -13,7 +13,7 @@ import (
 type Collector struct {
 	Commit  wire.Commit // the newest
 	Skipped bool        // a Close did not wait for it, and it has not caught up
-	Ends    flow.Slice  // how often it ended slices since the last Close
+	Ends    flow.Slice  // how often it ended slices that no Close has covered
 }
 
 // Names returns the names of the collectors, ascending.
@@ -38,6 +38,22 @@ func (m *Machine) checkKeys(c wire.Commit) error {
 func (m *Machine) Ended(src *Collector) (s flow.Slice, fits bool) {
 	s = m.Clock.ToLog(src.Commit.Ended)
 	return s, m.Closed == 0 || s <= shift(m.Closed, int64(src.Ends)+int64(m.cfg.Slack))
+}
+
+// endsAfter returns how many of a collector's ends remain after a Close that is about to take
+// effect. A Close can reach the log after commits that end later slices. If those did not
+// count any more, a clock that is right would no longer fit.
+func (m *Machine) endsAfter(src *Collector, c wire.Close) flow.Slice {
+	ended, fits := m.Ended(src)
+	stepped := c.Offset != m.Clock.Offset()
+	if !fits || stepped || ended <= c.Slice || src.Ends == 0 {
+		return 0
+	}
+	left := min(src.Ends-1, ended-c.Slice)
+	if m.Closed == 0 {
+		return min(left, 1) // every clock fits before the first Close, also one that is hours ahead
+	}
+	return left
 }
 
 // limit returns the last slice for which contacts of a collector wait: none

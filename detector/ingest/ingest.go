@@ -199,6 +199,9 @@ func (m *Machine) close(seq uint64, c wire.Close) {
 		m.out.CloseAgain(c)
 		return
 	}
+	for _, src := range m.Collectors {
+		src.Ends = m.endsAfter(src, c)
+	}
 	m.out.Advance(c.Slice)
 	if c.Offset == m.Clock.Offset() {
 		m.advance(c.Slice, m.cfg.Ahead)
@@ -208,9 +211,6 @@ func (m *Machine) close(seq uint64, c wire.Close) {
 	}
 	m.Closed = c.Slice
 	m.forget(c.Slice, m.cfg.Ahead)
-	for _, src := range m.Collectors {
-		src.Ends = 0
-	}
 	for _, name := range c.Without {
 		if src := m.Collectors[name]; src != nil && m.Clock.ToLog(src.Commit.Ended) < c.Slice {
 			src.Skipped = true
