@@ -2,6 +2,7 @@ package log
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -155,16 +156,23 @@ func (l *Log) last(ctx context.Context, key string) (seq uint64, m jetstream.Msg
 	if consumer.CachedInfo().NumPending == 0 {
 		return 0, nil, nil
 	}
+	return fetchPending(ctx, consumer)
+}
+
+// fetchPending returns the next message of a consumer that has one. The server lets a fetch
+// expire just before ctx does, and the client reports that as neither a message nor an error.
+func fetchPending(ctx context.Context, consumer jetstream.Consumer) (seq uint64, m jetstream.Msg, err error) {
 	batch, err := consumer.Fetch(1, jetstream.FetchContext(ctx))
 	if err != nil {
 		return 0, nil, err
 	}
-	for m = range batch.Messages() {
-		meta, err := m.Metadata()
-		if err != nil {
-			return 0, nil, err
-		}
-		seq = meta.Sequence.Stream
+	m, delivered := <-batch.Messages()
+	if !delivered {
+		return 0, nil, cmp.Or(batch.Error(), context.DeadlineExceeded)
 	}
-	return seq, m, batch.Error()
+	meta, err := m.Metadata()
+	if err != nil {
+		return 0, nil, err
+	}
+	return meta.Sequence.Stream, m, nil
 }

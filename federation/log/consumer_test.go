@@ -1,6 +1,28 @@
 package log
 
-import "testing"
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+// A message that a slow server does not deliver in time is an error. If it counted as no
+// message, the next append under its key would be a conflict.
+func TestExpiredFetch(t *testing.T) {
+	l := open(t, testConfig(t.TempDir()))
+	add(t, l, 0, "verdict.1 botnet")
+	config, later := consumerOf(nil), time.Now().Add(time.Hour)
+	config.PauseUntil = &later
+	paused, err := l.stream.CreateConsumer(limit(t), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if seq, _, err := fetchPending(ctx, paused); err == nil {
+		t.Errorf("got message %d and no error", seq)
+	}
+}
 
 // Each verdict asks for the one before it, and a script judges more cases in a row than a
 // server allows consumers.
