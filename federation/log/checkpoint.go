@@ -182,12 +182,18 @@ func (l *Log) openCheckpoints(ctx context.Context) (jetstream.Stream, error) {
 	if isMirror && hasRoom(stream.CachedInfo().Config.MaxBytes, room) {
 		room = stream.CachedInfo().Config.MaxBytes
 	}
+	contacts, err := l.js.Stream(ctx, streamName)
+	if err != nil {
+		return nil, err
+	}
+	// A node that only connects to a cluster is not configured for its replicas.
+	replicas := max(l.replicas(), contacts.CachedInfo().Config.Replicas)
 	config := jetstream.StreamConfig{
 		Name:               checkpointStream,
 		Subjects:           []string{checkpointPrefix + ">"},
 		Storage:            jetstream.FileStorage,
 		Discard:            jetstream.DiscardNew,
-		Replicas:           l.replicas(),
+		Replicas:           replicas,
 		MaxBytes:           room,
 		AllowAtomicPublish: true,
 	}

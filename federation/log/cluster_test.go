@@ -214,6 +214,11 @@ func TestGrow(t *testing.T) {
 	if _, err := l.Save(limit(t), "cases", 0, []byte("other cases")); !errors.Is(err, wire.ErrConflict) {
 		t.Errorf("a checkpoint by who does not know the last one: got %v, want a conflict", err)
 	}
+	checkpoints, err := l.checkpoints(limit(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want(t, "replicas of the checkpoints", fmt.Sprint(checkpoints.CachedInfo().Config.Replicas), "3")
 	seen := make(chan wire.Entry, 1<<16)
 	go func() {
 		for e, err := range l.Read(limit(t), 1) {
