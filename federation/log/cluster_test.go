@@ -2,11 +2,14 @@ package log
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"net"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -25,7 +28,13 @@ func box(dir, listen string, cluster []string) error {
 	ctx, cfg := context.Background(), testConfig(dir)
 	cfg.Listen, cfg.Cluster = listen, cluster
 	cfg.Identity, _ = identity.Open(dir, quiet().Logger)
-	l, err := Open(ctx, cfg, quiet())
+	messages, err := os.Create(messagesFile(dir))
+	if err != nil {
+		return err
+	}
+	defer messages.Close()
+	logger := slog.New(slog.NewTextHandler(messages, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	l, err := Open(ctx, cfg, Deps{Logger: logger})
 	if err != nil {
 		return err
 	}
@@ -44,6 +53,9 @@ func box(dir, listen string, cluster []string) error {
 	}
 	return err
 }
+
+// messagesFile has what a box and its server have logged since its last start.
+func messagesFile(dir string) string { return filepath.Join(dir, "messages") }
 
 // patiently calls op again until it succeeds or somebody else wrote.
 func patiently(op func() error) error {
@@ -98,14 +110,46 @@ func (b *boxes) writes(i, n int) {
 	for range n {
 		select {
 		case line, ok := <-b.running[i].lines:
-			if !ok {
-				b.t.Fatalf("box %d ended", i+1)
-			}
-			b.acked[i] = append(b.acked[i], line)
+			b.note(i, line, ok)
 		case <-time.After(2 * time.Minute):
-			b.t.Fatalf("box %d does not write", i+1)
+			b.fatalf("box %d does not write", i+1)
 		}
 	}
+}
+
+// runs takes the lines that a box has printed, and fails if it has ended.
+func (b *boxes) runs(i int) {
+	b.t.Helper()
+	for b.running[i] != nil { // a box in the test's own process has no lines
+		select {
+		case line, ok := <-b.running[i].lines:
+			b.note(i, line, ok)
+		default:
+			return
+		}
+	}
+}
+
+// note takes what was received from the lines of a box that has to be running.
+func (b *boxes) note(i int, line string, running bool) {
+	b.t.Helper()
+	if !running || strings.HasPrefix(line, "error:") {
+		b.fatalf("box %d ended: %s", i+1, line)
+	}
+	b.acked[i] = append(b.acked[i], line)
+}
+
+// fatalf ends the test with the last messages of each box.
+func (b *boxes) fatalf(format string, args ...any) {
+	b.t.Helper()
+	b.t.Errorf(format, args...)
+	for i, dir := range b.dirs {
+		text, _ := os.ReadFile(messagesFile(dir)) // a box that never started has none
+		lines := slices.Collect(strings.Lines(string(text)))
+		last := strings.Join(lines[max(0, len(lines)-15):], "")
+		b.t.Logf("box %d has written %d flushes, and logged:\n%s", i+1, len(b.acked[i]), last)
+	}
+	b.t.FailNow()
 }
 
 func (b *boxes) kill(i int) {
@@ -131,13 +175,24 @@ func (b *boxes) goOn(without int) {
 func (b *boxes) complete(l *Log) {
 	b.t.Helper()
 	began := time.Now()
-	for ; time.Since(began) < 2*time.Minute; time.Sleep(50 * time.Millisecond) {
-		if info, err := l.info(limit(b.t)); err == nil && copies(info) == clusterSize {
+	for ; ; time.Sleep(50 * time.Millisecond) {
+		for i := range b.running {
+			b.runs(i)
+		}
+		info, err := l.info(limit(b.t))
+		if err == nil && copies(info) == clusterSize {
 			b.t.Logf("every box has the log after %v", time.Since(began))
 			return
 		}
+		if time.Since(began) < 2*time.Minute {
+			continue
+		}
+		if err != nil {
+			b.fatalf("the log does not say who has it: %v", err)
+		}
+		cluster, _ := json.Marshal(info.Cluster) // it was decoded from JSON
+		b.fatalf("a box of %v does not catch up with message %d: %s", b.cluster, info.State.LastSeq, cluster)
 	}
-	b.t.Fatal("a box does not catch up")
 }
 
 // leader returns the box that leads the stream.
