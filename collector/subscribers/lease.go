@@ -104,10 +104,20 @@ const (
 	updated              // an interim update has told of it
 	periodic             // another one has, at least a minute later
 	static               // it is a static line
+	initial              // the first record of its session named it
 )
 
 // fits reports whether a lease may have been in force at some time of a span.
-func (l *lease) fits(from, to second) bool { return l.from <= to+clocks && from <= l.until+clocks }
+func (l *lease) fits(from, to second) bool { return l.began() <= to+clocks && from <= l.until+clocks }
+
+// began returns when a lease may have begun. That is before from if the first record of its session was
+// late without saying so, and a later one has told when the session began.
+func (l *lease) began() second {
+	if l.flags&initial != 0 {
+		return min(l.from, l.settled)
+	}
+	return l.from
+}
 
 // yieldTo ends what is only assumed of a lease when another one begins, and reports whether that changed it.
 func (l *lease) yieldTo(next *lease) bool {

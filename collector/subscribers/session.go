@@ -73,6 +73,7 @@ func (ls *leases) leaseFor(c *claim, p place, wasKnown bool) lease {
 	if !wasKnown && !p.isPorts() {
 		l.from -= c.elapsed
 		l.settled -= c.elapsed
+		l.flags |= initial
 	}
 	return l
 }
