@@ -86,7 +86,7 @@ func BenchmarkToLog(b *testing.B) {
 	var listed []config.Prefix
 	f := func(name string, protocol exporter.Protocol, perPacket int, toLog bool) {
 		b.Run(name, func(b *testing.B) {
-			now := time.Now()
+			now := time.Now().Truncate(time.Hour).Add(time.Minute) // all records are of one slice
 			packets, records := benchPackets(b, protocol, perPacket, customers, now.UnixMilli())
 			cfg := DefaultConfig()
 			cfg.Keys.File = filepath.Join(b.TempDir(), "keys")
