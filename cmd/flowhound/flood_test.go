@@ -44,14 +44,13 @@ func TestForgedFlood(t *testing.T) {
 	t.Setenv("GOMEMLIMIT", fmt.Sprint(floodMemory))
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
+	// Half of the memory is the graph's, half of that strangers may fill, at
+	// 415 bytes for two hosts and their link.
+	const most = floodMemory / 4 / 415.
+	isFull := func() bool { return a.metrics()["flowhound_detector_links"] >= 0.9*most }
 	check := func(when string) {
 		t.Helper()
-		// Half of the memory is the graph's, half of that strangers may fill, at
-		// 415 bytes for two hosts and their link.
-		most := floodMemory / 4 / 415.
-		a.await("epoch with what fits "+when, hangTimeout, func() bool {
-			return a.metrics()["flowhound_detector_links"] >= 0.9*most && a.ready()
-		})
+		a.await("epoch with what fits "+when, hangTimeout, func() bool { return isFull() && a.ready() })
 		if got := a.metrics()["flowhound_detector_links"]; got > 1.01*most { // a few have a host in common
 			t.Errorf("%s: %v links, want at most %v", when, got, most)
 		}
@@ -61,6 +60,16 @@ func TestForgedFlood(t *testing.T) {
 		}
 	}
 	a.sendAt(t.Context(), 5000, "127.0.0.9", forged(floodPairs))
+	// On a busy machine the collector drops flushes, so the flood goes on slowly until enough has arrived.
+	more := floodPairs / 50
+	a.await("full graph", hangTimeout, func() bool {
+		if isFull() {
+			return true
+		}
+		more++ // another seed
+		a.sendAt(t.Context(), 500, "127.0.0.9", forged(more))
+		return false
+	})
 	check("after the flood")
 	a.kill()
 	a = startAppliance(t, dir)
