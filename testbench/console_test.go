@@ -111,6 +111,7 @@ func (v *viewer) check(what string) {
 func (v *viewer) coverage() {
 	v.t.Helper()
 	got := v.Eval(`[...document.querySelectorAll("main tr > :last-child")].map((cell) => cell.innerText.trim()).join()`).(string)
+	got = strings.ReplaceAll(got, "Known subscribers 100", "100") // on a phone each cell repeats its heading
 	if want := "Known subscribers,100 %,100 %,100 %"; !strings.EqualFold(got, want) {
 		v.t.Errorf("the last column of the routers is %q, want %q", got, want)
 	}
