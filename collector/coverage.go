@@ -2,7 +2,6 @@ package collector
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/exporters"
@@ -24,20 +23,4 @@ func (c *Collector) shareSubscribers(namer pseudonym.Namer) {
 		HasPrefixes: func() bool { return c.flusher.pipeline.Customers.Load().Listed() },
 		Transition:  transition.New(c.cfg.Transition),
 	})
-}
-
-// coverages sets the lowest coverage among the addresses of each name.
-func (m *metrics) coverages(r *reading, set setter) {
-	nowMS := m.c.deps.Now().UnixMilli()
-	for name, known := range r.exporters {
-		var shares []float64
-		for _, e := range known {
-			if share, measured := m.c.exporters.Coverage(e.Address, nowMS); measured {
-				shares = append(shares, share)
-			}
-		}
-		if len(shares) > 0 {
-			set(slices.Min(shares), name)
-		}
-	}
 }

@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"net/netip"
 	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -239,8 +240,8 @@ func (m *metrics) perExporter() {
 			set(seen, name)
 		}
 	}, "exporter")
-	m.labelled(gauge, "exporter_reverse_flows_ratio", "Fraction of an exporter's recent TCP flows whose reverse flow is reported by any exporter. Below 0.2, only one direction is exported. Absent until known.", m.reverseShares, "exporter")
-	m.labelled(gauge, "exporter_subscriber_coverage_ratio", "Fraction of an exporter's recent flows from customers whose subscriber is known. Absent without collector.subscribers, and until enough flows were seen.", m.coverages, "exporter")
+	m.labelled(gauge, "exporter_reverse_flows_ratio", "Fraction of an exporter's recent TCP flows whose reverse flow is reported by any exporter. Below 0.2, only one direction is exported. Absent until known.", m.lowestShares((*exporters.Registry).ReverseShare), "exporter")
+	m.labelled(gauge, "exporter_subscriber_coverage_ratio", "Fraction of an exporter's recent flows from customers whose subscriber is known. Absent without collector.subscribers, and until enough flows were seen.", m.lowestShares((*exporters.Registry).Coverage), "exporter")
 	m.labelled(gauge, "exporter_weakness", "Set to 1 if an exporter's records have a weakness that its settings do not accept, otherwise 0. flowhound exporters says what it costs and how to mend it.", m.weaknesses, "exporter", "kind")
 }
 
@@ -262,18 +263,20 @@ func (m *metrics) weaknesses(r *reading, set setter) {
 	}
 }
 
-// reverseShares sets the lowest share among the addresses of each name.
-func (m *metrics) reverseShares(r *reading, set setter) {
-	nowMS := m.c.deps.Now().UnixMilli()
-	for name, known := range r.exporters {
-		var shares []float64
-		for _, e := range known {
-			if share, ok := m.c.exporters.ReverseShare(e.Address, nowMS); ok {
-				shares = append(shares, share)
+// lowestShares returns what sets the lowest of a share among the addresses of each name.
+func (m *metrics) lowestShares(shareOf func(*exporters.Registry, netip.Addr, int64) (float64, bool)) func(*reading, setter) {
+	return func(r *reading, set setter) {
+		nowMS := m.c.deps.Now().UnixMilli()
+		for name, known := range r.exporters {
+			var shares []float64
+			for _, e := range known {
+				if share, ok := shareOf(m.c.exporters, e.Address, nowMS); ok {
+					shares = append(shares, share)
+				}
 			}
-		}
-		if len(shares) > 0 {
-			set(slices.Min(shares), name)
+			if len(shares) > 0 {
+				set(slices.Min(shares), name)
+			}
 		}
 	}
 }
