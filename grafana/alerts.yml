@@ -404,14 +404,19 @@ groups:
             `flowhound report resume`.
 
       - alert: FlowHoundReportUndelivered
-        expr: flowhound_report_pending_events > 0 and increase(flowhound_report_delivery_errors_total[10m]) > 0
+        # After status 410 or a long Retry-After there are no attempts that could fail.
+        # Such an output is recognised by a queue that does not shrink.
+        expr: >-
+          flowhound_report_pending_events > 0 and
+          (increase(flowhound_report_delivery_errors_total[10m]) > 0 or resets(flowhound_report_pending_events[10m]) == 0)
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "Output {{ $labels.output }} of {{ $labels.instance }} has not accepted {{ $value }} events."
           runbook: >-
-            `journalctl -u flowhound-report` shows the error. Nothing is lost: events are queued
-            on disk, and are sent in order once the receiver accepts them.
+            `flowhound report status -c FILE` shows the error. Nothing is lost: events are queued
+            on disk, and are sent in order once the receiver accepts them. After status 410,
+            repair the receiver or its URL, and restart flowhound-report.
 
       - alert: FlowHoundReportBlind
         expr: increase(flowhound_report_watched_seconds_total[20m]) == 0

@@ -364,3 +364,15 @@ tests:
       - expr: group by (alertname, feed) (ALERTS{alertstate="firing"})
         eval_time: 125m
         exp_samples: [{labels: '{alertname="FlowHoundFeedStale", feed="old"}', value: 1}]
+
+  - name: an output that is no longer tried, and one that works off a long queue
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_report_pending_events{job="flowhound-report", instance="a", output="gone"}', values: '0x4 1+1x60'}
+      - {series: 'flowhound_report_delivery_errors_total{job="flowhound-report", instance="a", output="gone"}', values: '0x4 1x60'}
+      - {series: 'flowhound_report_pending_events{job="flowhound-report", instance="a", output="slow"}', values: '9000-100x65'}
+      - {series: 'flowhound_report_delivery_errors_total{job="flowhound-report", instance="a", output="slow"}', values: '0x65'}
+    promql_expr_test:
+      - expr: group by (output) (ALERTS{alertname="FlowHoundReportUndelivered", alertstate="firing"})
+        eval_time: 55m
+        exp_samples: [{labels: '{output="gone"}', value: 1}]

@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 const (
 	// batchSize bounds the events that a crash makes an output get twice.
 	batchSize = 100
-	// Pauses between attempts double from firstRetry to lastRetry.
+	// Pauses between attempts double from firstRetry to lastRetry, unless the receiver asks for more.
 	firstRetry = time.Second
 	lastRetry  = time.Minute
 )
@@ -53,24 +54,54 @@ func (c *courier) run(ctx context.Context) error {
 	}
 }
 
-// insist tries until an event is delivered, or ctx ends.
+// insist tries until a whole batch is delivered, or ctx ends.
 func (c *courier) insist(ctx context.Context) error {
-	failures, seldom := 0, again.Every(10*time.Minute)
-	err := again.Until(ctx, min(firstRetry, c.cfg.Interval), lastRetry, func() bool {
+	seldom := again.Every(10 * time.Minute)
+	first := min(firstRetry, c.cfg.Interval)
+	backoff := first
+	for failures := 0; ; failures++ {
 		sent, err := c.deliver(ctx)
-		if err != nil && ctx.Err() == nil {
-			c.metrics.errors.WithLabelValues(c.name).Inc()
-			if failures++; seldom.Due() {
-				c.deps.Logger.Warn("events not delivered, will retry", "output", c.name, "pending", len(c.pending()), "err", err)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if err == nil {
+			if failures > 0 {
+				c.deps.Logger.Info("events delivered again", "output", c.name, "failures", failures)
 			}
+			return nil
 		}
-		if err == nil && failures > 0 {
-			c.deps.Logger.Info("events delivered again", "output", c.name, "failures", failures)
+		c.metrics.errors.WithLabelValues(c.name).Inc()
+		refusal := refusalOf(err)
+		if refusal.Gone() {
+			c.deps.Logger.Error("receiver is gone, its events stay queued until a restart", "output", c.name, "pending", len(c.pending()), "err", err)
+			<-ctx.Done()
+			return ctx.Err()
 		}
-		return err == nil || sent > 0
-	})
-	return errors.Join(err, ctx.Err())
+		if sent > 0 {
+			backoff = first
+		}
+		pause := max(jitter(backoff), refusal.RetryAfter)
+		if seldom.Due() {
+			c.deps.Logger.Warn("events not delivered, will retry", "output", c.name, "pending", len(c.pending()), "pause", pause, "err", err)
+		}
+		if err := again.Sleep(ctx, pause); err != nil {
+			return err
+		}
+		backoff = min(2*backoff, lastRetry)
+	}
 }
+
+// refusalOf returns the answer of a webhook that an error is about, the zero value for any other error.
+func refusalOf(err error) *output.Refusal {
+	if refusal, ok := errors.AsType[*output.Refusal](err); ok {
+		return refusal
+	}
+	return new(output.Refusal)
+}
+
+// jitter returns a pause between half of d and d, so that the senders of a receiver that was down
+// do not all return at once.
+func jitter(d time.Duration) time.Duration { return d - rand.N(d/2+1) }
 
 // deliver sends one batch, and returns how many of its events arrived.
 func (c *courier) deliver(ctx context.Context) (int, error) {

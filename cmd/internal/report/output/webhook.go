@@ -25,7 +25,42 @@ const (
 	defaultTimeout = 10 * time.Second
 	minSecret      = 24       // bytes, as Standard Webhooks wants
 	maxAnswer      = 64 << 10 // bytes that are read to keep the connection
+	// maxRetryAfter bounds the pause that a receiver can ask for, so that one wrong header does not
+	// hold the notices for days.
+	maxRetryAfter = time.Hour
 )
+
+// Refusal is the error for an answer of a webhook whose status is not 2xx.
+type Refusal struct {
+	Status int
+	// RetryAfter is the pause that the receiver asks for, at most an hour, or 0.
+	RetryAfter time.Duration
+}
+
+func (r *Refusal) Error() string {
+	return fmt.Sprintf("status %d %s, want 2xx", r.Status, http.StatusText(r.Status))
+}
+
+// Gone reports whether the receiver wants no more requests.
+func (r *Refusal) Gone() bool { return r.Status == http.StatusGone }
+
+// retryAfter reads the header Retry-After, which has seconds or a date (RFC 9110 §10.2.3). A date is
+// compared with that of the answer, since the receiver's clock may differ from ours.
+func retryAfter(h http.Header, now time.Time) time.Duration {
+	value := h.Get("Retry-After")
+	seconds, err := strconv.ParseUint(value, 10, 32)
+	if err == nil || errors.Is(err, strconv.ErrRange) {
+		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
+	}
+	until, err := http.ParseTime(value)
+	if err != nil {
+		return 0
+	}
+	if sent, err := http.ParseTime(h.Get("Date")); err == nil {
+		now = sent
+	}
+	return min(max(until.Sub(now), 0), maxRetryAfter)
+}
 
 // webhook posts each message, with the headers of Standard Webhooks 1.0.0 (standardwebhooks.com).
 type webhook struct {
@@ -109,7 +144,7 @@ func (w *webhook) post(ctx context.Context, m message) error {
 	defer resp.Body.Close()
 	_, _ = io.CopyN(io.Discard, resp.Body, maxAnswer)
 	if resp.StatusCode/100 != 2 {
-		return fmt.Errorf("status %d %s, want 2xx", resp.StatusCode, http.StatusText(resp.StatusCode))
+		return &Refusal{Status: resp.StatusCode, RetryAfter: retryAfter(resp.Header, time.Now())}
 	}
 	return nil
 }
