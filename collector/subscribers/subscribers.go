@@ -104,6 +104,23 @@ func (t *Table) Holder(a netip.Addr, proto uint8, port uint16, at time.Time) Hol
 	return holding
 }
 
+// Shares reports whether an address has port blocks, or had some lately. It reads all shared addresses.
+func (t *Table) Shares(a netip.Addr) bool {
+	addr := flow.AddrFrom(a)
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	if !t.ports.mayShare(&addr) {
+		return false
+	}
+	wanted := keyOf(&addr, 0, 1).addr
+	for key := range t.ports.pools {
+		if key.addr == wanted {
+			return true
+		}
+	}
+	return false
+}
+
 // Knows reports whether a subscriber is known for a port of an address.
 func (t *Table) Knows(a *flow.Addr, proto uint8, port uint16, atMS int64) bool {
 	t.mu.RLock()

@@ -1,5 +1,6 @@
-// Package holder checks evidence flows against the table of subscribers. A collector attributes a flow
-// by the accounting that has arrived by then. The key holder's tools ask again before they name anybody.
+// Package holder finds the pseudonyms of addresses and subscribers, and reveals pseudonyms, for the key
+// holder's tools. It checks evidence flows against the table of subscribers: a collector attributes a
+// flow by the accounting that has arrived by then, so the tools ask again before they name anybody.
 package holder
 
 import (

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -42,6 +43,20 @@ type identity struct {
 
 	host       netip.Prefix // the address alone, or the prefix that is one IPv6 host
 	subscriber flow.Addr    // zero if the pseudonym is that of an address
+	added      flow.Addr    // see [holder.Identity]
+}
+
+func newRevealedHost(m api.CaseMember, id holder.Identity) revealedHost {
+	h := revealedHost{
+		Address: id.Host.Addr(), Pseudonym: m.Pseudonym, Since: m.Since, Until: m.Until, Role: roleOf(m),
+		Finding: m.Finding, FeedFamily: m.FeedFamily, Customer: m.Customer, Contact: m.Contact,
+	}
+	h.Flow = id.Flow
+	h.identity = identity{Public: id.Public, account: account{id.Name, id.Session, id.Verdict}, host: id.Host, subscriber: id.Named, added: id.Added}
+	if h.Address.Is6() || !id.Host.IsSingleIP() {
+		h.Prefix = id.Host
+	}
+	return h
 }
 
 // revealMembers returns the members that have an address or are subscribers. The error also tells how
@@ -57,26 +72,24 @@ func (r *revealCall) revealMembers(members []api.CaseMember) (hosts []revealedHo
 		return nil, err
 	}
 	request := pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason}
-	var places map[string]int
-	request.Pseudonyms, places = namesOf(members, !isRoutes(r.output)) // a route shows no address that others share
-	answers, err := pseudonym.Reveal(keys.Keys, r.audit(), request)
+	subjects := make([]holder.Subject, len(members))
+	for i, m := range members {
+		subjects[i] = holder.Subject{Pseudonym: m.Pseudonym, Flow: m.Flow}
+	}
+	g := holder.Register{Keys: keys.Keys, Table: table, Now: request.Time}
+	identities, err := g.Reveal(r.audit(), request, subjects, !isRoutes(r.output)) // a route shows no address that others share
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range members {
-		a := answers[places[m.Pseudonym]]
-		if a.Err != nil {
-			refused = a.Err
+	for i, id := range identities {
+		if id.Err != nil {
+			refused = id.Err
 			continue
 		}
-		h := revealedHost{Address: a.Address, Pseudonym: m.Pseudonym, Since: m.Since, Until: m.Until, Role: roleOf(m), Finding: m.Finding, FeedFamily: m.FeedFamily, Customer: m.Customer, Contact: m.Contact}
-		if m.Flow != nil && m.Flow.Public != "" {
-			h.setPublic(keys.Keys)
-		}
-		hosts = append(hosts, h)
+		hosts = append(hosts, newRevealedHost(members[i], id))
 	}
-	added := r.identify(register{keys.Keys, table, request.Time}, hosts)
-	if err := noteHosts(keys.Keys, r.audit(), request, added); err != nil {
+	added := r.complete(register{g}, hosts)
+	if err := holder.Note(keys.Keys, r.audit(), request, added); err != nil {
 		return nil, err
 	}
 	if refused != nil {
@@ -85,15 +98,14 @@ func (r *revealCall) revealMembers(members []api.CaseMember) (hosts []revealedHo
 	return hosts, refused
 }
 
-// identify gives hosts their addresses, accounts and routes. It returns the addresses and subscribers
+// complete gives hosts their routes. It returns the addresses and subscribers
 // that the output will have beyond those of the hosts' pseudonyms.
-func (r *revealCall) identify(g register, hosts []revealedHost) (added []flow.Addr) {
+func (r *revealCall) complete(g register, hosts []revealedHost) (added []flow.Addr) {
 	var unknown int
 	for i := range hosts {
 		h := &hosts[i]
-		found := g.identify(h)
 		isSubscriber := !h.subscriber.IsZero()
-		if isSubscriber && g.table.Name(h.subscriber) == "" {
+		if isSubscriber && g.Table.Name(h.subscriber) == "" {
 			unknown++
 		}
 		switch {
@@ -102,8 +114,8 @@ func (r *revealCall) identify(g register, hosts []revealedHost) (added []flow.Ad
 			prefixes, h.unrouted = g.routable(h)
 			h.routes = g.targets(prefixes)
 		case r.output == xarfOutput && !isSubscriber: // a report has no name
-		case !found.IsZero():
-			added = append(added, found)
+		case !h.added.IsZero():
+			added = append(added, h.added)
 		}
 		for _, t := range h.routes {
 			if isSubscriber {
@@ -118,61 +130,12 @@ func (r *revealCall) identify(g register, hosts []revealedHost) (added []flow.Ad
 	return added
 }
 
-// namesOf returns the pseudonyms of members, also those of their flows' addresses, each once, and their places.
-func namesOf(members []api.CaseMember, ofFlows bool) (names []string, places map[string]int) {
-	places = make(map[string]int, len(members))
-	add := func(name string) {
-		if _, ok := places[name]; !ok {
-			places[name], names = len(names), append(names, name)
-		}
-	}
-	for _, m := range members {
-		if add(m.Pseudonym); ofFlows && m.Flow != nil && m.Flow.Public != "" {
-			add(m.Flow.Public)
-		}
-	}
-	return names, places
-}
-
-// setPublic sets the address that the host's flow names. If its generation is erased the flow loses its
-// source port, which is no port of the host's own address.
-func (h *revealedHost) setPublic(keys *pseudonym.Keys) {
-	p, g, err := flow.ParsePseudonym(h.Flow.Public)
-	if err == nil {
-		h.Public, err = keys.Reveal(p, g)
-	}
-	if err != nil {
-		f := *h.Flow
-		f.SrcPort, h.Flow = 0, &f
-	}
-}
-
-// hasSource reports whether the host has an evidence flow whose source address is known.
-func (h *revealedHost) hasSource() bool {
-	return h.Flow != nil && (h.Flow.Public == "" || h.Public.IsValid())
-}
-
-func (h *revealedHost) setAddress(host netip.Prefix) {
-	h.Address, h.host = host.Addr(), host
-	if h.Address.Is6() || !host.IsSingleIP() {
-		h.Prefix = host
-	}
-}
-
 // address returns the host as it is printed, "" for a subscriber without an address.
 func (id *identity) address() string {
 	if !id.host.IsValid() {
 		return ""
 	}
 	return xarf.Name(id.host)
-}
-
-// hostOf returns the addresses that are one host with an address: itself, or an IPv6 prefix.
-func hostOf(keys *pseudonym.Keys, a netip.Addr) netip.Prefix {
-	if a.Is6() {
-		return netip.PrefixFrom(a, keys.IPv6Prefix()).Masked()
-	}
-	return netip.PrefixFrom(a, a.BitLen())
 }
 
 // roleOf returns a member's role, or "former server" if it has none now and was the server.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -117,7 +118,7 @@ func (l *ledger) parse(b []byte) error {
 			}
 			r.holder = flow.AddrFrom(holder)
 		}
-		r.prefix = hostOf(l.keys, address)
+		r.prefix = holder.HostOf(l.keys, address)
 		if r.Bits < 0 || r.Bits > r.prefix.Bits() {
 			return fmt.Errorf("route %d is damaged", i+1)
 		}
@@ -161,7 +162,7 @@ func (l *ledger) announce(speaker cli.Format, number string, targets []target, n
 	for _, t := range targets {
 		h := t.prefix
 		key := routeKey{Case: number, Speaker: speaker, Host: l.encode(flow.AddrFrom(h.Addr())), prefix: h}
-		if h != hostOf(l.keys, h.Addr()) {
+		if h != holder.HostOf(l.keys, h.Addr()) {
 			key.Bits = h.Bits()
 		}
 		r := route{routeKey: key, Announced: now, holder: t.holder}

@@ -14,13 +14,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
+	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/escape"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // lookedUp is what the appliance knows of a host under one of its pseudonyms.
@@ -37,9 +38,8 @@ type lookedUp struct {
 
 	Revealed []disclosure `json:"revealed,omitempty"` // who was told its address
 
-	addr  flow.Addr // that the pseudonym stands for
-	known bool      // to the appliance
-	in    string    // the case in words
+	known bool   // to the appliance
+	in    string // the case in words
 }
 
 // NewLookupCommand returns flowhound lookup.
@@ -56,7 +56,8 @@ For a prefix, it queries every host, up to 65,536. For example, a subscriber's /
 hosts (/64s). Each of these hosts that has a finding or a case is logged in the audit file.
 
 With collector.subscribers, it also takes a subscriber's name. For an address, it also shows
-the subscriber who holds it now, and logs that in the audit file.
+the subscriber who holds it now, and logs that in the audit file. For the public address of
+a CGNAT, add the source port: 198.51.100.7:40000.
 
 Below each pseudonym, it lists past disclosures from the audit file: who revealed the
 address, when, for which case and why. This also works for hosts that have left the graph,
@@ -79,11 +80,14 @@ but not for disclosures under a key generation that has been erased.`,
 		if err != nil {
 			return err
 		}
-		hosts, several, err := register{keys.Keys, table, time.Now()}.hostsOf(args[0])
+		asked, err := holder.Register{Keys: keys.Keys, Table: table, Now: time.Now()}.Find(args[0])
 		if err != nil {
-			return fmt.Errorf("lookup %w", err)
+			return fmt.Errorf("lookup %q: %w", args[0], err)
 		}
-		found, err := lookUpHosts(cmd, ask(), keys.Keys, audit(), hosts, several)
+		if doubt := asked.Doubt(); doubt != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", doubt)
+		}
+		found, err := lookUpHosts(cmd, ask(), keys.Keys, audit(), asked)
 		switch {
 		case len(found) == 0 && err == nil:
 			return fmt.Errorf("lookup %s: the host is not in the graph under any key generation of %s, and %s records no disclosure of its address", args[0], *key, audit())
@@ -92,17 +96,20 @@ but not for disclosures under a key generation that has been erased.`,
 		case *output == cli.JSON:
 			return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), found), err)
 		}
-		printFound(cmd.OutOrStdout(), found, several)
+		printFound(cmd.OutOrStdout(), found, asked.Several)
 		return err
 	}
 	return cmd
 }
 
 // lookUpHosts returns what the appliance and the audit file know of hosts. With an error it may be a part.
-func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audit string, hosts []lookedUp, several bool) ([]lookedUp, error) {
-	names, err := pseudonymsOf(hosts, keys)
-	if err != nil {
-		return nil, err
+func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audit string, asked holder.Found) ([]lookedUp, error) {
+	names := make([]lookedUp, len(asked.Matches))
+	for i, m := range asked.Matches {
+		names[i] = lookedUp{Subscriber: m.Subscriber, Pseudonym: m.Pseudonym}
+		if m.Host.IsValid() {
+			names[i].Host = xarf.Name(m.Host)
+		}
 	}
 	told, err := disclosures(audit)
 	if err != nil {
@@ -113,11 +120,11 @@ func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audi
 	progress.Done()
 
 	// Who looks up a prefix learns the addresses of its suspects, as by reveal, and who looks up an
-	// address the name of its holder.
+	// address the name of its holder, or the inside address behind its port.
 	r := CommandRequest(cmd)
 	for _, h := range found {
 		isHolder := h.Subscriber != "" && h.Host != ""
-		if isHolder || several && (h.Case > 0 || h.BotScore > 0) {
+		if isHolder || asked.Translated || asked.Several && (h.Case > 0 || h.BotScore > 0) {
 			r.Pseudonyms = append(r.Pseudonyms, h.Pseudonym)
 		}
 	}
@@ -163,25 +170,6 @@ func (h lookedUp) sayScore() string {
 	fmt.Fprintf(&b, "  %s\n", query.ListOf(&api.Host{List: h.List, BotScore: h.BotScore}))
 	words.SayFindings(&b, "    ", h.Findings)
 	return b.String()
-}
-
-// pseudonymsOf returns hosts with their pseudonyms by all generations of the keys, the newest of
-// each host first.
-func pseudonymsOf(hosts []lookedUp, keys *pseudonym.Keys) ([]lookedUp, error) {
-	generations := keys.Generations()
-	slices.Reverse(generations)
-	names := make([]lookedUp, len(hosts)*len(generations))
-	for i, g := range generations {
-		p, err := keys.Permuter(g)
-		if err != nil {
-			return nil, err
-		}
-		for j, h := range hosts {
-			h.Pseudonym = p.Host(h.addr).Pseudonym.Text(g)
-			names[j*len(generations)+i] = h
-		}
-	}
-	return names, nil
 }
 
 // lookupWorkers is how many requests wait for the appliance at once.

@@ -6,16 +6,13 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // tableFile is the collector's table of subscribers, as the flags name it.
@@ -74,60 +71,8 @@ func (a account) say() string {
 	return strings.TrimSpace(a.Subscriber + " (" + strings.Join(notes, ", ") + ")")
 }
 
-// register finds the subscribers of revealed hosts, and the addresses of revealed subscribers.
-type register struct {
-	keys  *pseudonym.Keys
-	table *subscribers.Table
-	now   time.Time
-}
-
-// identify completes a host whose Address is what its pseudonym stands for. It returns the subscriber
-// or address that it has added and that no pseudonym of the host names, or the zero Addr.
-func (g register) identify(h *revealedHost) (added flow.Addr) {
-	if holder.IsSubscriber(h.Address) {
-		return g.identifySubscriber(h)
-	}
-	h.setAddress(hostOf(g.keys, h.Address))
-	if !h.hasSource() {
-		return flow.Addr{}
-	}
-	a := holder.Check(g.table, h.Address, cmp.Or(h.Public, h.Address), h.Flow)
-	h.account = account{a.Name, a.Session, a.Verdict}
-	return a.Subscriber
-}
-
-func (g register) identifySubscriber(h *revealedHost) (added flow.Addr) {
-	host, source := h.Address, h.Public
-	h.subscriber = flow.AddrFrom(host)
-	h.Address, h.Public = netip.Addr{}, netip.Addr{}
-	if !source.IsValid() {
-		h.Flow = nil // without its address it would seem to be one of the present address
-		h.Subscriber = g.table.Name(h.subscriber)
-		return g.setPresentAddress(h)
-	}
-	a := holder.Check(g.table, host, source, h.Flow)
-	h.account = account{a.Name, a.Session, a.Verdict}
-	inside := holder.Inside(g.table, h.subscriber, source, h.Flow)
-	if !inside.IsValid() {
-		h.setAddress(hostOf(g.keys, source))
-		return flow.Addr{}
-	}
-	h.Public = source
-	h.setAddress(hostOf(g.keys, inside))
-	return flow.AddrFrom(inside)
-}
-
-// setPresentAddress gives a subscriber an address that it holds now, IPv4 before IPv6, and returns it.
-func (g register) setPresentAddress(h *revealedHost) flow.Addr {
-	held := g.table.Addresses(h.subscriber, g.now)
-	if len(held) == 0 {
-		return flow.Addr{}
-	}
-	h.setAddress(slices.MinFunc(held, byAddress))
-	return flow.AddrFrom(h.Address)
-}
-
-func byAddress(a, b netip.Prefix) int { return a.Addr().Compare(b.Addr()) }
+// register knows whom a route would block.
+type register struct{ holder.Register }
 
 // routable returns the prefixes that a blackhole route for a host may cover now, or why there are none.
 func (g register) routable(h *revealedHost) (prefixes []netip.Prefix, whyNot string) {
@@ -139,8 +84,7 @@ func (g register) routable(h *revealedHost) (prefixes []netip.Prefix, whyNot str
 	case h.subscriber.IsZero():
 		return []netip.Prefix{h.host}, ""
 	}
-	prefixes = g.table.Addresses(h.subscriber, g.now)
-	slices.SortFunc(prefixes, byAddress)
+	prefixes = g.Held(h.subscriber)
 	if len(prefixes) == 0 {
 		return nil, "the subscriber is not known to hold an address alone now"
 	}
@@ -150,47 +94,28 @@ func (g register) routable(h *revealedHost) (prefixes []netip.Prefix, whyNot str
 // targets returns prefixes with their present holders.
 func (g register) targets(prefixes []netip.Prefix) (targets []target) {
 	for _, p := range prefixes {
-		targets = append(targets, target{p, g.table.Holder(p.Addr(), 0, 0, g.now).Subscriber})
+		targets = append(targets, target{p, g.Table.Holder(p.Addr(), 0, 0, g.Now).Subscriber})
 	}
 	return targets
 }
 
 // hasMoved reports whether a route may no longer block the one for whom it was announced.
 func (g register) hasMoved(r route) bool {
-	now := g.table.Holder(r.prefix.Addr(), 0, 0, g.now)
+	now := g.Table.Holder(r.prefix.Addr(), 0, 0, g.Now)
 	holder := r.holder
 	if holder.IsZero() { // the accounting may have come after the route
-		holder = g.table.Holder(r.prefix.Addr(), 0, 0, r.Announced).Subscriber
+		holder = g.Table.Holder(r.prefix.Addr(), 0, 0, r.Announced).Subscriber
 	}
 	return now.Certainty == subscribers.Ambiguous || now.Subscriber != holder
 }
 
 // changedHands reports whether an address may now be another subscriber's than at the time of its evidence.
 func (g register) changedHands(h *revealedHost) bool {
-	now := g.table.Holder(h.Address, 0, 0, g.now)
+	now := g.Table.Holder(h.Address, 0, 0, g.Now)
 	at := h.LastContact
 	if h.Flow != nil {
 		at = h.Flow.Time
 	}
-	then := g.table.Holder(h.Address, 0, 0, at)
+	then := g.Table.Holder(h.Address, 0, 0, at)
 	return now.Certainty == subscribers.Ambiguous || then.Certainty == subscribers.Ambiguous || now.Subscriber != then.Subscriber
-}
-
-// noteHosts leaves an audit line for each address or subscriber that is about to be printed.
-func noteHosts(keys *pseudonym.Keys, audit string, r pseudonym.Request, hosts []flow.Addr) error {
-	if len(hosts) == 0 {
-		return nil
-	}
-	newest, err := keys.Permuter(keys.Newest())
-	if err != nil {
-		return err
-	}
-	r.Pseudonyms = nil
-	for _, h := range hosts {
-		r.Pseudonyms = append(r.Pseudonyms, newest.Host(h).Pseudonym.Text(newest.Generation()))
-	}
-	slices.Sort(r.Pseudonyms)
-	r.Pseudonyms = slices.Compact(r.Pseudonyms)
-	_, err = pseudonym.Reveal(keys, audit, r)
-	return err
 }

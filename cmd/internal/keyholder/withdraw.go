@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/escape"
@@ -80,9 +81,9 @@ func (c *withdrawCall) check(args []string) error {
 		return errors.New("withdraw: want --case N, addresses, --moved, or --all alone; flowhound routes list shows the cases")
 	}
 	for _, text := range args {
-		p, err := parseHosts(text)
+		p, err := holder.ParsePrefix(text)
 		if err != nil {
-			return fmt.Errorf("withdraw %w", err)
+			return fmt.Errorf("withdraw %q: %w", text, err)
 		}
 		c.within = append(c.within, p)
 	}
@@ -100,7 +101,7 @@ func (c *withdrawCall) chosen(r route) bool {
 
 // isDue reports whether --moved prints a route.
 func (c *withdrawCall) isDue(r route) bool {
-	isRecent := r.Withdrawn.IsZero() || c.holders.now.Sub(r.Withdrawn) < repeatMoved
+	isRecent := r.Withdrawn.IsZero() || c.holders.Now.Sub(r.Withdrawn) < repeatMoved
 	return isRecent && c.holders.hasMoved(r)
 }
 
@@ -113,7 +114,7 @@ func (c *withdrawCall) readHolders(keys *pseudonym.Keys, now time.Time) error {
 	if !table.InUse() {
 		return fmt.Errorf("withdraw --moved: %s has no subscribers: pass the collector's file with --subscribers", c.table.path())
 	}
-	c.holders = register{keys, table, now}
+	c.holders = register{holder.Register{Keys: keys, Table: table, Now: now}}
 	return nil
 }
 
@@ -157,5 +158,5 @@ func (c *withdrawCall) note(keys *pseudonym.Keys, hosts []netip.Prefix) error {
 	for i, h := range hosts {
 		addresses[i] = flow.AddrFrom(h.Addr())
 	}
-	return noteHosts(keys, c.audit(), r, addresses)
+	return holder.Note(keys, c.audit(), r, addresses)
 }
