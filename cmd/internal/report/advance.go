@@ -38,7 +38,12 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	}
 	var v notice.View
 	v, skipped[disputed] = hindsight{keys, table, st.Customers}.attribute(listed)
-	v.Now, v.Harmless = time.Now(), r.harmless
+	v.Now, v.WindowStart = time.Now(), r.list.Epoch.End.Add(-r.window)
+	w := withdrawals{a, keys, &v}
+	w.addHints(r.list.Hosts)
+	if err := w.read(ctx, &st.State); err != nil {
+		return p, err
+	}
 	skipped[noFlow], skipped[unconfirmed] = v.WithoutFlow()
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	running := st.Stopped.IsZero()

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/cases"
 )
 
 // Appliance is the HTTP API of a detector.
@@ -22,8 +21,8 @@ type Appliance interface {
 // reading is what the appliance says at one time.
 type reading struct {
 	list     api.Infected // with all hosts
-	harmless map[uint32]bool
 	slice    time.Duration
+	window   time.Duration
 	contacts uint64 // that the detector has received
 	blind    string // why some flows may be missing, "" if nothing says so
 }
@@ -51,35 +50,14 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 		return nil, fmt.Errorf("the detector is not ready: %s", d.Reason)
 	}
 	r := &reading{slice: time.Duration(d.SliceSeconds * float64(time.Second)), contacts: d.Contacts}
+	r.window = time.Duration(d.WindowSeconds * float64(time.Second))
 	var err error
-	if r.list, err = readList(ctx, a); err != nil {
+	if r.list, err = readList(ctx, a, infectedList); err != nil {
 		return nil, err
 	}
 	if !r.list.CustomersKnown && len(r.list.Hosts) > 0 {
 		return nil, errors.New("the appliance cannot tell customers from outside hosts: set collector.customers on every collector")
 	}
-	if r.harmless, err = readHarmless(ctx, a); err != nil {
-		return nil, err
-	}
 	r.blind, err = whyBlind(ctx, a, &s)
 	return r, err
-}
-
-func readHarmless(ctx context.Context, a Appliance) (map[uint32]bool, error) {
-	var all struct {
-		Cases []struct {
-			Number uint32 `json:"number"`
-			State  string `json:"state"`
-		} `json:"cases"`
-	}
-	if err := a.Get(ctx, "/api/v1/cases?top=1000000", &all); err != nil {
-		return nil, err
-	}
-	harmless := map[uint32]bool{}
-	for _, c := range all.Cases {
-		if c.State == cases.Harmless {
-			harmless[c.Number] = true
-		}
-	}
-	return harmless, nil
 }

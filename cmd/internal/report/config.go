@@ -5,10 +5,12 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/report/output"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -17,6 +19,10 @@ type Config struct {
 	// Outputs maps a name to each destination for events. See docs/manual/report.md#outputs.
 	// Default: empty.
 	Outputs map[string]output.Config `yaml:"outputs"`
+	// Automatic lists the kinds of findings that are sent at once, such as `scan` or `c2`. The others
+	// wait in the console's review queue, until a person sends the notice or confirms the case. An empty
+	// list sends nothing without a review. Default: [all].
+	Automatic []string `yaml:"automatic"`
 	// MaxPerHour is the maximum number of `infected` and `returned` (reinfected) notices per hour.
 	// Above this limit, notices are held until you run `flowhound report resume`. Default: 100.
 	MaxPerHour int `yaml:"max_per_hour"`
@@ -42,16 +48,27 @@ type Config struct {
 	Listen string `yaml:"listen"`
 }
 
+// allKinds in Config.Automatic stands for every kind of finding.
+const allKinds = "all"
+
 // DefaultConfig returns the defaults that Config documents.
 func DefaultConfig() Config {
 	const day = 24 * time.Hour
-	return Config{MaxPerHour: 100, RemindAfter: day, QuietAfter: day, ForgetAfter: 30 * day, Interval: time.Minute, Listen: "127.0.0.1:8478"}
+	return Config{
+		Automatic: []string{allKinds}, MaxPerHour: 100, RemindAfter: day, QuietAfter: day, ForgetAfter: 30 * day,
+		Interval: time.Minute, Listen: "127.0.0.1:8478",
+	}
 }
 
 // Validate reports a value that is out of range, and a bad output.
 func (c Config) Validate() error {
 	if c.MaxPerHour < 1 {
 		return fmt.Errorf("max_per_hour %d: want 1 or more", c.MaxPerHour)
+	}
+	for _, kind := range c.Automatic {
+		if kind != allKinds && !slices.Contains(score.Kinds(), kind) {
+			return fmt.Errorf("automatic: kind %q: want %s, or one of %s", kind, allKinds, strings.Join(score.Kinds(), ", "))
+		}
 	}
 	times := map[string]time.Duration{"remind_after": c.RemindAfter, "quiet_after": c.QuietAfter, "forget_after": c.ForgetAfter, "interval": c.Interval}
 	for _, key := range slices.Sorted(maps.Keys(times)) {
@@ -74,5 +91,9 @@ func (c Config) Validate() error {
 }
 
 func (c Config) rules() notice.Rules {
-	return notice.Rules{RemindAfter: c.RemindAfter, QuietAfter: c.QuietAfter, ForgetAfter: c.ForgetAfter, MaxPerHour: c.MaxPerHour}
+	r := notice.Rules{RemindAfter: c.RemindAfter, QuietAfter: c.QuietAfter, ForgetAfter: c.ForgetAfter, MaxPerHour: c.MaxPerHour}
+	if !slices.Contains(c.Automatic, allKinds) {
+		r.NeedsReview = func(kind string) bool { return !slices.Contains(c.Automatic, kind) }
+	}
+	return r
 }

@@ -108,7 +108,7 @@ func (h hindsight) recall(name string, host notice.Host) notice.Host {
 	for i, p := range host.Waiting {
 		session := h.check(name, p).Session
 		var newest *score.Part
-		for _, earlier := range slices.Concat(c.Findings, c.Waiting) {
+		for _, earlier := range slices.Concat(c.Findings, c.Review, c.Waiting) {
 			if notice.SourceOf(earlier) != notice.SourceOf(p) {
 				continue
 			}

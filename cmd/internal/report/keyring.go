@@ -63,6 +63,12 @@ func (k *keyring) newest(name string) string {
 	return k.name(flow.AddrFrom(a))
 }
 
+// newestIfKnown is newest for a pseudonym that anybody may have sent to the API. It never sets k.err.
+func (k *keyring) newestIfKnown(name string) string {
+	defer func(before error) { k.err = before }(k.err)
+	return k.newest(name)
+}
+
 // name returns the pseudonym of an address or a subscriber in the newest generation.
 func (k *keyring) name(a flow.Addr) string {
 	return k.permuters[k.Newest()].Host(a).Pseudonym.Text(k.Newest())

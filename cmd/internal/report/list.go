@@ -19,16 +19,22 @@ const (
 	maxPageBytes = 4 << 30
 )
 
+// The paths of the lists, to which a page's parameters are added.
+const (
+	infectedList = "/api/v1/infected?"
+	watchList    = "/api/v1/infected?watch=true&"
+)
+
 var errListChanged = errors.New("the infected list changed while it was read")
 
 // readList returns all pages of one epoch's list.
-func readList(ctx context.Context, a Appliance) (api.Infected, error) {
-	list, err := readPage(ctx, a, 0)
+func readList(ctx context.Context, a Appliance, path string) (api.Infected, error) {
+	list, err := readPage(ctx, a, path, 0)
 	if err != nil {
 		return list, err
 	}
 	for len(list.Hosts) < list.Total {
-		page, err := readPage(ctx, a, len(list.Hosts))
+		page, err := readPage(ctx, a, path, len(list.Hosts))
 		if err != nil {
 			return list, err
 		}
@@ -40,17 +46,20 @@ func readList(ctx context.Context, a Appliance) (api.Infected, error) {
 	return list, nil
 }
 
-func readPage(ctx context.Context, a Appliance, offset int) (api.Infected, error) {
-	path := fmt.Sprintf("/api/v1/infected?top=%d&offset=%d", pageSize, offset)
+func readPage(ctx context.Context, a Appliance, path string, offset int) (page api.Infected, err error) {
+	err = getLong(ctx, a, fmt.Sprintf("%stop=%d&offset=%d", path, pageSize, offset), &page)
+	return page, err
+}
+
+// getLong is [Appliance.Get] for an answer that grows with the network.
+func getLong(ctx context.Context, a Appliance, path string, v any) error {
 	answer, err := a.Open(ctx, http.MethodGet, path, nil)
 	if err != nil {
-		return api.Infected{}, err
+		return err
 	}
 	defer answer.Close()
-	var page api.Infected
-	err = json.NewDecoder(textfile.Limit(answer, maxPageBytes)).Decode(&page)
-	if err != nil {
-		return api.Infected{}, fmt.Errorf("read %s: %w", path, err)
+	if err := json.NewDecoder(textfile.Limit(answer, maxPageBytes)).Decode(v); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
 	}
-	return page, nil
+	return nil
 }

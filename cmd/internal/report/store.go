@@ -107,6 +107,9 @@ func isWhole(c *notice.Customer) bool {
 	if len(c.Waiting) > 0 && !hasEvidence(c.Waiting) {
 		return false
 	}
+	if len(c.Review) > 0 && !hasEvidence(c.Review) {
+		return false
+	}
 	if len(c.Joined) > 0 && !c.State().Accuses() {
 		return false
 	}

@@ -14,7 +14,7 @@ import (
 //	none ─► infected ────────────────────────────────────┘
 //	         ▲  │ ▲ └─ no new evidence ─► quiet ─┐
 //	         │  │ └──── new evidence: returned ──┤
-//	         │  └─ harmless ─► retracted ◄───────┘ harmless
+//	         │  └─ withdrawn ─► retracted ◄──────┘ withdrawn
 //	         └─── any evidence ───┘
 type Customer struct {
 	// Score and Findings are the newest evidence, as an [Event] has it.
@@ -26,15 +26,21 @@ type Customer struct {
 	Active  time.Time     `json:"active"`
 	Silence time.Duration `json:"silence"`
 
-	Last  *Event   `json:"last,omitempty"`  // nil before the first
-	Cases []uint32 `json:"cases,omitempty"` // of all notices of the last incident; 0 stands for none
-	// Joined is empty unless the last event accuses.
+	Incident // the last one; zero before the first event
+	// Joined are further open incidents of a subscriber, which began as those of addresses. They get no
+	// reminders. It is empty unless the last event accuses.
 	Joined []Incident `json:"joined,omitempty"`
 
 	Held     bool `json:"held,omitempty"`     // a notice is due, and the limit holds it back
 	Approved bool `json:"approved,omitempty"` // the operator released that notice
 	// Discarded are findings that the operator wants no notice for, as long as they are listed.
 	Discarded []Source `json:"discarded,omitempty"`
+
+	// Review are the findings that wait for a person, the newest first, and ReviewSince is since when any has.
+	// Released are the kinds among them that the next step sends.
+	Review      []score.Part `json:"review,omitempty"`
+	ReviewSince time.Time    `json:"review_since,omitzero"`
+	Released    []string     `json:"released,omitempty"`
 }
 
 // Source tells a customer's findings apart.
@@ -56,20 +62,26 @@ func (c *Customer) State() Type {
 
 // observe takes in the customer's entry of the list, which is zero if there is none. It reports
 // whether the entry has evidence for a notice.
-func (c *Customer) observe(h Host, watched time.Duration) bool {
-	c.Silence += watched
+func (c *Customer) observe(name string, h Host, v *View, r Rules) bool {
+	mayBeUnseen := !v.Outage.IsZero() && !c.Active.After(v.Outage)
+	if !mayBeUnseen {
+		c.Silence += v.Watched
+	}
 	c.Waiting = h.Waiting
 	c.noteActivity(score.Last(h.Findings))
+	c.noteActivity(v.Active[name])
+	c.recheck(name, h.Findings, v, r)
 	c.Discarded = slices.DeleteFunc(c.Discarded, func(s Source) bool {
 		return !slices.ContainsFunc(h.Findings, func(p score.Part) bool { return SourceOf(p) == s })
 	})
 	evidence := slices.DeleteFunc(slices.Clone(h.Findings), func(p score.Part) bool {
 		return !hasFlow(p) || slices.Contains(c.Discarded, SourceOf(p))
 	})
+	slices.SortStableFunc(evidence, func(a, b score.Part) int { return b.Flow.Time.Compare(a.Flow.Time) })
+	evidence = c.screen(evidence, v.Now, r)
 	if len(evidence) == 0 {
 		return false
 	}
-	slices.SortStableFunc(evidence, func(a, b score.Part) int { return b.Flow.Time.Compare(a.Flow.Time) })
 	c.Score, c.Findings = h.Score, evidence
 	return true
 }
@@ -82,15 +94,6 @@ func (c *Customer) noteActivity(at time.Time) {
 
 func hasFlow(p score.Part) bool { return p.Flow != nil && !p.Flow.Time.IsZero() }
 
-// cleared reports whether all that the customer was accused of has been judged harmless.
-func (c *Customer) cleared(harmless map[uint32]bool) bool {
-	return c.Last != nil && c.Last.Type != Retracted && allHarmless(c.Cases, harmless)
-}
-
-func allHarmless(cases []uint32, harmless map[uint32]bool) bool {
-	return !slices.ContainsFunc(cases, func(n uint32) bool { return !harmless[n] })
-}
-
 // due returns the event that the customer is due, "" for none. listed is what observe returned.
 func (c *Customer) due(listed bool, r Rules) Type {
 	switch state := c.State(); {
@@ -98,6 +101,8 @@ func (c *Customer) due(listed bool, r Rules) Type {
 		return Infected
 	case listed && state == Quiet && c.Findings[0].Flow.Time.After(c.Last.Flow().Time):
 		return Returned
+	case listed && state.Accuses() && c.hasReleased():
+		return StillInfected
 	case state.Accuses() && c.Silence >= r.QuietAfter:
 		return Quiet
 	case listed && state.Accuses() && c.Findings[0].Flow.Time.Sub(c.Last.Flow().Time) >= r.RemindAfter:
@@ -117,8 +122,11 @@ func (c *Customer) event(name string, t Type, now time.Time) Event {
 	case t == StillInfected || t == Returned:
 		// Older findings were reported, and may be those of the address's previous subscriber.
 		e.Findings = slices.DeleteFunc(slices.Clone(c.Findings), func(p score.Part) bool { return !p.Flow.Time.After(c.Last.Flow().Time) })
-	case t == Retracted || t == Quiet && e.Flow().Time.Before(c.Last.Flow().Time):
+	case t == Retracted:
 		e.Score, e.Findings = c.Last.Score, c.Last.Findings
+		e.Reason = retraction(c.Claims)
+	case t == Quiet:
+		e.Score, e.Findings = c.lastEvidence()
 	}
 	if e.identify(previous); t == Infected || t == Returned {
 		e.Incident = e.ID
@@ -126,10 +134,26 @@ func (c *Customer) event(name string, t Type, now time.Time) Event {
 	return e
 }
 
+// lastEvidence returns the score and the findings for the event quiet: the newest that are not withdrawn.
+func (c *Customer) lastEvidence() (int, []score.Part) {
+	listed := standing(c.Findings, c.Claims)
+	reported := standing(c.Last.Findings, c.Claims)
+	switch {
+	case len(listed) > 0 && (len(reported) == 0 || !listed[0].Flow.Time.Before(reported[0].Flow.Time)):
+		return c.Score, listed
+	case len(reported) > 0:
+		return c.Last.Score, reported
+	}
+	return c.Last.Score, c.Last.Findings
+}
+
 // record makes an event the customer's last.
-func (c *Customer) record(e Event) {
+func (c *Customer) record(e Event, v *View) {
 	if e.Incident == e.ID {
-		c.Cases, c.Silence = nil, 0
+		c.Incident, c.Silence = Incident{}, 0
+	}
+	if e.Type.Accuses() {
+		c.Claims = withClaims(c.Claims, e.Findings, v)
 	}
 	for _, p := range e.Findings {
 		if e.Type.Accuses() && !slices.Contains(c.Cases, p.Case) {

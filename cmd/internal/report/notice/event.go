@@ -39,6 +39,7 @@ type Event struct {
 	Score     int       `json:"score"`
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
+	Reason   Reason       `json:"reason,omitempty"` // of a retraction
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.
 	Account Sealed `json:"account,omitzero"`
 }

@@ -1,19 +1,11 @@
 package notice
 
 import (
-	"iter"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
 )
-
-// Incident is an open incident that a subscriber has beside the one of [Customer.Last]. It began as
-// that of an address. It gets no reminders, and ends when the subscriber is quiet or its cases are harmless.
-type Incident struct {
-	Last  *Event   `json:"last"`
-	Cases []uint32 `json:"cases"` // as in [Customer]
-}
 
 // Move hands what is remembered of an address to its subscriber. It causes no event.
 type Move struct {
@@ -61,10 +53,10 @@ func (c *Customer) absorb(other *Customer) {
 	switch {
 	case other.Last == nil:
 	case isOpen && otherIsOpen:
-		c.Joined = append(c.Joined, Incident{other.Last, other.Cases})
+		c.Joined = append(c.Joined, other.Incident)
 	case isOpen:
 	case otherIsOpen || c.Last == nil || other.Last.Flow().Time.After(c.Last.Flow().Time):
-		c.Last, c.Cases = other.Last, other.Cases
+		c.Incident = other.Incident
 	}
 }
 
@@ -80,31 +72,8 @@ func (s *State) withoutMoved(name string, h Host) Host {
 
 // ending returns the event that ends a joined incident.
 func (c *Customer) ending(name string, in Incident, t Type, now time.Time) Event {
-	alone := Customer{Score: c.Score, Findings: c.Findings, Last: in.Last}
+	alone := Customer{Score: c.Score, Findings: c.Findings, Incident: in}
 	return alone.event(name, t, now)
-}
-
-// retract returns the events that end the customer's incidents whose cases are all harmless. If a joined
-// incident is left, it takes the place of the first.
-func (c *Customer) retract(name string, v *View) (events []Event) {
-	var open []Incident
-	for _, in := range c.Joined {
-		if allHarmless(in.Cases, v.Harmless) {
-			events = append(events, v.sealed(c.ending(name, in, Retracted, v.Now), c.Last))
-		} else {
-			open = append(open, in)
-		}
-	}
-	c.Joined = open
-	if !c.cleared(v.Harmless) {
-		return events
-	}
-	e := v.sealed(c.event(name, Retracted, v.Now), c.Last)
-	c.record(e)
-	if len(open) > 0 {
-		c.Last, c.Cases, c.Joined = open[0].Last, open[0].Cases, open[1:]
-	}
-	return append(events, e)
 }
 
 // quietJoined ends the joined incidents of a customer who is quiet.
@@ -114,18 +83,4 @@ func (c *Customer) quietJoined(name string, v *View) (events []Event) {
 	}
 	c.Joined = nil
 	return events
-}
-
-// Events yields the customer's stored events, to be changed in place.
-func (c *Customer) Events() iter.Seq[*Event] {
-	return func(yield func(*Event) bool) {
-		if c.Last != nil && !yield(c.Last) {
-			return
-		}
-		for _, in := range c.Joined {
-			if !yield(in.Last) {
-				return
-			}
-		}
-	}
 }

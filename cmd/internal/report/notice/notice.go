@@ -16,15 +16,27 @@ type Rules struct {
 	QuietAfter  time.Duration // of watched time without new evidence
 	ForgetAfter time.Duration // from the end of an incident
 	MaxPerHour  int           // of new incidents
+	// NeedsReview reports whether the findings of a kind wait for a person. Without it none does.
+	NeedsReview func(kind string) bool
 }
 
 // View is what the appliance says at one time.
 type View struct {
 	Now time.Time
 	// Watched is for how long flows are known to have arrived since the previous view.
-	Watched  time.Duration
+	Watched time.Duration
+	// Outage is when a router fell silent that still is, zero for none. It may be the router of every
+	// customer without later activity, so that these are not watched.
+	Outage   time.Time
 	Hosts    map[string]Host // the infected customers, by pseudonym
 	Harmless map[uint32]bool // cases, by number
+
+	// These tell why a reported finding no longer convicts.
+	Withdrawn   map[Subject]Reason
+	Hints       map[string][]score.Part // by pseudonym
+	Cases       map[uint32]Case
+	Servers     map[Socket]bool // whose clients a feed convicts; nil if that is not known
+	WindowStart time.Time
 
 	// Moves are applied first. Active has the newest activity of addresses whose findings wait as a subscriber's.
 	Moves  []Move
@@ -49,11 +61,14 @@ type Host struct {
 	Waiting []score.Part
 }
 
-// convicting returns the entry without hints, and without the findings of harmless cases: a
-// verdict may be newer than the list.
+// convicting returns the entry without hints, and without the findings that are withdrawn: a
+// verdict, a dismissal or an exemption may be newer than the list.
 func (v *View) convicting(name string) Host {
 	h := v.Hosts[name]
-	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(p score.Part) bool { return !p.Convicts() || v.Harmless[p.Case] })
+	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(p score.Part) bool {
+		why := v.Withdrawn[Subject{name, p.Kind}]
+		return !p.Convicts() || v.Harmless[p.Case] || why == ByDismissal || why == ByExemption
+	})
 	return h
 }
 
@@ -103,10 +118,11 @@ func (s *State) Step(v View, r Rules) (events []Event) {
 	var opening, reminders []Event
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
 		c := s.Customers[name]
-		listed := c.observe(s.withoutMoved(name, v.convicting(name)), v.Watched)
-		c.noteActivity(v.Active[name])
+		listed := c.observe(name, s.withoutMoved(name, v.convicting(name)), &v, r)
 		events = append(events, c.retract(name, &v)...)
 		switch t := c.due(listed, r); {
+		case t.Accuses() && c.hasReleased():
+			events = s.emit(&v, events, c.event(name, t, v.Now))
 		case t == StillInfected:
 			reminders = append(reminders, c.event(name, t, v.Now))
 		case t == Quiet:
@@ -119,7 +135,7 @@ func (s *State) Step(v View, r Rules) (events []Event) {
 		case !listed && c.forgettable(v.Now, r):
 			delete(s.Customers, name)
 		}
-		c.Held, c.Approved = false, false
+		c.Held, c.Approved, c.Released = false, false, nil
 	}
 	if s.admit(opening, v.Now, r.MaxPerHour) {
 		events = s.emit(&v, events, slices.Concat(opening, reminders)...)
@@ -128,14 +144,14 @@ func (s *State) Step(v View, r Rules) (events []Event) {
 }
 
 func (c *Customer) forgettable(now time.Time, r Rules) bool {
-	return len(c.Discarded)+len(c.Waiting) == 0 && (c.Last == nil || !c.Last.Type.Accuses() && now.Sub(c.Last.Created) >= r.ForgetAfter)
+	return len(c.Discarded)+len(c.Waiting)+len(c.Review) == 0 && (c.Last == nil || !c.Last.Type.Accuses() && now.Sub(c.Last.Created) >= r.ForgetAfter)
 }
 
 func (s *State) emit(v *View, events []Event, more ...Event) []Event {
 	for _, e := range more {
 		c := s.Customers[e.Pseudonym]
 		e = v.sealed(e, c.Last)
-		c.record(e)
+		c.record(e, v)
 		events = append(events, e)
 	}
 	return events
@@ -163,12 +179,13 @@ func (s *State) Rename(newest func(string) string) (dropped int) {
 }
 
 func (c *Customer) rename(newest func(string) string) bool {
-	for e := range c.Events() {
-		if !e.Rename(newest) {
+	for in := range c.incidents() {
+		if !in.Last.Rename(newest) {
 			return false
 		}
+		renameClaims(in.Claims, newest)
 	}
-	return RenamePublic(c.Findings, newest) && RenamePublic(c.Waiting, newest)
+	return RenamePublic(c.Findings, newest) && RenamePublic(c.Waiting, newest) && RenamePublic(c.Review, newest)
 }
 
 // Rename is [State.Rename] for one event. It reports whether all its pseudonyms have a name.

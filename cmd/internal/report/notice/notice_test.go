@@ -3,6 +3,7 @@ package notice
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,11 +28,15 @@ type desk struct {
 	view   View
 	hour   int
 	blind  bool
+	review []string // the kinds that need one
 	events []Event
 }
 
 func newDesk(t *testing.T) *desk {
-	return &desk{State: new(State), t: t, view: View{Hosts: map[string]Host{}, Harmless: map[uint32]bool{}}}
+	return &desk{State: new(State), t: t, view: View{
+		Hosts: map[string]Host{}, Harmless: map[uint32]bool{},
+		Withdrawn: map[Subject]Reason{}, Hints: map[string][]score.Part{}, Cases: map[uint32]Case{},
+	}}
 }
 
 func (d *desk) list(names string, parts ...score.Part) {
@@ -47,7 +52,10 @@ func (d *desk) step(hour int, want string) {
 	if d.blind {
 		d.view.Watched = 0
 	}
-	events := d.Step(d.view, Rules{RemindAfter: 24 * time.Hour, QuietAfter: 6 * time.Hour, ForgetAfter: 100 * time.Hour, MaxPerHour: 3})
+	d.view.WindowStart = at(hour - 24)
+	r := Rules{RemindAfter: 24 * time.Hour, QuietAfter: 6 * time.Hour, ForgetAfter: 100 * time.Hour, MaxPerHour: 3}
+	r.NeedsReview = func(kind string) bool { return slices.Contains(d.review, kind) }
+	events := d.Step(d.view, r)
 	if got := describe(events); got != want {
 		d.t.Fatalf("hour %d: got %q, want %q", hour, got, want)
 	}

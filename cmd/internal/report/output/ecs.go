@@ -45,15 +45,16 @@ type ecsThreat struct {
 }
 
 type ecsEvent struct {
-	ID       string      `json:"id"`
-	Kind     string      `json:"kind"`
-	Category []string    `json:"category"`
-	Type     []string    `json:"type"`
-	Module   string      `json:"module"`
-	Dataset  string      `json:"dataset"`
-	Action   notice.Type `json:"action"`
-	Created  time.Time   `json:"created"`
-	Score    int         `json:"risk_score"`
+	ID       string        `json:"id"`
+	Kind     string        `json:"kind"`
+	Category []string      `json:"category"`
+	Type     []string      `json:"type"`
+	Module   string        `json:"module"`
+	Dataset  string        `json:"dataset"`
+	Action   notice.Type   `json:"action"`
+	Reason   notice.Reason `json:"reason,omitempty"`
+	Created  time.Time     `json:"created"`
+	Score    int           `json:"risk_score"`
 }
 
 type ecsEndpoint struct {
@@ -80,7 +81,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	r := ecsRecord{
 		Time: f.Time, Message: e.message(),
 		Event: ecsEvent{ID: e.ID, Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
-			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Created: e.Created, Score: e.Score},
+			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Reason: e.Reason, Created: e.Created, Score: e.Score},
 		Source:      ecsEndpoint{Address: xarf.Name(e.Host), IP: e.Host.Addr(), Port: f.SrcPort},
 		Destination: ecsEndpoint{Address: nameOf(e.destination()), IP: addressOf(e.destination()), Port: f.DstPort},
 		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: m.family, Session: e.Session},

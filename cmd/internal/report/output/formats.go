@@ -15,11 +15,12 @@ import (
 
 // nativeEvent is the format flowhound.
 type nativeEvent struct {
-	ID       string      `json:"id"`
-	Incident string      `json:"incident"`
-	Type     notice.Type `json:"type"`
-	Created  time.Time   `json:"created"`
-	Address  string      `json:"address"` // a prefix for IPv6
+	ID       string        `json:"id"`
+	Incident string        `json:"incident"`
+	Type     notice.Type   `json:"type"`
+	Reason   notice.Reason `json:"reason,omitempty"` // of a retraction
+	Created  time.Time     `json:"created"`
+	Address  string        `json:"address"` // a prefix for IPv6
 	flow.Evidence
 	Subscriber string       `json:"subscriber,omitempty"`
 	Session    string       `json:"session,omitempty"`
@@ -34,7 +35,7 @@ type nativeEvent struct {
 
 func native(e *Event, _ xarf.Contact) any {
 	n := nativeEvent{
-		ID: e.ID, Incident: e.Incident, Type: e.Type, Created: e.Created, Address: xarf.Name(e.Host),
+		ID: e.ID, Incident: e.Incident, Type: e.Type, Reason: e.Reason, Created: e.Created, Address: xarf.Name(e.Host),
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
 	}
 	m := e.malware()
@@ -65,10 +66,20 @@ func (e *Event) message() string {
 	case notice.Quiet:
 		return "This host is quiet again. The last finding was that it " + text
 	case notice.Retracted:
-		return "The notice that this host " + text + " is retracted: its case is harmless"
+		return "The notice that this host " + text + " is retracted: " + retractions[e.Reason]
 	default:
 		return "This host " + text
 	}
+}
+
+// retractions say why a notice is retracted. An event that release 0.4.0 queued has no reason.
+var retractions = map[notice.Reason]string{
+	"":                 "its case is harmless",
+	notice.ByVerdict:   "a review of its case did not confirm it",
+	notice.ByDismissal: "the finding was reviewed and dismissed",
+	notice.ByExemption: "the host is exempt from this finding",
+	notice.ByFeed:      "the threat feed's entry no longer supports it",
+	notice.ByEvidence:  "the evidence is no longer strong enough",
 }
 
 // text returns that of the finding of the evidence flow, with the address of its server.
