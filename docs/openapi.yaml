@@ -1575,7 +1575,7 @@ components:
           type: integer
           format: int64
         period_seconds:
-          description: The beacon interval of a `star` or `fan`.
+          description: The beacon interval of a `star` or `fan`, or of a `c2` case whose clients beacon together.
           type: number
         jitter:
           description: The standard deviation of the beacon interval, divided by its mean.
@@ -1591,11 +1591,17 @@ components:
           description: The confidence that the group is a botnet. Empty only in the cluster with `id` 0.
           type: string
           enum: [likely a botnet, may be one, unclear, probably harmless, ""]
+        confidence:
+          description: The `level` as it is shown to people, such as "likely infected" for a single host. The wording can change.
+          type: string
+        entry:
+          description: The feed entries that a group of the kind `c2`, `popular-server` or `listed` rests on.
+          allOf: [{$ref: "#/components/schemas/Entry"}]
         looks_like:
           description: The type of traffic that the group resembles.
           allOf: [{$ref: "#/components/schemas/LooksLike"}]
         says:
-          description: A summary in one sentence.
+          description: The title, in one sentence. It names the port, the feed and the family where they are known. In a case, it also has the first letters of the server's pseudonym.
           type: string
         signs:
           description: The indicators. Those for a botnet come first.
@@ -1605,6 +1611,29 @@ components:
         hint:
           description: True if benign groups often show the same indicators. Such a group raises no alert.
           type: boolean
+
+    Entry:
+      description: The feed entries behind a group. Only a group with one listed server has more than `feeds`.
+      type: object
+      required: [feeds]
+      properties:
+        feeds:
+          description: The names of the feeds.
+          type: array
+          items: {type: string}
+        family:
+          description: The malware family that a feed names.
+          type: string
+        since:
+          description: The date of the entry, if the feed has one.
+          type: string
+          format: date
+        beaconing:
+          description: The number of clients that beacon to the server, or keep a quiet connection open.
+          type: integer
+        browsing:
+          description: The number of clients that connect at random times, or download content.
+          type: integer
 
     Indicator:
       description: An observation for or against a botnet.
@@ -1638,7 +1667,7 @@ components:
               type: array
               items: {type: string}
             life:
-              description: How the case develops. A case is `new` for its first hour, and `gone` after an hour without being seen. It is `growing` or `shrinking` if its size changed by 10 % within a day.
+              description: How the case develops. A case is `new` for its first hour, and `gone` after an hour without being seen, or as soon as its feed entry is removed. It is `growing` or `shrinking` if its size changed by 10 % within a day.
               type: string
               enum: [new, growing, steady, shrinking, gone]
             state:

@@ -246,6 +246,9 @@ func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 		Number: x.Number, Summary: x.Judge().Summary, Feeds: x.Feeds, Life: x.Life, State: x.State(), Rule: x.Rule,
 		Since: e.End(x.Since), Seen: e.End(x.Seen), Family: x.Verdict.Family,
 	}
+	if x.Delisted {
+		c.Feeds = nil
+	}
 	if x.Verdict.Is == cases.Later {
 		c.Until = e.End(x.Verdict.Until)
 	}

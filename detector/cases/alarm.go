@@ -29,9 +29,10 @@ func (a *Alarm) take(s, day flow.Slice, now, before finding.Level) {
 // Calls returns the level by which a person is called to a case: harmless if there is
 // nothing to look at, or somebody did. ok is false if nothing is to be said: of a case that
 // never called anybody, that is gone for a day, or that is gone and was not judged. The last
-// one may come back, so that what was said of it holds.
+// one may come back, so that what was said of it holds. A case that ended with its feed
+// entry calls nobody any more.
 func (c *Cases) Calls(x *Case) (level finding.Level, ok bool) {
-	unjudged := x.Into == 0 && x.Verdict.Is == Open
+	unjudged := x.Into == 0 && !x.Delisted && x.Verdict.Is == Open
 	switch {
 	case x.Surest == finding.Harmless || x.Alarm.Level == "" || x.Life == Gone && unjudged || c.over(x):
 		return finding.Harmless, false

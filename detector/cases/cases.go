@@ -94,7 +94,9 @@ func (c *Cases) Hourly(x *Case) []int {
 }
 
 // Confirmed reports whether a person called a case a botnet, and it is not gone for a day.
-func (c *Cases) Confirmed(x *Case) bool { return x.Verdict.Is == Botnet && c.At-x.Seen < c.day }
+func (c *Cases) Confirmed(x *Case) bool {
+	return x.Verdict.Is == Botnet && c.At-x.Seen < c.day && !c.isAbsorbed(x)
+}
 
 // WasConfirmed reports whether a person ever called a case a botnet, and it was seen in the
 // last two days: one more than it can be [Cases.Confirmed].
@@ -147,6 +149,11 @@ func (c *Cases) NumberOf(g *Group) uint32 {
 // Step takes the groups of an epoch, the surest botnet first, and the hosts
 // that are known bots. An epoch that is not newer than the last one is ignored.
 func (c *Cases) Step(s flow.Slice, groups []Group, seeds []flow.Host) {
+	c.step(s, groups, seeds, func() {})
+}
+
+// step is Step. It calls settle once the groups have their cases, to end those that need not wait an hour.
+func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, settle func()) {
 	if s <= c.At {
 		return
 	}
@@ -165,6 +172,7 @@ func (c *Cases) Step(s flow.Slice, groups []Group, seeds []flow.Host) {
 		}
 		c.Known[of[i]].see(s, g, bots, c.day)
 	}
+	settle()
 	c.leave(overlaps, of)
 	c.review()
 	c.forget()

@@ -25,6 +25,9 @@ type Group struct {
 	Feeds []string `json:",omitempty"`
 	// Centre is the host that all others are linked with, zero if the kind has none.
 	Centre flow.Pseudonym `json:",omitzero"`
+	// FoldedServers are the listed servers whose clients are folded into a group with the key
+	// [finding.Others]. It is nil if they are too many.
+	FoldedServers []flow.Pseudonym `json:",omitempty"`
 	// SearchedAt is the slice of the search that found it, 0 for the group of a rule.
 	SearchedAt flow.Slice `json:",omitzero"`
 }

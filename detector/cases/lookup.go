@@ -32,8 +32,11 @@ const sampled = 32
 
 // OfGroup returns the case of a group without a key, nil if it has none. The cases may be some
 // epochs ahead of the group, as they are on a detector that catches up: then it is the case of its
-// kind that has most of its hosts.
+// kind that has most of its hosts. A star around a listed C2 server has the case of that server.
 func (c *Cases) OfGroup(g *Group) *Case {
+	if server := c.ofListedStar(g); server != nil {
+		return server
+	}
 	if x := c.Find(c.NumberOf(g)); x != nil && x.Kind == g.Kind {
 		return x
 	}
@@ -59,20 +62,26 @@ func (c *Cases) OfGroup(g *Group) *Case {
 	return best
 }
 
-// Has reports whether a host is among the Members. A pseudonym does not tell its shard, so it
-// searches each.
+// Has reports whether a host is among the Members.
 func (g *Group) Has(p flow.Pseudonym) bool {
+	_, found := g.member(p)
+	return found
+}
+
+// member returns one of the Members. A pseudonym does not tell its shard, so it searches each.
+func (g *Group) member(p flow.Pseudonym) (Member, bool) {
 	for s := range flow.Shards {
-		if _, in := find(g.Members, flow.Host{Pseudonym: p, Shard: flow.Shard(s)}); in {
-			return true
+		if i, in := find(g.Members, flow.Host{Pseudonym: p, Shard: flow.Shard(s)}); in {
+			return g.Members[i], true
 		}
 	}
-	return false
+	return Member{}, false
 }
 
 // Of returns the case that a host is in, or was in last; nil if there is none. Of several it is one
 // in which the host is a bot rather than a server or victim, then one that its own traffic put it in,
-// then the least likely one. left is when it was there last, 0 if it did not leave.
+// then the least likely one. left is when it was there last, 0 if it did not leave and the case
+// is not gone.
 func (c *Cases) Of(p flow.Pseudonym) (found *Case, left flow.Slice) {
 	host := Member{Host: c.names.host(flow.Host{Pseudonym: p})}
 	is := func(m Member) bool { return m.Host.Pseudonym == host.Host.Pseudonym }
@@ -82,6 +91,9 @@ func (c *Cases) Of(p flow.Pseudonym) (found *Case, left flow.Slice) {
 		at, gone := x.Seen, flow.Slice(0)
 		if found != nil && at < newest {
 			continue
+		}
+		if x.Life == Gone {
+			gone = x.Seen
 		}
 		if !slices.ContainsFunc(x.Members, is) {
 			former := slices.IndexFunc(x.Former, is)

@@ -18,17 +18,22 @@ func (c *Cases) Advance(r *result.Result) {
 	}
 	c.Learn(r.At, servers)
 
-	groups := make([]Group, len(r.Groups))
+	found, joined := joinServers(r)
+	groups := make([]Group, len(found))
 	var listed []flow.Host
-	for i := range r.Groups {
-		groups[i] = NewGroup(r, &r.Groups[i])
-		for _, m := range r.Groups[i].Members {
+	for i := range found {
+		groups[i] = NewGroup(r, &found[i])
+		for _, m := range found[i].Members {
 			if m.Listed {
 				listed = append(listed, m.Host)
 			}
 		}
 	}
-	c.Step(r.At, groups, listed)
+	c.step(r.At, groups, listed, func() {
+		c.mergeStars(joined)
+		c.releaseStars()
+		c.closeDelisted(r.Entries)
+	})
 }
 
 // For returns the case of a group of the newest result, nil if the group has none.
@@ -63,6 +68,7 @@ func (c *Cases) Annotate(r *result.Result, suspects ...result.Suspect) []result.
 // NewGroup returns a group of a result in the form in which a case keeps it.
 func NewGroup(r *result.Result, g *result.Group) Group {
 	kept := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(g.Members), Ports: ports(g)}
+	kept.FoldedServers = foldedServers(r, g)
 	if !g.IsRule() {
 		kept.SearchedAt = r.SearchedAt
 	}

@@ -33,6 +33,8 @@ func TestCheckpointRoundTrip(t *testing.T) {
 					list[j].Flow.Translated = list[j].Flow.Known() // no other has a public address
 				}
 			}
+			x.CentreName = "" // only in a title
+
 			x.Contacts, x.FirstContacts, x.CustomerBits, x.Flows = nil, nil, nil, nil // only in the checkpoint
 			x.Rule = ""                                                               // follows from the rules in force
 		}

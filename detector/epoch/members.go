@@ -111,6 +111,7 @@ type membersMessage struct {
 func (e *computation) gatherMembers(drafts []draft) error {
 	e.At = e.Slice
 	e.EndOf = e.End
+	e.Entries = e.feeds
 	e.CustomersKnown = e.in.Customers() > 0
 	e.Groups = make([]result.Group, len(drafts))
 	own := membersMessage{Groups: make([][]result.Observed, len(drafts)), Listed: e.ownListed()}

@@ -106,10 +106,10 @@ func TestRuleCases(t *testing.T) {
 			t.Error("there is no suspect, or one has no case or is a victim")
 		}
 	}
-	five := "2 open, 5 hosts flooding one victim: this may be a botnet, map[bot:5 victim:1]"
-	two := "3 open, 2 hosts flooding one victim: this may be a botnet, map[bot:2 victim:1]"
-	f(attacks(0, 3000), "1 open, 3,000 hosts sweeping system ports: this looks like a botnet, map[bot:3000]", five, two)
-	f(attacks(5000, 1), "1 open, 1 host sweeping system ports: this looks like a botnet, map[bot:1]", five, two)
+	five := "2 open, 5 hosts flooding one victim, map[bot:5 victim:1]"
+	two := "3 open, 2 hosts flooding one victim, map[bot:2 victim:1]"
+	f(attacks(0, 3000), "1 open, 3,000 hosts sweeping system ports, map[bot:3000]", five, two)
+	f(attacks(5000, 1), "1 open, 1 host sweeping system ports, map[bot:1]", five, two)
 }
 
 // One, two and three members come to the same groups of rules.

@@ -34,6 +34,8 @@ type Group struct {
 	// Copies of a group share them: change them only with [Group.SetCustomers].
 	Customers    *int `json:"customers,omitempty"`
 	OutsideHosts *int `json:"outside_hosts,omitempty"`
+	// Entry is set for the group of a rule that rests on threat feeds. It does not change.
+	Entry *Entry `json:"entry,omitempty"`
 }
 
 // IsRule reports whether a rule made the group, and not a search.
@@ -102,6 +104,16 @@ type Facts struct {
 	AllCustomers int `json:",omitzero"`
 	// Shared is set for customers who are a group by their outside peers alone. It does not change.
 	Shared *group.Shared `json:",omitzero"`
+	// CentreName is what a title calls the group's centre, "" if it is to stay unnamed. Only a case sets it.
+	CentreName string `json:"-"`
+}
+
+// NameCentre returns a noun with the name of the group's centre, "server p1.1.abcdef", or else "one server".
+func (f *Facts) NameCentre(noun string) string {
+	if f.CentreName == "" {
+		return "one " + noun
+	}
+	return noun + " " + f.CentreName
 }
 
 // Sizes in bytes up to which traffic may carry commands, and not content.

@@ -14,6 +14,9 @@ type Rule struct {
 	// Is says what such a group is: "hosts that probe many addresses, with no reply". Does says what a
 	// host does, to be read before the key: "scanning". A rule that only gives hints has neither.
 	Is, Does string
+	// Aim replaces the key in the title of a group, where the key does not tell the rule's groups apart.
+	// It holds no count. It may be nil.
+	Aim func(*Facts) string
 	// Title and Advice are those of its [Kind]. Title is Name by default.
 	Title, Advice string
 	// Level is [Maybe] by default, or [Likely] for harm to others that needs no second sign. Both
@@ -110,7 +113,11 @@ func (r *Rule) says(f *Facts) (does, always string) {
 	if f.Key == Others {
 		return English.Sprintf("%d more %s", f.Hosts, r.Is), "more " + r.Is
 	}
-	what, bots := " "+r.Does+" "+f.Key, f.Hosts
+	aim := f.Key
+	if r.Aim != nil {
+		aim = r.Aim(f)
+	}
+	what, bots := " "+r.Does+" "+aim, f.Hosts
 	if r.Target != "" {
 		bots--
 	}

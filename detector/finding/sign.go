@@ -25,6 +25,25 @@ func (l Level) Surer(other Level) bool {
 	return slices.Index(Levels, l) < slices.Index(Levels, other)
 }
 
+// says returns a level in words that suit a group with one bot, or with several.
+func (l Level) says(hasOneBot bool) string {
+	switch {
+	case l == Likely && hasOneBot:
+		return "likely infected"
+	case l == Maybe && hasOneBot:
+		return "may be infected"
+	case l == Maybe:
+		return "may be a botnet"
+	}
+	return string(l)
+}
+
+// hasOneBot reports whether only one host of a group would be a bot.
+func (k *Kind) hasOneBot(f *Facts) bool {
+	hasTarget := k.Centre.Role != "" && f.Key != Others
+	return k.Centre.Role == Bot || f.Hosts == 1 || hasTarget && f.Hosts == 2
+}
+
 // Sign is a fact that speaks for a botnet, or explains the group without one.
 type Sign struct {
 	ID   string `json:"id"`  // of its [Indicator]; "" from an older release
@@ -88,7 +107,10 @@ type Summary struct {
 	// SharesFiles is "yes", "no" or "unknown". FileSharing is false also where nothing was seen.
 	SharesFiles string `json:"shares_files"`
 
-	Level Level  `json:"level"`
+	Level Level `json:"level"`
+	// Confidence is the Level as people read it: one host is no botnet. It is "" from an older release.
+	Confidence string `json:"confidence,omitempty"`
+
 	Looks Looks  `json:"looks_like"` // "" if nobody can tell
 	Says  string `json:"says"`       // a sentence that a person reads first
 	Signs []Sign `json:"signs"`      // those for a botnet first
@@ -103,6 +125,9 @@ func (s *Summary) Alarm() Level {
 	}
 	return s.Level
 }
+
+// LevelText returns the Confidence, or the Level in the answer of an older release.
+func (s Summary) LevelText() string { return cmp.Or(s.Confidence, string(s.Level)) }
 
 // Has reports whether the group has the sign with an ID.
 func (s *Summary) Has(id string) bool {
@@ -146,7 +171,8 @@ func (k *Kind) Judge(f Facts) Judgement {
 	j.Hint = onlyHints && j.Level != Harmless && (hinted || k.ByHints != "")
 	j.Looks = f.looks(j.Level, j.Signs)
 	j.SharesFiles = f.sharesFiles(j.Looks)
-	end := ": " + j.Looks.says(j.Level)
+	j.Confidence = j.Level.says(k.hasOneBot(&f))
+	end := j.Looks.says(j.Level)
 	does, always := k.Says(&f)
 	j.Says, j.Always = does+end, always+end
 	return j

@@ -49,6 +49,8 @@ type Listing struct {
 	Feeds  []string  // whose entries support the finding, ascending
 	Family string    // of malware, "" if no feed names one
 	Server wire.Name // that the host connected to; zero if the host itself is listed
+	Since  uint32    // when the feed listed it, in Unix seconds; 0 if the feed does not say
+	Usage  Usage     // of Server by the host
 }
 
 func (l *Listing) valid() bool {

@@ -44,17 +44,19 @@ func (f *Facts) looks(l Level, signs []Sign) Looks {
 	return Ordinary
 }
 
-// says ends the sentence about a group.
+// says ends the sentence about a group. It adds nothing where it would only repeat the level.
 func (x Looks) says(l Level) string {
 	switch {
+	case x == Botnet:
+		return ""
 	case x == Unknown:
-		return "the cause is unclear"
+		return ": the cause is unclear"
 	case x == Guessing: // only ever the look of a harmless group
-		return "this looks like a brute-force attack on the server"
+		return ": this looks like a brute-force attack on the server"
 	case l == Maybe:
-		return "this may be " + string(x)
+		return ": this may be " + string(x)
 	}
-	return "this looks like " + string(x)
+	return ": this looks like " + string(x)
 }
 
 // Size prints bytes with two digits that matter: 3.1 kB.

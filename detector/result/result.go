@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -33,6 +34,9 @@ type Result struct {
 	Subjects []finding.Subject
 	// Listed are the listed hosts in the window, in a group or not, in canonical order.
 	Listed []Listed
+	// Entries has what the feeds say of each host that they list, in the window or not, and with or
+	// without a doubt.
+	Entries map[flow.Pseudonym][]wire.Seed
 	// Centres are the servers that many hosts beacon to, in a group or not. In the first week the
 	// cases remember them as usual.
 	Centres []group.Member
@@ -57,6 +61,12 @@ type Listed struct {
 	Feeds []string
 }
 
+// IsListed reports whether a host is among Listed.
+func (r *Result) IsListed(h flow.Host) bool {
+	_, found := slices.BinarySearchFunc(r.Listed, h, func(l Listed, h flow.Host) int { return l.Compare(h) })
+	return found
+}
+
 // FeedsOf returns the names of the lists that have a host, ascending.
 func (r *Result) FeedsOf(h flow.Host) []string {
 	i, found := slices.BinarySearchFunc(r.Listed, h, func(l Listed, h flow.Host) int { return l.Compare(h) })
@@ -72,12 +82,17 @@ func (r *Result) FindingOf(g *Group, h flow.Host) (finding.Finding, bool) {
 	if !g.IsRule() || h.Pseudonym == g.Centre {
 		return finding.Finding{}, false
 	}
+	return r.Finding(g.Kind, h)
+}
+
+// Finding returns a host's finding of a kind, and whether it has one.
+func (r *Result) Finding(kind string, h flow.Host) (finding.Finding, bool) {
 	i, found := slices.BinarySearchFunc(r.Subjects, h, func(s finding.Subject, h flow.Host) int { return s.Compare(h) })
 	if !found {
 		return finding.Finding{}, false
 	}
 	for _, f := range r.Subjects[i].Findings {
-		if f.Kind == g.Kind {
+		if f.Kind == kind {
 			return f, true
 		}
 	}

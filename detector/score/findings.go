@@ -13,7 +13,8 @@ func (s *scorer) addFindings() {
 		ev := s.of(subject.Host, subject.Generation)
 		for _, f := range subject.Findings {
 			x := byKey(f.Kind, f.Key, f.Target)
-			if f.Folded && !isHarmless(x) {
+			hasOwnCase := x != nil && x.Seen == s.known.At // the server of a star is not folded
+			if f.Folded && !isHarmless(x) && !hasOwnCase {
 				x = byKey(f.Kind, finding.Others, flow.Pseudonym{})
 			}
 			if isHarmless(x) {

@@ -83,10 +83,10 @@ func TestJudge(t *testing.T) {
 	shared.Seeds = 9 // feeds list file sharers, and nodes of the DHT
 	f(shared, h, p, Harmless, "100 hosts exchange a lot of data with many peers each: this looks like file sharing")
 	shared.Seeds = 10 // a tenth says what all of them are
-	f(shared, h, p, Likely, "100 hosts exchange a lot of data with many peers each: this looks like a botnet", "true listed hosts in the group: 10 of 100")
+	f(shared, h, p, Likely, "100 hosts exchange a lot of data with many peers each", "true listed hosts in the group: 10 of 100")
 	bot := overlay
 	bot.Seeds = 1
-	f(bot, h, nil, Likely, "100 hosts are densely connected (ports and volumes unknown): this looks like a botnet")
+	f(bot, h, nil, Likely, "100 hosts are densely connected (ports and volumes unknown)")
 	h, p = talk(30, 20, 0, Service{Proto: 50}, 900) // tunnels between the offices of a company
 	f(overlay, h, p, Harmless, "30 hosts use the same common services on IP protocol 50: this looks like ordinary use")
 
@@ -99,14 +99,14 @@ func TestJudge(t *testing.T) {
 	h, p = talk(100, 2, 400, Service{Proto: 17, Port: 6881}, 900)
 	f(overlay, h, p, Unclear, "100 hosts exchange little data on UDP 6881 with few peers each: the cause is unclear", "true the hosts exchange little", "false 100 % of the links use file-sharing ports")
 	h, p = talk(100, 2, 400, random, 50_000)
-	f(overlay, h, p, Maybe, "100 hosts exchange some data on UDP 23456 with few peers each: this may be a botnet")
+	f(overlay, h, p, Maybe, "100 hosts exchange some data on UDP 23456 with few peers each")
 
 	h, p = call(12, 9, 3, Service{Proto: 6, Port: 443})
-	f(overlay, h, p, Maybe, "12 hosts connect to nearly the same 9 servers: this may be a botnet")
+	f(overlay, h, p, Maybe, "12 hosts connect to nearly the same 9 servers")
 	for i := range uint32(6) {
 		h[i] = Host{Scans: true, Mails: true}
 	}
-	f(overlay, h, p, Likely, "12 hosts connect to nearly the same 9 servers: this looks like a botnet", "6 of 12 clients also scan: 100 or more targets", "6 of 12 clients also send spam")
+	f(overlay, h, p, Likely, "12 hosts connect to nearly the same 9 servers", "6 of 12 clients also scan: 100 or more targets", "6 of 12 clients also send spam")
 	h, p = call(12, 2, 9, Service{Proto: 6, Port: 443})
 	f(overlay, h, p, Harmless, "122 hosts use the same common services on TCP 443: this looks like ordinary use", "false 100 % of the links use common services")
 
@@ -115,7 +115,7 @@ func TestJudge(t *testing.T) {
 	f(star, h, p, Unclear, "30 hosts beacon to one server on TCP 8443 every 5 minutes: the cause is unclear", "the server is rarely used otherwise: 0 other peers")
 	listed := star
 	listed.Seeds = 1
-	f(listed, h, p, Likely, "30 hosts beacon to one server on TCP 8443 every 5 minutes: this looks like a botnet", "listed hosts in the group: 1 of 31")
+	f(listed, h, p, Likely, "30 hosts beacon to one server on TCP 8443 every 5 minutes", "listed hosts in the group: 1 of 31")
 	listed.LoneSeeds = 1
 	f(listed, h, p, Unclear, "30 hosts beacon to one server on TCP 8443 every 5 minutes: the cause is unclear")
 	star.Strangers = 5000
@@ -128,13 +128,13 @@ func TestJudge(t *testing.T) {
 
 	h, p = call(1, 20, 0, Service{Proto: 6, Port: 80})
 	fan := kind("fan", 7200)
-	f(fan, h, p, Maybe, "one host beacons to 20 servers on TCP 80 every 2 hours: this may be a botnet")
+	f(fan, h, p, Maybe, "one host beacons to 20 servers on TCP 80 every 2 hours")
 	for i := range p {
 		p[i].Answered = false
 	}
-	f(fan, h, p, Maybe, "one host beacons to 20 servers on TCP 80 every 2 hours: this may be a botnet", "100 % of the links get no reply")
+	f(fan, h, p, Maybe, "one host beacons to 20 servers on TCP 80 every 2 hours", "100 % of the links get no reply")
 	h[0] = Host{Scans: true}
-	f(fan, h, p, Likely, "one host beacons to 20 servers on TCP 80 every 2 hours: this looks like a botnet", "true the client also scans: 100 or more targets")
+	f(fan, h, p, Likely, "one host beacons to 20 servers on TCP 80 every 2 hours", "true the client also scans: 100 or more targets")
 
 	for i := range p {
 		p[i].Flows = 0

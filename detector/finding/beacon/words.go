@@ -12,8 +12,8 @@ import (
 )
 
 func sayStar(f *finding.Facts) (does, always string) {
-	return finding.English.Sprintf("%d hosts beacon to one server%s %s", f.Hosts-1, f.On(), every(f.Period)),
-		"hosts, of which all but one beacon to one server" + f.On() + " at the same interval"
+	return finding.English.Sprintf("%d hosts beacon to %s%s %s", f.Hosts-1, f.NameCentre("server"), f.On(), every(f.Period)),
+		"hosts, of which all but one beacon to " + f.NameCentre("server") + f.On() + " at the same interval"
 }
 
 func sayFan(f *finding.Facts) (does, always string) {

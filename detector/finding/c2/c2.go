@@ -16,10 +16,18 @@ import (
 
 // Rule finds the clients of listed C2 servers.
 var Rule = finding.Rule{
-	Title: "C2 connection", Advice: "Check that the feed's entry is current, and consider blocking the server.",
+	Title: "C2 connection",
+	Advice: "Check the feed entry first: it may be wrong if it is old, or if the clients browse the server and do not beacon. " +
+		"Then reveal the server's address, and look it up at the feed and in WHOIS. Block the server only if the entry holds.",
 	Name: "c2", Is: "hosts that connect to a server which a threat feed lists as C2", Does: "connecting to",
 	Level: finding.Likely, Target: finding.Server, Prepare: prepare,
+	Aim: func(f *finding.Facts) string {
+		return f.NameCentre("C2 server") + f.On() + ", listed by " + f.Entry.Source()
+	},
 }
+
+// Key is the key of the groups of [Rule].
+const Key = "a listed C2 server"
 
 const answeredWeight, silentWeight, hintWeight = 90, 75, 25
 
@@ -43,7 +51,7 @@ func (p popularServers) check(w *finding.Window, x graph.Vertex) (hit finding.Hi
 		}
 	}
 	if hit.Weight >= finding.Convicts {
-		hit.Key = "a listed C2 server"
+		hit.Key = Key
 	}
 	return hit
 }
@@ -106,7 +114,7 @@ func match(x graph.Vertex, l *graph.Outbound, entries []wire.Seed) connection {
 	isClient := l.Opened || slices.Contains(serverPorts, l.Port)
 	for _, e := range entries {
 		otherPort := e.Port != 0 && e.Port != l.Port
-		unchosen := e.Port == 0 && incidental(l)
+		unchosen := e.Port == 0 && incidental(finding.ServiceOf(l))
 		switch {
 		case e.Role == wire.Infected || otherPort:
 		case e.Role == wire.C2 && e.Doubt == "" && isClient && !unchosen:
@@ -119,6 +127,17 @@ func match(x graph.Vertex, l *graph.Outbound, entries []wire.Seed) connection {
 		return connection{client: x, Outbound: l, entries: convicting, convicts: true}
 	}
 	return connection{client: x, Outbound: l, entries: hinting}
+}
+
+// ListingOf returns what those entries of a server say that convict the clients of one of its services,
+// nil if none does.
+func ListingOf(entries []wire.Seed, s finding.Service) *finding.Listing {
+	c := match(0, &graph.Outbound{Proto: s.Proto, Port: s.Port, Opened: true}, entries)
+	if !c.convicts {
+		return nil
+	}
+	_, listing := describe(c.entries)
+	return listing
 }
 
 func (c connection) weight() int {
@@ -136,6 +155,7 @@ func (c connection) hit(w *finding.Window) finding.Hit {
 	flows := w.Connections(c.client, c.Outbound)
 	entry, listing := describe(c.entries)
 	listing.Server = wire.Name{Pseudonym: w.View.Host(c.Peer).Pseudonym, Generation: w.View.Generation(c.Peer)}
+	listing.Usage = c.pattern(w).usage()
 	return finding.Hit{
 		Target: c.Peer, Text: say(c.Outbound, entry, flows), Count: flows, Last: c.Last, Flow: c.flow, Listing: listing,
 	}
@@ -145,7 +165,7 @@ func (c connection) hit(w *finding.Window) finding.Hit {
 func describe(entries []wire.Seed) (wire.Seed, *finding.Listing) {
 	detail := func(e wire.Seed) int { return 2*min(len(e.Family), 1) + int(min(e.Since, 1)) }
 	best := slices.MaxFunc(entries, func(a, b wire.Seed) int { return cmp.Compare(detail(a), detail(b)) })
-	listing := &finding.Listing{Family: best.Family}
+	listing := &finding.Listing{Family: best.Family, Since: best.Since}
 	for _, e := range entries {
 		listing.Feeds = append(listing.Feeds, e.Feed)
 	}
@@ -164,9 +184,9 @@ func established(l *graph.Outbound) bool {
 
 // incidental reports whether a service's clients do not choose their servers: resolvers, NTP clients, mail
 // relays and file sharers go where they are sent.
-func incidental(l *graph.Outbound) bool {
-	layer := graph.LayerOf(l.Proto, l.Port)
-	return layer == graph.Names || layer == graph.Time || l.Port == 25 || finding.ServiceOf(l).Swarm()
+func incidental(s finding.Service) bool {
+	layer := graph.LayerOf(s.Proto, s.Port)
+	return layer == graph.Names || layer == graph.Time || s.Port == 25 || s.Swarm()
 }
 
 func say(l *graph.Outbound, entry wire.Seed, flows uint64) string {

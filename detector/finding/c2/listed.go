@@ -10,6 +10,7 @@ import (
 var Listed = finding.Rule{
 	Title: "Listed in a threat feed", Advice: "Check that the address had the same subscriber when it was listed.",
 	Name: "listed", Is: "customers that a threat feed lists", Does: "listed by", Hearsay: true, Check: checkListed,
+	Aim: func(f *finding.Facts) string { return f.Entry.Source() },
 }
 
 // listedWeight is the least of all that convict: the address may have had another subscriber then.

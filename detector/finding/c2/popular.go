@@ -17,6 +17,9 @@ var Popular = finding.Rule{
 	Does:   "using",
 	Advice: "Check the server. If it is legitimate, mark the case harmless and add the server to a feed with the role shared.",
 	Target: finding.Server, Prepare: preparePopular,
+	Aim: func(f *finding.Facts) string {
+		return f.NameCentre("popular server") + f.On() + ", listed by " + f.Entry.Source()
+	},
 }
 
 func preparePopular(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {
@@ -65,6 +68,17 @@ const (
 	visits                 // it comes at random, or downloads content
 	brief                  // it came a few times for very little, as a new bot does, or a check for updates
 )
+
+// usage returns the pattern as a finding reports it.
+func (p pattern) usage() finding.Usage {
+	switch p {
+	case beacons:
+		return finding.Beacons
+	case visits:
+		return finding.Browses
+	}
+	return ""
+}
 
 const (
 	// evenPace is the evenness of a beacon with a jitter of 58 %. Random visits have 1.

@@ -15,6 +15,7 @@ var Rule = finding.Rule{
 	Title: "DDoS flood", Advice: "Filter the traffic to the victim if the flood continues.",
 	Name: "flood", Is: "hosts that flood one address with packets", Does: "flooding",
 	Level: finding.Likely, Target: finding.Victim, Check: check,
+	Aim:    func(f *finding.Facts) string { return f.NameCentre("victim") + f.On() },
 	Report: finding.Report{Category: "connection", Type: "ddos", Class: finding.Class{Taxonomy: "availability", Type: "ddos"}},
 }
 
