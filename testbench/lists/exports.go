@@ -28,6 +28,8 @@ type ExportCell struct {
 	Weaknesses []string         `json:"weaknesses"` // the kinds that the collector reports
 	// Wrong are the situations of a generated network that do not get what is right.
 	Wrong []Mistake `json:"wrong,omitempty"`
+
+	sightings map[sighting]bool
 }
 
 // ExportTable has a row of cells for each export, with a cell for each network.
@@ -58,6 +60,7 @@ func (n *Perfect) Measure(e degrade.Export, seed uint64) (ExportCell, error) {
 	}
 	cell.Weaknesses = j.weaknesses
 	cell.Wrong = n.mistakes(e, j)
+	cell.sightings = n.sightings(j)
 	s := n.truth.Score(j.Report)
 	cell.Bots = s.Families
 	slices.SortFunc(s.Accused, netip.Addr.Compare)

@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/testbench/degrade"
 	"github.com/flowhound/flowhound/testbench/internal/truth"
+	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
@@ -102,10 +103,12 @@ func describe(r *truth.Report, host netip.Addr) string {
 
 // Situations says which situations get what is right under some exports.
 type Situations struct {
-	Names    []string  `json:"situations"`
-	Exports  []string  `json:"exports"`
-	Records  int       `json:"records"`
-	Mistakes []Mistake `json:"mistakes"` // by situation, then by export
+	Names    []string    `json:"situations"`
+	Exports  []string    `json:"exports"`
+	Records  int         `json:"records"`
+	Mistakes []Mistake   `json:"mistakes"` // by situation, then by export
+	Benign   int         `json:"benign"`   // of the situations
+	Kinds    []KindCount `json:"kinds"`
 }
 
 // MeasureSituations judges a population under each export. It calls done with the number of finished exports.
@@ -118,9 +121,12 @@ func MeasureSituations(ctx context.Context, p Population, exports []degrade.Expo
 	if err != nil {
 		return nil, err
 	}
-	s := &Situations{Records: len(n.records), Mistakes: []Mistake{}}
+	s := &Situations{Records: len(n.records), Mistakes: []Mistake{}, Kinds: countKinds(slices.Concat(table...))}
 	for _, c := range n.casts {
 		s.Names = append(s.Names, c.Name)
+		if !c.IsBot() {
+			s.Benign++
+		}
 	}
 	for _, cell := range slices.Concat(table...) {
 		s.Exports = append(s.Exports, cell.Export)
@@ -132,7 +138,8 @@ func MeasureSituations(ctx context.Context, p Population, exports []degrade.Expo
 	return s, nil
 }
 
-// WriteTable writes a line for each mistake, and counts the situations that are right under all exports.
+// WriteTable writes a line for each mistake, counts the situations that are right under all exports, and
+// those of each kind of finding.
 func (s *Situations) WriteTable(w io.Writer) error {
 	var text strings.Builder
 	wrong := map[string]bool{}
@@ -141,6 +148,9 @@ func (s *Situations) WriteTable(w io.Writer) error {
 		fmt.Fprintln(&text, "WRONG", m)
 	}
 	fmt.Fprintf(&text, "%d of %d right\n", len(s.Names)-len(wrong), len(s.Names))
-	_, err := io.WriteString(w, text.String())
-	return err
+	fmt.Fprintf(&text, "%d are bots, %d are benign\n\n", len(s.Names)-s.Benign, s.Benign)
+	if _, err := io.WriteString(w, text.String()); err != nil {
+		return err
+	}
+	return report.Markdown(w, kindRows(s.Kinds))
 }
