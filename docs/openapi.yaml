@@ -17,6 +17,7 @@ info:
     `http.roles` assigns each login the role `read`, `triage` or `admin`. Each role includes the
     previous one. If `http.roles` is empty, every login has the role `admin`. `x-role` gives the
     minimum role for each operation. An operation with `x-role: none` accepts any valid login.
+    One with `x-right: reveal` also needs a login in `http.roles.reveal`, which no role includes.
 
     ## Conventions
 
@@ -575,6 +576,64 @@ paths:
         "421": {$ref: "#/components/responses/UnknownHost"}
         "503": {$ref: "#/components/responses/NoDetector"}
 
+  /api/v1/lookup:
+    post:
+      operationId: lookUp
+      tags: [Key holder]
+      summary: Find the pseudonyms of an address or a subscriber
+      description: Works like `flowhound lookup`, on a node with a collector. The search is logged in the audit file before the response is sent.
+      x-role: read
+      x-right: reveal
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/LookupRequest"}
+            example: {search: 198.51.100.7, reason: subscriber called}
+      responses:
+        "200":
+          description: The result of the search.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Lookup"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/NoAudit"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/reveal:
+    post:
+      operationId: reveal
+      tags: [Key holder]
+      summary: Show the address of a host, or of the servers of a case
+      description: Works like `flowhound reveal`, on a node with a collector. Each host is logged in the audit file before the response is sent.
+      x-role: read
+      x-right: reveal
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RevealRequest"}
+            example: {case: 7, reason: ticket 2026-117}
+      responses:
+        "200":
+          description: The hosts with their addresses.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Revealed"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: The case does not exist or has no server, or the key file cannot reveal the pseudonym.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/NoAudit"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
   /api/v1/names:
     get:
       operationId: listNames
@@ -791,7 +850,7 @@ components:
 
     Forbidden:
       description: |
-        Access is denied. The body is JSON if the role of the login is too low. It is plain text in these cases:
+        Access is denied. The body is JSON if the login lacks a role or a right. It is plain text in these cases:
 
         - The login has no role.
         - A browser sent a cross-origin POST or DELETE.
@@ -822,6 +881,11 @@ components:
 
     LogFailed:
       description: The detector could not read or write the contact log.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Error"}}
+
+    NoAudit:
+      description: The audit file cannot be written, or the key file or the table of subscribers cannot be read. Nothing is revealed.
       content:
         application/json: {schema: {$ref: "#/components/schemas/Error"}}
 
@@ -2759,7 +2823,7 @@ components:
     Login:
       description: A login and its role.
       type: object
-      required: [name, role]
+      required: [name, role, reveal]
       properties:
         name:
           description: The login name, which is recorded as the author of verdicts. Empty if there is no login.
@@ -2768,6 +2832,183 @@ components:
           description: The role.
           type: string
           enum: [read, triage, admin]
+        reveal:
+          description: True if the login may use `/api/v1/lookup` and `/api/v1/reveal` on this node.
+          type: boolean
+        why_no_reveal:
+          description: Why it may not, as text.
+          type: string
+
+    LookupRequest:
+      description: A search for an address or a subscriber.
+      type: object
+      required: [search, reason]
+      properties:
+        search:
+          description: An IP address, a prefix of up to 65,536 hosts, or a subscriber's name. For the public address of a CGNAT, write `ADDRESS:PORT`.
+          type: string
+        time:
+          description: When the subscriber held the address. The default is now.
+          type: string
+          format: date-time
+        reason:
+          description: Why you need the answer, for the audit file. One line without an address.
+          type: string
+          maxLength: 200
+
+    Lookup:
+      description: The result of a search.
+      type: object
+      required: [result, says, hosts]
+      properties:
+        result:
+          description: |
+            The outcome.
+
+            - `found`: The detector knows some of the hosts.
+            - `clean`: A prefix has traffic, but no host with a finding or a case.
+            - `no_traffic`: The window has no traffic of the hosts.
+            - `outside`: The address is not a customer's.
+            - `unknown_name`: No subscriber has this name.
+            - `uncertain`: Customers share the address, or two subscribers fit the time.
+            - `unchecked`: This node runs no detector, so only the pseudonyms are known.
+          type: string
+          enum: [found, clean, no_traffic, outside, unknown_name, uncertain, unchecked]
+        says:
+          description: The outcome, as text.
+          type: string
+        hosts:
+          description: The hosts, highest bot score first. After a key rotation, a host can have two pseudonyms. For a prefix, only the hosts with a finding or a case are listed.
+          type: array
+          items: {$ref: "#/components/schemas/Match"}
+
+    Match:
+      description: A host that a search stands for.
+      type: object
+      required: [pseudonym, known, bot_score, list]
+      properties:
+        pseudonym:
+          description: The pseudonym, for `/api/v1/hosts/{pseudonym}`.
+          type: string
+        address:
+          description: The IP address or IPv6 prefix. Missing in a search by name.
+          type: string
+        subscriber:
+          description: The name, if the pseudonym is a subscriber's.
+          type: string
+        known:
+          description: True if the detector knows the host.
+          type: boolean
+        bot_score:
+          description: The bot score, from 0 to 100.
+          type: integer
+        list:
+          description: "`infected`, `watch`, or empty."
+          type: string
+
+    RevealRequest:
+      description: A request for addresses. Set either `pseudonym` or `case`.
+      type: object
+      required: [reason]
+      properties:
+        pseudonym:
+          description: The host to reveal.
+          type: string
+        case:
+          description: The case whose present and former servers to reveal.
+          type: integer
+        reason:
+          description: Why you need the answer, for the audit file. One line without an address.
+          type: string
+          maxLength: 200
+
+    Revealed:
+      description: Hosts with their addresses.
+      type: object
+      required: [hosts]
+      properties:
+        hosts:
+          description: The hosts that the key file can reveal.
+          type: array
+          items: {$ref: "#/components/schemas/RevealedHost"}
+
+    RevealedHost:
+      description: A host with its address.
+      type: object
+      required: [pseudonym]
+      properties:
+        pseudonym:
+          description: The pseudonym.
+          type: string
+        address:
+          description: The IP address or IPv6 prefix. For a subscriber, an address that it holds now, if any.
+          type: string
+        subscriber:
+          description: The name, if the pseudonym is a subscriber's.
+          type: string
+        flows:
+          description: The evidence flows of the host's findings.
+          type: array
+          items: {$ref: "#/components/schemas/RevealedFlow"}
+        listings:
+          description: The entries in this collector's threat feeds that contain the address.
+          type: array
+          items: {$ref: "#/components/schemas/Listing"}
+        services:
+          description: For a listed host, the services on which other hosts connect to it.
+          type: array
+          items: {$ref: "#/components/schemas/Service"}
+
+    RevealedFlow:
+      description: An evidence flow with its source.
+      type: object
+      required: [kind, flow, address]
+      properties:
+        kind:
+          description: The kind of the finding.
+          type: string
+        address:
+          description: The IP address or IPv6 prefix that sent the flow.
+          type: string
+        public_address:
+          description: The flow's address outside a CGNAT.
+          type: string
+        subscriber:
+          description: The subscriber who held the address at that time.
+          type: string
+        session:
+          description: The ID of its accounting session.
+          type: string
+        attribution:
+          description: Whether the flow is the subscriber's. If it is `disputed`, the flow may be somebody else's and names nobody.
+          type: string
+          enum: [confirmed, unconfirmed, disputed]
+        flow: {$ref: "#/components/schemas/Flow"}
+
+    Listing:
+      description: An entry of a threat feed.
+      type: object
+      required: [feed, entry]
+      properties:
+        feed:
+          description: The name of the feed.
+          type: string
+        entry:
+          description: The listed address or network.
+          type: string
+        port:
+          description: The listed port.
+          type: integer
+        family:
+          description: The malware family that the feed names.
+          type: string
+        since:
+          description: When the feed listed the host.
+          type: string
+          format: date-time
+        set_aside:
+          description: Why the entry gives only hints, such as `offline` or `shared-server`.
+          type: string
 
     Names:
       description: The hosts that need new pseudonyms after a key rotation.

@@ -73,7 +73,7 @@ func startWithRoles(t *testing.T) (a *appliance, log string) {
 		t.Fatal(err)
 	}
 	config, address, udp := writeConfig(t, t.TempDir())
-	roles := fmt.Sprintf("http: {web_config: %q, roles: {read: [read], triage: [triage], admin: [admin]}, ", web)
+	roles := fmt.Sprintf("http: {web_config: %q, roles: {read: [read], triage: [triage], admin: [admin], reveal: [read]}, ", web)
 	if err := os.WriteFile(config, []byte(strings.Replace(textOf(config), "http: {", roles, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -104,6 +104,7 @@ func (c *apiClient) triage(a *appliance) {
 		}
 	}
 	number := fmt.Sprint(list.Cases[slices.IndexFunc(list.Cases, isC2)].Number)
+	c.revealServer(number)
 	const verdict = "POST /api/v1/cases/{number}/verdict"
 	for _, body := range []string{
 		`{"is": "later", "reason": "waiting", "days": 3, "after": 0}`, `{"is": "harmless", "reason": "mistake"}`, `{"is": "open"}`,
@@ -117,6 +118,18 @@ func (c *apiClient) triage(a *appliance) {
 	c.want(http.StatusConflict, apiRequest{route: verdict, arg: number, body: `{"is": "open", "after": 0}`})
 	c.want(http.StatusForbidden, apiRequest{route: verdict, arg: number, body: `{"is": "revealed"}`, login: "triage"})
 	c.want(http.StatusOK, apiRequest{route: verdict, arg: number, body: `{"is": "revealed"}`})
+}
+
+// revealServer reveals the server of a C2 case and looks up a customer, which the role admin alone may not.
+func (c *apiClient) revealServer(number string) {
+	for route, body := range map[string]string{
+		"POST /api/v1/reveal": `{"case": ` + number + `, "reason": "ticket 7"}`,
+		"POST /api/v1/lookup": fmt.Sprintf(`{"search": %q, "reason": "ticket 7"}`, subscriber.Address(0)),
+	} {
+		c.succeed(route, "", body)
+		c.want(http.StatusForbidden, apiRequest{route: route, body: body})
+		c.want(http.StatusBadRequest, apiRequest{route: route, body: "{}", login: "read"})
+	}
 }
 
 // absentHost is not in the traffic.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/getkin/kin-openapi/openapi3"
 
+	"github.com/flowhound/flowhound/cmd/internal/reveal"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/detector/api"
@@ -52,6 +53,7 @@ func TestOpenAPIFields(t *testing.T) {
 		"Feeds": api.Feeds{}, "Members": api.Members{}, "Names": api.Names{}, "Missing": api.Missing{}, "DetectorStatus": api.Status{},
 		"CollectorStatus": collector.Status{}, "Spool": log.SpoolStatus{}, "Exporter": exporters.Status{},
 		"RefusedExporter": exporters.Refused{}, "LeagueRequest": wire.League{}, "NamesRequest": wire.Names{},
+		"LookupRequest": reveal.LookupRequest{}, "Lookup": reveal.Lookup{}, "RevealRequest": reveal.Request{}, "Revealed": reveal.Revealed{},
 	} {
 		compareFields(t, name, schemas[name].Value, reflect.TypeOf(v))
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -23,6 +24,18 @@ func (r Role) String() string { return [...]string{"none", "read", "triage", "ad
 type Login struct {
 	Name string // "" if nobody asks who comes
 	Role Role
+	// Reveal says that it may use the key holder's routes, which this package does not serve. No role
+	// includes that. Withheld says why it may not.
+	Reveal   bool
+	Withheld string
+}
+
+// WhyNoReveal says why the login may not see addresses, "" if it may.
+func (l Login) WhyNoReveal() string {
+	if l.Reveal {
+		return ""
+	}
+	return cmp.Or(l.Withheld, "addresses need a login that is in http.roles.reveal")
 }
 
 type loginKey struct{}
@@ -33,7 +46,7 @@ func WithLogin(r *http.Request, l Login) *http.Request {
 }
 
 // LoginOf returns what [WithLogin] said of a request. Without that, nobody asks who comes, and
-// whoever does may do everything.
+// whoever does has the role admin.
 func LoginOf(r *http.Request) Login {
 	if l, ok := r.Context().Value(loginKey{}).(Login); ok {
 		return l
@@ -49,8 +62,13 @@ func need(r *http.Request, role Role) error {
 	return nil
 }
 
-// getLogin tells the name that a verdict will have, and the role.
+// getLogin tells the name that a verdict will have, the role, and whether the login may see addresses.
 func getLogin(w http.ResponseWriter, r *http.Request) error {
 	l := LoginOf(r)
-	return writeJSON(w, map[string]string{"name": l.Name, "role": l.Role.String()})
+	return writeJSON(w, struct {
+		Name   string `json:"name"`
+		Role   string `json:"role"`
+		Reveal bool   `json:"reveal"`
+		WhyNot string `json:"why_no_reveal,omitempty"`
+	}{l.Name, l.Role.String(), l.Reveal, l.WhyNoReveal()})
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/chart"
+	"github.com/flowhound/flowhound/internal/route"
 )
 
 //go:embed web
@@ -76,7 +77,7 @@ func Handler(api http.Handler) http.Handler {
 	if err != nil {
 		panic("BUG: " + err.Error())
 	}
-	mux := http.NewServeMux()
+	mux := new(route.Mux)
 	mux.Handle("GET /console/", http.StripPrefix("/console/", http.FileServerFS(files)))
 	mux.HandleFunc("GET /console/chart.css", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/css; charset=utf-8")

@@ -1,14 +1,12 @@
 package console
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"net/http"
 	"regexp"
 	"strings"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/route"
 )
 
 // source is the API as whoever sent a request sees it.
@@ -17,33 +15,8 @@ type source struct {
 	by  *http.Request
 }
 
-// answer keeps what the API answers.
-type answer struct {
-	header http.Header
-	code   int
-	bytes.Buffer
-}
-
-func (a *answer) Header() http.Header  { return a.header }
-func (a *answer) WriteHeader(code int) { a.code = code }
-
 // get decodes an answer into v. The error is what the API says instead.
-func (s source) get(path string, v any) error {
-	r, err := http.NewRequestWithContext(s.by.Context(), http.MethodGet, path, nil)
-	if err != nil {
-		return err
-	}
-	a := &answer{header: http.Header{}, code: http.StatusOK}
-	s.api.ServeHTTP(a, r)
-	if a.code == http.StatusOK {
-		return json.Unmarshal(a.Bytes(), v)
-	}
-	var no struct{ Error string }
-	if json.Unmarshal(a.Bytes(), &no) != nil || no.Error == "" {
-		no.Error = http.StatusText(a.code)
-	}
-	return errors.New(no.Error)
-}
+func (s source) get(path string, v any) error { return route.Get(s.by.Context(), s.api, path, v) }
 
 // blind says which routers are not heard, or seen badly: no case may come of them.
 type blind struct {

@@ -1,5 +1,5 @@
 // Package route provides an HTTP multiplexer that can list its routes, so that tests can compare
-// them with docs/openapi.yaml.
+// them with docs/openapi.yaml, and lets one part of a process ask the routes of another.
 package route
 
 import (

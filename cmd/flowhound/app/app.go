@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
+	"github.com/flowhound/flowhound/cmd/internal/reveal"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/federation/identity"
@@ -57,6 +58,7 @@ type App struct {
 	registry *prometheus.Registry
 
 	routes    *route.Mux
+	reveals   *reveal.Handler
 	http      *httpServer
 	backups   *backup.Server                    // nil if its socket is taken
 	profiler  *pyroscope.Profiler               // nil without profiling.server
@@ -82,12 +84,16 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	}
 	a := &App{cfg: cfg, role: role, deps: deps, registry: metric.NewRegistry()}
 	a.registry.MustRegister(a.identityMetrics()...)
+	a.reveals = a.newRevealHandler()
 	a.routes = routes(a.registry, a.healthy, a.Ready, a.notices, a.status, map[string]http.Handler{
 		"/api/v1/exporters":         a.component(a.collectorHandler, "collector"),
 		"/api/v1/exporters/refused": a.component(a.collectorHandler, "collector"),
+		"/api/v1/lookup":            a.reveals,
+		"/api/v1/reveal":            a.reveals,
 		"/api/v1/":                  a.component(a.detectorHandler, "detector"),
 	})
 	a.http = newHTTPServer(cfg.HTTP, a.routes, deps.Logger)
+	a.http.logins.keyFile = a.revealKeyFile()
 	return a, nil
 }
 

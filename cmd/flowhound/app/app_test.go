@@ -35,7 +35,18 @@ func run(t *testing.T, cfg Config) *App {
 // runWith is run with a program log of the caller's, and a configuration to reload.
 func runWith(t *testing.T, cfg Config, log *peer.Said, load func() (Config, error)) *App {
 	t.Helper()
-	a, err := New(cfg, All, Deps{Logger: slog.New(slog.NewTextHandler(log, nil)), Load: load})
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("the program log:\n%s", log)
+		}
+	})
+	return runRole(t, cfg, All, Deps{Logger: slog.New(slog.NewTextHandler(log, nil)), Load: load})
+}
+
+// runRole runs some parts of an appliance until the test ends.
+func runRole(t *testing.T, cfg Config, role Role, deps Deps) *App {
+	t.Helper()
+	a, err := New(cfg, role, deps)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +56,7 @@ func runWith(t *testing.T, cfg Config, log *peer.Said, load func() (Config, erro
 	}
 	t.Cleanup(func() {
 		if err := stop(); err != nil {
-			t.Errorf("stop: %v\n%s", err, log.String())
+			t.Errorf("stop: %v", err)
 		}
 	})
 	return a

@@ -82,9 +82,9 @@ type HTTPConfig struct {
 	// a reverse proxy. Without authentication, the server answers only requests for localhost, an
 	// IP address or one of these names. This prevents DNS rebinding attacks. Default: empty.
 	Hosts []string `yaml:"hosts"`
-	// Roles assigns permissions to the logins in `web_config`. If all three lists are empty, every
-	// login has full access. Otherwise, a login that is in no list can access only /healthz and
-	// /readyz.
+	// Roles assigns permissions to the logins in `web_config`. If `read`, `triage` and `admin` are
+	// empty, every login has the role `admin`. Otherwise, a login without a role can access only
+	// /healthz and /readyz.
 	Roles RolesConfig `yaml:"roles"`
 }
 

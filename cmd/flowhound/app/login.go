@@ -84,7 +84,7 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	if err = web.Validate(path); err == nil {
 		err = yaml.Unmarshal(text, &w)
 	}
-	if err == nil && (!c.onLoopback() || len(c.Roles.logins()) > 0) && !asksWhoComes(&w) {
+	if err == nil && (!c.onLoopback() || c.Roles.namesAnybody()) && !asksWhoComes(&w) {
 		err = errors.New("no authentication is configured: want basic_auth_users, or client_auth_type: RequireAndVerifyClientCert")
 	}
 	if err != nil {

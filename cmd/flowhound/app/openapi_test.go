@@ -26,7 +26,7 @@ func TestOpenAPIRoutes(t *testing.T) {
 	}
 	a := runAppliance(t)
 	var registered []string
-	for _, h := range []http.Handler{a.routes, a.collectorHandler(), a.detectorHandler()} {
+	for _, h := range []http.Handler{a.routes, a.reveals, a.collectorHandler(), a.detectorHandler()} {
 		registered = append(registered, h.(interface{ Patterns() []string }).Patterns()...)
 	}
 	// A pattern without a method passes requests on to a component, or rejects the other methods.

@@ -23,7 +23,7 @@ import (
 // else the common name of a client certificate.
 type RolesConfig struct {
 	// Read lists the logins with read-only access to the console, the API and the metrics. A
-	// reload (SIGHUP) applies changes to all three lists. Default: empty.
+	// reload (SIGHUP) applies changes to all four lists. Default: empty.
 	Read []string `yaml:"read"`
 	// Triage lists the logins that may also set verdicts on cases. Default: empty.
 	Triage []string `yaml:"triage"`
@@ -31,15 +31,27 @@ type RolesConfig struct {
 	// detectors. `flowhound keys rotate` and `flowhound league run` need this role. `flowhound
 	// reveal` works without it, but then cannot add an entry to the case history. Default: empty.
 	Admin []string `yaml:"admin"`
+	// Reveal lists the logins that may search by address or subscriber, and see addresses and
+	// subscribers' names, on a node with a collector. Each use is logged in the audit file. This is
+	// a right beside the role: `admin` does not include it, and it changes nobody's role. Default:
+	// empty.
+	Reveal []string `yaml:"reveal"`
 }
 
+// logins returns those that have a role.
 func (c RolesConfig) logins() []string { return slices.Concat(c.Read, c.Triage, c.Admin) }
+
+// namesAnybody reports whether some list has a login.
+func (c RolesConfig) namesAnybody() bool { return len(c.logins())+len(c.Reveal) > 0 }
 
 // check reports roles that would not mean what they say.
 func (c RolesConfig) check(webConfigFile string) error {
 	all := c.logins()
-	if len(all) > 0 && webConfigFile == "" {
+	if c.namesAnybody() && webConfigFile == "" {
 		return errors.New("http.roles: roles need authentication: want http.web_config with passwords or client certificates")
+	}
+	if slices.Contains(c.Reveal, "") {
+		return errors.New("http.roles.reveal: want no empty name")
 	}
 	for i, name := range all {
 		if name == "" || slices.Contains(all[:i], name) {
@@ -64,9 +76,10 @@ func (c RolesConfig) of(name string) api.Role {
 
 // logins tells the handlers who sent a request. It is safe for concurrent use.
 type logins struct {
-	file  string // the web configuration, "" for none
-	roles atomic.Pointer[RolesConfig]
-	right sync.Map // by name, a digest of the hash and the password that fitted last
+	file    string // the web configuration, "" for none
+	keyFile string // see [App.revealKeyFile]
+	roles   atomic.Pointer[RolesConfig]
+	right   sync.Map // by name, a digest of the hash and the password that fitted last
 }
 
 // admit passes a request on with its login, unless that has no role. Health needs none.
@@ -82,6 +95,8 @@ func (l *logins) admit(next http.Handler) http.Handler {
 			http.Error(w, fmt.Sprintf("login %q has no role in http.roles", name), http.StatusForbidden)
 			return
 		}
+		login.Withheld = l.whyNoReveal(name)
+		login.Reveal = login.Withheld == ""
 		if name == "" {
 			login.Name, _, _ = r.BasicAuth() // a proxy in front may have checked it; it gives no role
 		}

@@ -85,10 +85,10 @@ func TestBorrowedName(t *testing.T) {
 	cfg := testConfig(t)
 	cfg.HTTP.WebConfig = write(t, dir, "web.yml", `tls_server_config:
   {cert_file: server.crt, key_file: server.key, client_ca_file: bob.crt, client_auth_type: RequireAndVerifyClientCert}`)
-	cfg.HTTP.Roles = RolesConfig{Triage: []string{"bob"}, Admin: []string{"anna"}}
+	cfg.HTTP.Roles = RolesConfig{Triage: []string{"bob"}, Admin: []string{"anna"}, Reveal: []string{"anna"}}
 	url := "https://" + run(t, cfg).HTTPAddress() + "/api/v1/login"
 	for _, name := range []string{"", "anna"} {
-		if _, got := request(t, client(server, bob), name, "GET", url, ""); got != `{"name":"bob","role":"triage"}` {
+		if _, got := request(t, client(server, bob), name, "GET", url, ""); !strings.HasPrefix(got, `{"name":"bob","role":"triage","reveal":false,`) {
 			t.Errorf("bob's certificate and the name %q: got %s", name, got)
 		}
 	}
@@ -115,4 +115,8 @@ func TestWrongRoles(t *testing.T) {
 	f(write(t, dir, "empty.yml", ""), RolesConfig{Read: anna}, "no authentication is configured")
 	f(write(t, dir, "web.yml", passwords), RolesConfig{Read: anna, Admin: anna}, "each name once")
 	f(write(t, dir, "web.yml", passwords), RolesConfig{Admin: []string{""}}, "none empty")
+	f("", RolesConfig{Reveal: anna}, "roles need authentication")
+	f(noLogin, RolesConfig{Reveal: anna}, "roles need authentication")
+	f(write(t, dir, "empty.yml", ""), RolesConfig{Reveal: anna}, "no authentication is configured")
+	f(write(t, dir, "web.yml", passwords), RolesConfig{Reveal: []string{""}}, "no empty name")
 }

@@ -114,7 +114,7 @@ func (a *App) component(handler func() http.Handler, name string) http.Handler {
 		if h == nil {
 			w.Header().Set("Content-Type", "application/json")
 			w.WriteHeader(http.StatusServiceUnavailable)
-			fmt.Fprintf(w, "{\"error\":%q}\n", " is not running on this node, or is still starting"+name+" does not run here, or not yet")
+			fmt.Fprintf(w, "{\"error\":%q}\n", "the "+name+" is not running on this node, or is still starting")
 			return
 		}
 		h.ServeHTTP(w, r)

@@ -1,0 +1,53 @@
+package app
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/flowhound/flowhound/cmd/internal/reveal"
+)
+
+// newRevealHandler returns the key holder's routes.
+func (a *App) newRevealHandler() *reveal.Handler {
+	keys := a.cfg.Collector.Keys.File
+	deps := reveal.Deps{
+		KeyFile: keys, AuditFile: filepath.Join(filepath.Dir(keys), "audit.jsonl"), SubscribersFile: a.cfg.Collector.Subscribers.File,
+		Now: a.deps.Now,
+		Collector: func() reveal.Collector {
+			if c := a.collector.Load(); c != nil {
+				return c
+			}
+			return nil
+		},
+	}
+	if a.role != CollectorOnly {
+		deps.Detector = a.component(a.detectorHandler, "detector")
+	}
+	return reveal.New(deps)
+}
+
+// revealKeyFile returns the key file that logins may use, "" in a process without a collector.
+func (a *App) revealKeyFile() string {
+	if a.role == DetectorOnly {
+		return ""
+	}
+	return a.cfg.Collector.Keys.File
+}
+
+// whyNoReveal says why a login may not see addresses, "" if it may. One that was not checked has the name "".
+func (l *logins) whyNoReveal(name string) string {
+	switch {
+	case l.keyFile == "":
+		return "this node runs only a detector, which never has the key: use the console of a node with a collector"
+	case name == "":
+		return "addresses need a login that FlowHound itself verifies: set http.web_config, and list the login in http.roles.reveal"
+	case !slices.Contains(l.roles.Load().Reveal, name):
+		return fmt.Sprintf("login %q is not in http.roles.reveal", name)
+	}
+	if _, err := os.Stat(l.keyFile); err != nil {
+		return "the key file of this node is missing"
+	}
+	return ""
+}
