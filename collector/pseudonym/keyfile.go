@@ -71,6 +71,15 @@ func (f *KeyFile) Erase(g flow.Generation) error {
 	return nil
 }
 
+// Extend adds the generations that a later copy of the same keys has got by rotation, and writes the
+// file. It returns [ErrOtherKeys] if later is no such copy.
+func (f *KeyFile) Extend(later *Keys) error {
+	if err := f.change(func(k *Keys) error { return k.extend(later) }); err != nil {
+		return fmt.Errorf("key file %s: %w", f.path, err)
+	}
+	return nil
+}
+
 // change applies a change to the keys as they are on disk now, and writes
 // them. A failure leaves both the file and f as they were.
 func (f *KeyFile) change(apply func(*Keys) error) error {

@@ -213,3 +213,23 @@ func FuzzParseKeys(f *testing.F) {
 		}
 	})
 }
+
+// Two copies that were rotated apart have two secrets for one generation.
+func TestExtendRefusesKeysRotatedApart(t *testing.T) {
+	ours, theirs := filepath.Join(t.TempDir(), "keys"), filepath.Join(t.TempDir(), "keys")
+	a, errCreate := CreateKeyFile(ours, DefaultRealm, 64)
+	text, errRead := os.ReadFile(ours)
+	errCopy := os.WriteFile(theirs, text, 0o600)
+	b, errOpen := ReadKeyFile(theirs)
+	if err := errors.Join(errCreate, errRead, errCopy, errOpen); err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range []*KeyFile{a, b, b} {
+		if _, err := f.Rotate(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := a.Extend(b.Keys); !errors.Is(err, ErrOtherKeys) || a.Newest() != 2 {
+		t.Errorf("got %v and generation %d, want ErrOtherKeys and 2", err, a.Newest())
+	}
+}

@@ -28,6 +28,9 @@ const DefaultRealm = "default"
 // erased, or never made.
 var ErrNoGeneration = errors.New("no key of this generation")
 
+// ErrOtherKeys occurs when two key files were made apart, or were rotated apart.
+var ErrOtherKeys = errors.New("the key files have different secrets")
+
 // Keys are the secrets of one realm: one per generation, and one that fixes
 // the shards for good. Each generation has a secret of its own, so that
 // erasing it makes its pseudonyms irreversible for everybody.
@@ -146,6 +149,22 @@ func (k *Keys) add(random io.Reader) error {
 		return fmt.Errorf("generate the secret of generation %d: %w", g.number, err)
 	}
 	k.generations = append(k.generations, g)
+	return nil
+}
+
+// extend adds the generations of later that follow the newest one.
+func (k *Keys) extend(later *Keys) error {
+	if later.Fingerprint() != k.Fingerprint() {
+		return ErrOtherKeys
+	}
+	for _, g := range later.generations {
+		if i := k.find(g.number); i >= 0 && k.generations[i] != g {
+			return ErrOtherKeys
+		}
+		if g.number > k.Newest() {
+			k.generations = append(k.generations, g)
+		}
+	}
 	return nil
 }
 

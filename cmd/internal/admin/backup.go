@@ -63,6 +63,7 @@ func NewRestoreCommand() *cobra.Command {
 		Short: "restore the state directory from a backup",
 		Long: `Verifies a backup and restores the state directory from it. Stop the appliance first.
 Nothing is deleted: --replace moves the existing state to a directory replaced-TIME.
+It keeps the newer records of tickets and blackhole routes, which a restore does not undo.
 If log.url is set, the contact log is restored to that server, which must not have one yet.`,
 		Example: "  flowhound restore --check flowhound.tar\n  flowhound restore --replace flowhound.tar",
 		Args:    cli.WantOne("the file that flowhound backup wrote"),
@@ -91,7 +92,7 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if err != nil {
 			return err
 		}
-		done, err := backup.Restore(cmd.Context(), f, cfg.Machine(), *replace, keyholder.CommandRequest(cmd))
+		done, err := backup.Restore(cmd.Context(), f, cfg.Machine(), *replace, recordReaders, keyholder.CommandRequest(cmd))
 		if errors.Is(err, backup.ErrNotEmpty) {
 			err = fmt.Errorf("%w; --replace moves its contents aside", err)
 		}
@@ -102,6 +103,7 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if done.Replaced != "" {
 			fmt.Fprintf(cmd.OutOrStdout(), "the previous state, with its keys and audit file, is in %s\n", done.Replaced)
 		}
+		tellRecords(cmd.OutOrStdout(), done)
 		return nil
 	}
 	return cmd

@@ -34,12 +34,13 @@ const (
 	keysName     = "keys"
 	auditName    = "audit.jsonl"
 	routesName   = "routes.json"
+	reportDir    = "report"
 	lockName     = "lock"
 	snapshotsDir = "snapshots"
 )
 
 // settled are the patterns of the files that are valid whenever they are copied.
-var settled = []string{"layout.json", "templates", "templates.ports", "*.pem", "league", "report", "events.jsonl*"}
+var settled = []string{"layout.json", "templates", "templates.ports", "*.pem", "league", reportDir, "events.jsonl*"}
 
 // Machine says where the state of a machine is.
 type Machine struct {

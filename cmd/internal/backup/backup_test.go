@@ -72,7 +72,7 @@ func backUp(t *testing.T, m Machine) []byte {
 }
 
 func restoreTo(t *testing.T, m Machine, archive []byte, replace bool) (*Restored, error) {
-	return Restore(t.Context(), bytes.NewReader(archive), m, replace, request)
+	return Restore(t.Context(), bytes.NewReader(archive), m, replace, readers, request)
 }
 
 // wantRestored checks that a machine has what run gave to another.

@@ -29,7 +29,7 @@ func (w *watched) Seek(offset int64, whence int) (int64, error) {
 }
 
 func restoreWatched(t *testing.T, m Machine, archive []byte, begin func(pass int) error) error {
-	_, err := Restore(t.Context(), &watched{Reader: bytes.NewReader(archive), begin: begin}, m, true, request)
+	_, err := Restore(t.Context(), &watched{Reader: bytes.NewReader(archive), begin: begin}, m, true, readers, request)
 	return err
 }
 

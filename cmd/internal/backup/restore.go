@@ -46,12 +46,16 @@ func CheckFinished(dir string) error {
 type Restored struct {
 	*Manifest
 	Replaced string // the directory with the state from before, "" if there was none
+	// Tickets and Routes say what became of the records of what was sent.
+	Tickets, Routes Record
+	// Rotated says that the key file has kept generations from after the backup.
+	Rotated bool
 }
 
 // Restore makes the state of a machine from an archive, which it reads more than once. It checks
-// all of it first, and deletes nothing: with replace, a state that is there is moved aside. The
-// request says who asks, for a line of the audit file.
-func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r pseudonym.Request) (*Restored, error) {
+// all of it first, and deletes nothing: with replace, a state that is there is moved aside, except
+// for the records of what was sent. The request says who asks, for a line of the audit file.
+func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, readers Readers, r pseudonym.Request) (*Restored, error) {
 	manifest, err := Check(ctx, bufio.NewReader(in))
 	if err != nil {
 		return nil, err
@@ -69,6 +73,11 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r p
 		return nil, fmt.Errorf("%w: stop it first", err)
 	}
 	defer unlock()
+	unlockReport, err := lockReport(root)
+	if err != nil {
+		return nil, err
+	}
+	defer unlockReport()
 	old, err := stateIn(root, ".")
 	if err == nil && len(old) > 0 && !replace {
 		err = ErrNotEmpty
@@ -76,10 +85,10 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r p
 	if err != nil {
 		return nil, fmt.Errorf("state directory %s: %w", m.Dir, err)
 	}
-	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: in}
-	interrupted := CheckFinished(m.Dir) != nil // then the state may be half of each, and must not start
+	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: in, readers: readers}
+	s.interrupted = CheckFinished(m.Dir) != nil
 	if err := s.stage(ctx); err != nil {
-		return nil, s.abandon(err, interrupted)
+		return nil, s.abandon(err)
 	}
 	if err := s.swap(old, r.Time); err != nil {
 		return nil, err
@@ -95,11 +104,11 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, r p
 
 // abandon frees the space of a staging that failed with err. The directory itself stays unless
 // the state from before is whole.
-func (s *restore) abandon(err error, interrupted bool) error {
+func (s *restore) abandon(err error) error {
 	if s.imported {
 		err = fmt.Errorf("%w; the server at log.url has a part of the log: remove its streams before the next restore", err)
 	}
-	if s.imported || interrupted {
+	if s.imported || s.interrupted {
 		return errors.Join(err, s.emptyStaging())
 	}
 	return errors.Join(err, s.root.RemoveAll(stagingName))
@@ -152,9 +161,12 @@ func stateIn(root *os.Root, dir string) (names []string, err error) {
 type restore struct {
 	Restored
 	Machine
-	root     *os.Root
-	in       io.ReadSeeker
-	imported bool // a server elsewhere has been written to
+	root        *os.Root
+	in          io.ReadSeeker
+	readers     Readers
+	imported    bool // a server elsewhere has been written to
+	interrupted bool // so was an earlier restore: the state may be half of each, and must not start
+	sameKeys    bool // the key file from before is a copy of the backup's
 }
 
 // each passes the members of the archive to use.
@@ -188,6 +200,9 @@ func (s *restore) stage(ctx context.Context) error {
 	})
 	if err == nil && s.Manifest.Log != nil {
 		err = s.importLog(ctx)
+	}
+	if err == nil {
+		err = s.keepRecords()
 	}
 	if err != nil {
 		return err
@@ -279,6 +294,9 @@ func (s *restore) swap(old []string, now time.Time) error {
 	}
 	if len(old) > 0 {
 		if s.Replaced, err = os.MkdirTemp(s.Dir, replacedPrefix+now.UTC().Format("20060102T150405Z-")); err != nil {
+			return err
+		}
+		if old, err = s.leaveRecords(old); err != nil {
 			return err
 		}
 		if err := s.move(old, ".", filepath.Base(s.Replaced)); err != nil {

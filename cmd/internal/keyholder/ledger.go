@@ -84,18 +84,40 @@ func withLedger(keyFile string, use func(*ledger) error) error {
 	if err := atomicfile.Lock(dir); err != nil {
 		return fmt.Errorf("lock %s: %w", dir.Name(), err)
 	}
-	l := &ledger{Keys: keys.Fingerprint(), path: filepath.Join(dir.Name(), ledgerName), keys: keys.Keys}
-	if l.lasting, err = keys.Lasting(); err != nil {
+	l, err := readLedger(filepath.Join(dir.Name(), ledgerName), keys.Keys)
+	if err != nil {
 		return err
+	}
+	return use(l)
+}
+
+// readLedger returns an empty ledger if there is no file.
+func readLedger(path string, keys *pseudonym.Keys) (l *ledger, err error) {
+	l = &ledger{Keys: keys.Fingerprint(), path: path, keys: keys}
+	if l.lasting, err = keys.Lasting(); err != nil {
+		return nil, err
 	}
 	b, err := smallfile.Read(l.path, maxLedger)
 	if err == nil {
 		err = l.parse(b)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("announced routes in %s: %w", l.path, err)
+		return nil, fmt.Errorf("announced routes in %s: %w", l.path, err)
 	}
-	return use(l)
+	return l, nil
+}
+
+// RoutesChanged returns the time of the newest announcement or withdrawal in a file of routes. It fails
+// if the file is damaged, or was made with other keys.
+func RoutesChanged(path string, keys *pseudonym.Keys) (newest time.Time, err error) {
+	l, err := readLedger(path, keys)
+	if err != nil {
+		return newest, err
+	}
+	for _, r := range l.Routes {
+		newest = slices.MaxFunc([]time.Time{newest, r.Announced, r.Withdrawn}, time.Time.Compare)
+	}
+	return newest, nil
 }
 
 func (l *ledger) parse(b []byte) error {

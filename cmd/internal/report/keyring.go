@@ -29,9 +29,13 @@ func openKeyring(path string) (*keyring, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &keyring{Keys: f.Keys, permuters: map[flow.Generation]*pseudonym.Permuter{}}
-	for _, g := range f.Generations() {
-		if k.permuters[g], err = f.Permuter(g); err != nil {
+	return newKeyring(f.Keys)
+}
+
+func newKeyring(keys *pseudonym.Keys) (k *keyring, err error) {
+	k = &keyring{Keys: keys, permuters: map[flow.Generation]*pseudonym.Permuter{}}
+	for _, g := range keys.Generations() {
+		if k.permuters[g], err = keys.Permuter(g); err != nil {
 			return nil, err
 		}
 	}
