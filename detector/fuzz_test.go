@@ -67,7 +67,7 @@ func (r *rig) answers() {
 	if at, want := r.Status().Position, uint64(len(r.log.Entries())); at != want {
 		r.t.Fatalf("the detector is at message %d of %d", at, want)
 	}
-	for _, path := range []string{"status", "cases", "cases/1", "cases/1/links", "cases/2", "suspects", "seeds", "names", "hosts/" + r.bots[0].Host.Pseudonym.Text(0)} {
+	for _, path := range []string{"status", "cases", "cases/1", "cases/1/links", "cases/2", "suspects", "seeds", "names", "dismissals", "withdrawn", "hosts/" + r.bots[0].Host.Pseudonym.Text(0)} {
 		if code, body := ask(r.Detector, http.MethodGet, "/api/v1/"+path, ""); code == http.StatusInternalServerError || !json.Valid([]byte(body)) {
 			r.t.Fatalf("GET %s: %d %q", path, code, body)
 		}
@@ -84,7 +84,7 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 		hosts[i].Host = r.bots[rng.IntN(8)].Host
 	}
 	g := rng.IntN(3)
-	switch rng.IntN(7) {
+	switch rng.IntN(8) {
 	case 0:
 		return corrupted(rng, wire.Names{Now: map[wire.Name]wire.Name{name(g): name(g + 1), name(0): name(3)}})
 	case 1:
@@ -100,6 +100,8 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 		return corrupted(rng, wire.Rules{Collector: "pop-a", Infrastructure: hosts})
 	case 5:
 		return corrupted(rng, wire.Commit{Collector: "pop-b", Ended: r.Status().Closed})
+	case 6:
+		return corrupted(rng, wire.Dismissal{Host: name(g), Kind: "overlay", Undo: rng.IntN(3) == 0, Days: 1, Reason: "a game"})
 	}
 	return corrupted(rng, wire.Close{Slice: r.Status().Closed + flow.Slice(g)})
 }

@@ -45,6 +45,13 @@ type history struct {
 	recoveries atomic.Uint64 // how often the store had lost them; safe for concurrent use
 }
 
+// decisions are what people have told the log for the cases, up to some place.
+type decisions struct {
+	verdicts   []ingest.Verdict
+	dismissals []wire.LoggedDismissal
+	renamed    map[wire.Name]wire.Name // the hosts' new names
+}
+
 // newHistory returns a history without cases. A day is the number of slices in 24 hours.
 func newHistory(day flow.Slice, window time.Duration, log Log, logger *slog.Logger) *history {
 	return &history{Cases: cases.New(day), day: day, window: window, log: log, logger: logger}
@@ -75,19 +82,20 @@ func (h *history) load(ctx context.Context) error {
 	return nil
 }
 
-// advance gives the groups of an epoch to the cases, after the verdicts and the hosts'
-// new names that were in the log before it, and saves them. If another detector was
+// advance gives the groups of an epoch to the cases, after the decisions that
+// were in the log before it, and saves them. If another detector was
 // first, it goes on from that one's cases. An epoch that the cases have had changes
 // nothing. After an error of the store, the cases are ahead of it until the next epoch.
-func (h *history) advance(ctx context.Context, e *epoch.Epoch, verdicts []ingest.Verdict, renamed map[wire.Name]wire.Name) error {
+func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) error {
 	for e.Slice > h.Cases.At {
 		next := h.Cases.Copy()
-		for _, v := range verdicts {
+		for _, v := range told.verdicts {
 			if err := next.Judge(v.At, v.Verdict); err != nil {
 				h.logger.Warn("verdict ignored", "err", err, "seq", v.At)
 			}
 		}
-		next.Rename(renamed)
+		next.Rename(told.renamed)
+		next.Dismiss(told.dismissals)
 		next.Advance(&e.Result)
 		next.Roster = h.nextRoster(e, next)
 		saved := next.Save()
@@ -114,12 +122,13 @@ func (h *history) nextRoster(e *epoch.Epoch, known *cases.Cases) roster.Roster {
 	return known.Roster.Step(roster.At(e.End(e.Slice)), h.window, score.Compute(&e.Result, ruled).Records(ruled, e.End))
 }
 
-// judged returns the cases as they are with the verdicts and new names that the next epoch gives them.
-func (h *history) judged(verdicts []ingest.Verdict, renamed map[wire.Name]wire.Name) *cases.Cases {
+// judged returns the cases as they are with the decisions that the next epoch gives them.
+func (h *history) judged(told decisions) *cases.Cases {
 	c := h.Cases.Copy()
-	for _, v := range verdicts {
+	for _, v := range told.verdicts {
 		_ = c.Judge(v.At, v.Verdict) // advance logs one without effect
 	}
-	c.Rename(renamed)
+	c.Rename(told.renamed)
+	c.Dismiss(told.dismissals)
 	return c
 }

@@ -50,7 +50,7 @@ func loadedHistory(t *testing.T, store Log) *history {
 
 func advance(t *testing.T, h *history, e *epoch.Epoch, verdicts ...ingest.Verdict) {
 	t.Helper()
-	if err := h.advance(t.Context(), e, verdicts, nil); err != nil {
+	if err := h.advance(t.Context(), e, decisions{verdicts: verdicts}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -94,7 +94,7 @@ func TestOneSequence(t *testing.T) {
 			case 0: // it is away
 			case 1:
 				store.SetFault(func(int) memlog.Fault { return memlog.Refuses })
-				if err := h.advance(t.Context(), e, nil, nil); err == nil || h.Cases.At != now {
+				if err := h.advance(t.Context(), e, decisions{}); err == nil || h.Cases.At != now {
 					t.Fatalf("slice %d without a store: got %v and the cases of %d", now, err, h.Cases.At)
 				}
 				store.SetFault(nil)

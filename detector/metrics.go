@@ -67,11 +67,11 @@ var (
 	descLeftOut    = desc("suspects_left_out", "Suspects left out of the last epoch because detector.max_suspects was reached.")
 	descOpenCases  = desc("open_cases", "Open cases, which wait for triage. A case is a group of hosts that are densely connected, beacon at the same interval, or share a finding.")
 	descCaseHosts  = desc("case_hosts", "Hosts in each open case. At most 100 cases are exported, chosen by highest confidence and then by newest.", "case", "kind")
-	descCustomers  = desc("case_customers", "Customers in each open case, for the same cases as case_hosts. Absent unless collector.customers is set.", "case", "kind")
+	descCustomers  = desc("case_customers", "Customers in each open case that are not dismissed, for the same cases as case_hosts. Absent unless collector.customers is set.", "case", "kind")
 	descCaseGain   = desc("case_gain", "Significance (gain) of each open case, for the same cases as case_hosts. A higher value is less likely to arise by chance. It is 0 for a case based on findings.", "case", "kind")
 	descCaseInfo   = desc("case_info", "Confidence (level) and summary (says) of each open case, for the same cases as case_hosts. The value is always 1.", "case", "kind", "level", "says")
 	descCaseSign   = desc("case_sign", "Indicators for and against a botnet, for the same cases as case_hosts except those that are probably harmless. The value is always 1. Match on id, because the wording of sign can change.", "case", "speaks", "sign", "id")
-	descCaseAlarm  = desc("case_alarm_hosts", "Hosts in each case that raises an alert, by severity. The target of a flood or c2 case is not counted. The value is 0 once the case has a verdict, or while it has the other severity.", "case", "severity")
+	descCaseAlarm  = desc("case_alarm_hosts", "Hosts in each case that raises an alert, by severity. Dismissed customers and the target of a flood or c2 case are not counted. The value is 0 once the case has a verdict, or while it has the other severity.", "case", "severity")
 	descConfirmed  = desc("confirmed_hosts", "Hosts in each case with the verdict botnet. The series ends when the case has been gone for a day.", "case")
 	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet after the verdict and within the last 24 hours. The value is 0 once the case has another verdict.", "case")
 	descClusters   = desc("clusters", "Groups found in the last epoch, including benign and triaged ones. Kept for the dashboard of release 0.1.0.")
@@ -229,7 +229,7 @@ func collectCases(out emitter, c *cases.Cases) {
 		number := numberOf(x.Case)
 		out.gauge(descCaseHosts, float64(x.Hosts), number, x.Kind)
 		if n := x.Case.Customers; n != nil {
-			out.gauge(descCustomers, float64(*n), number, x.Kind)
+			out.gauge(descCustomers, float64(*n-x.Case.Dismissed), number, x.Kind)
 		}
 		out.gauge(descCaseGain, x.Gain, number, x.Kind)
 		if x.Surest == "" {
@@ -284,7 +284,7 @@ func collectAlarms(out emitter, c *cases.Cases) {
 				shown++
 			}
 			if shown <= maxCaseSeries {
-				hosts[severities[level]] = float64(x.Alerted())
+				hosts[severities[level]] = float64(max(1, x.Alerted()-x.Dismissed))
 			}
 			for _, severity := range []string{"critical", "warning"} {
 				out.gauge(descCaseAlarm, hosts[severity], numberOf(x), severity)

@@ -35,9 +35,10 @@ type status struct {
 	Seeds            map[string][]wire.Seed // by source
 	Feeds            map[string][]wire.Feed // by collector
 	Verdicts         []ingest.Verdict
+	Dismissals       []wire.LoggedDismissal
 	Rules            map[string]wire.Rules
 	Renamed          map[wire.Name]wire.Name
-	Said             uint64 // changes with the three
+	Said             uint64 // changes with the four
 	WindowIncomplete bool
 	WindowLimited    bool
 	WindowHeld       time.Duration
@@ -55,6 +56,7 @@ func (d *Detector) refresh() {
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
 		Verdicts:     m.Verdicts,
+		Dismissals:   m.Dismissals,
 		Seeds:        maps.Clone(m.Seeds),
 		Feeds:        m.Feeds,
 		Rules:        m.Rules,
@@ -194,14 +196,15 @@ func (d *Detector) Version() string {
 	return fmt.Sprint(epoch, ".", d.status.Load().Said)
 }
 
-// Cases implements [api.Detector]. Verdicts and rules act at once on what is
-// shown; the next epoch gives the verdicts to the cases that last.
+// Cases implements [api.Detector]. Verdicts, dismissals and rules act at once on what is
+// shown; the next epoch gives the first two to the cases that last.
 func (d *Detector) Cases() *cases.Cases {
 	shown, s := d.cases.Load().Copy(), d.status.Load()
 	shown.Rename(s.Renamed)
 	for _, v := range s.Verdicts {
 		_ = shown.Judge(v.At, v.Verdict) // the epoch tells if it has no effect
 	}
+	shown.Dismiss(s.Dismissals)
 	shown.Rule(s.Rules)
 	return shown
 }

@@ -21,7 +21,7 @@ info:
 
     ## Conventions
 
-    - POST and DELETE requests need the header `Content-Type: application/json`.
+    - POST requests, and DELETE requests with a body, need the header `Content-Type: application/json`.
     - Times use RFC 3339. `proto` is an IP protocol number, such as 6 for TCP.
     - Optional response fields are omitted when they are empty, 0 or false, unless stated otherwise.
     - Later releases can add fields and enumerated values. Ignore those that you do not know.
@@ -33,6 +33,7 @@ info:
     - **Pseudonym**: the encrypted IP address of a host, such as `p1.1.abcdefghijklmnopqrstuvwxya`.
     - **Finding**: one piece of evidence about one host. A weak finding is a **hint**.
     - **Case**: hosts that are grouped for one alert and one verdict.
+    - **Dismissal**: a person's decision that one kind of finding does not count against one host.
     - **Listed host**: a host in a threat feed or in `/api/v1/seeds`.
     - **Contact**: the flows between two hosts, summed. A **link** is a pair of hosts with a contact in the window.
     - **Window**: the traffic that is analysed, by default the last 24 hours.
@@ -137,7 +138,7 @@ paths:
       operationId: getHost
       tags: [Customers]
       summary: Show one host
-      description: Returns the findings, ranks and peers of any host in the window, whether or not it is a customer. A host that has left the window is still returned while a case or a list contains it. Its ranks are then 0 and it has no peers.
+      description: Returns the findings, ranks and peers of any host in the window, whether or not it is a customer. A host that has left the window is still returned while a case or a list contains it, or while it is dismissed or exempt. Its ranks are then 0 and it has no peers.
       x-role: read
       parameters:
         - name: pseudonym
@@ -166,6 +167,107 @@ paths:
           description: The first epoch has not finished, this node runs no detector, or a detector that may hold the host is unreachable.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
+
+  /api/v1/dismissals:
+    get:
+      operationId: listDismissals
+      tags: [Customers]
+      summary: List the dismissals in force
+      x-role: read
+      responses:
+        "200":
+          description: All dismissals, newest first.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Dismissals"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+    post:
+      operationId: dismiss
+      tags: [Customers]
+      summary: Dismiss one kind of finding for one host
+      description: The findings stop counting at once. The request replaces an earlier dismissal of the same host and kind. Requires the role `triage`.
+      x-role: triage
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/DismissalRequest"}
+            example: {pseudonym: p1.1.abcdefghijklmnopqrstuvwxya, kind: spam, reason: "mail relay, ticket 4711", days: 90}
+      responses:
+        "200":
+          description: The host's dismissals after the change.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Dismissals"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: The host has no finding of this kind, and was in no such case in the last week. The error names the kinds that it has.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "409":
+          description: 10,000 dismissals are in force, or another node changed a dismissal at the same time.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/LogFailed"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/dismissals/{pseudonym}/{kind}:
+    delete:
+      operationId: undoDismissal
+      tags: [Customers]
+      summary: Undo a dismissal
+      description: The findings count again at once. Requires the role `triage`.
+      x-role: triage
+      parameters:
+        - name: pseudonym
+          in: path
+          required: true
+          description: The pseudonym of the host.
+          schema: {type: string, pattern: "^p1\\.[0-9]+\\.[a-z2-7]{26}$"}
+        - name: kind
+          in: path
+          required: true
+          description: The kind of the dismissal.
+          schema: {$ref: "#/components/schemas/FindingKind"}
+      responses:
+        "200":
+          description: The host's remaining dismissals.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Dismissals"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: The host has no dismissal of this kind.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/LogFailed"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/withdrawn:
+    get:
+      operationId: listWithdrawn
+      tags: [Customers]
+      summary: List the evidence that does not count
+      description: Tells a host that was cleared from one whose traffic has stopped. `flowhound report` uses it to retract notices.
+      x-role: read
+      responses:
+        "200":
+          description: The withdrawn evidence, by pseudonym.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Withdrawals"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
 
   /api/v1/cases:
     get:
@@ -963,8 +1065,9 @@ components:
         - `botnet`: confirmed by a verdict
         - `harmless`: cleared by a verdict or an allowlist rule
         - `later`: postponed by a verdict
+        - `dismissed`: the case has no verdict, and all its customers are dismissed
       type: string
-      enum: [open, gone, botnet, harmless, later]
+      enum: [open, gone, botnet, harmless, later, dismissed]
 
     Reason:
       description: |
@@ -1356,6 +1459,14 @@ components:
               description: The cases of these findings.
               type: array
               items: {$ref: "#/components/schemas/JoinedCase"}
+            withdrawn:
+              description: The findings that do not count, and the host's exemptions.
+              type: array
+              items: {$ref: "#/components/schemas/WithdrawnFinding"}
+            dismissals:
+              description: The host's dismissals, with or without a finding, newest first.
+              type: array
+              items: {$ref: "#/components/schemas/Dismissal"}
             customer:
               description: True if the host is in `collector.customers`.
               type: boolean
@@ -1414,6 +1525,123 @@ components:
               description: The traffic with up to 50,000 peers, summed by service. The service with the most flows comes first.
               type: array
               items: {$ref: "#/components/schemas/Service"}
+
+    WithdrawnBy:
+      description: |
+        Why evidence does not count.
+
+        - `verdict`: its case is harmless, by a verdict or an allowlist rule
+        - `dismissal`: a person dismissed it for this host
+        - `exemption`: `collector.harmless.exempt` names the host
+      type: string
+      enum: [verdict, dismissal, exemption]
+
+    WithdrawnFinding:
+      description: A finding that does not count. An exempt host is not examined, so an exemption has one entry of weight 0 for each kind that it covers.
+      allOf:
+        - {$ref: "#/components/schemas/Finding"}
+        - type: object
+          required: [by]
+          properties:
+            by:
+              description: Why the finding does not count.
+              allOf: [{$ref: "#/components/schemas/WithdrawnBy"}]
+            dismissal:
+              description: The kind of the dismissal that covers the finding. A dismissal of `c2` also covers a beacon to the same server.
+              allOf: [{$ref: "#/components/schemas/FindingKind"}]
+
+    Withdrawals:
+      description: The evidence that does not count.
+      type: object
+      required: [withdrawn]
+      properties:
+        withdrawn:
+          description: The withdrawn findings of the latest epoch. Dismissals and exemptions are also listed if the host has no such finding.
+          type: array
+          items: {$ref: "#/components/schemas/Withdrawal"}
+
+    Withdrawal:
+      description: A kind of finding that does not count against a host.
+      type: object
+      required: [pseudonym, kind, by]
+      properties:
+        pseudonym:
+          description: The pseudonym of the host.
+          type: string
+        kind:
+          description: The kind of finding.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        by:
+          description: Why it does not count.
+          allOf: [{$ref: "#/components/schemas/WithdrawnBy"}]
+        case:
+          description: The number of the harmless case, if `by` is `verdict`.
+          type: integer
+          format: int64
+
+    Dismissals:
+      description: A list of dismissals.
+      type: object
+      required: [dismissals]
+      properties:
+        dismissals:
+          description: The dismissals, newest first.
+          type: array
+          items: {$ref: "#/components/schemas/Dismissal"}
+
+    Dismissal:
+      description: A person's decision that one kind of finding does not count against one host.
+      type: object
+      required: [pseudonym, kind, reason, since, until]
+      properties:
+        pseudonym:
+          description: The newest pseudonym of the host.
+          type: string
+        kind:
+          description: The kind of finding.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        reason:
+          description: Why the findings are wrong.
+          type: string
+        by:
+          description: Who dismissed them.
+          type: string
+        since:
+          description: The end of the last slice before the dismissal.
+          type: string
+          format: date-time
+        until:
+          description: The time when the findings count again.
+          type: string
+          format: date-time
+
+    DismissalRequest:
+      description: A new dismissal.
+      type: object
+      required: [pseudonym, kind, reason]
+      additionalProperties: false
+      properties:
+        pseudonym:
+          description: The pseudonym of the host.
+          type: string
+        kind:
+          description: The kind of finding. `rank` cannot be dismissed; it follows the kind of its group.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        reason:
+          description: Why the findings are wrong. One line, without IP or MAC addresses.
+          type: string
+          minLength: 1
+          maxLength: 200
+        days:
+          description: The number of days until the findings count again.
+          type: integer
+          minimum: 1
+          maximum: 365
+          default: 30
+        by:
+          description: Who decided it. With a login, the login's name is used instead.
+          type: string
+          maxLength: 200
 
     JoinedCase:
       description: A case that a host belongs to.
@@ -1758,6 +1986,9 @@ components:
             verdict:
               description: The latest verdict.
               allOf: [{$ref: "#/components/schemas/Verdict"}]
+            dismissed:
+              description: The number of its customers that are dismissed.
+              type: integer
 
     Verdict:
       description: A verdict on a case.
@@ -2024,6 +2255,9 @@ components:
           type: integer
           minimum: 0
           maximum: 100
+        dismissed:
+          description: True if a dismissal covers the host's part in this case. It must get neither a notice nor a blackhole route.
+          type: boolean
         finding:
           description: What the host did, in a case with a `key`. The text completes the sentence "This host ...".
           type: string

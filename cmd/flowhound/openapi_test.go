@@ -48,6 +48,7 @@ func TestOpenAPIResponses(t *testing.T) {
 	c.eventually(a, "GET /readyz", "")
 	c.succeed("GET /debug/pprof/{name}", "goroutine", "")
 	c.triage(a)
+	c.dismiss(a)
 	c.changeHosts()
 	c.provokeErrors()
 	c.drain(a, log)
@@ -130,6 +131,28 @@ func (c *apiClient) revealServer(number string) {
 		c.want(http.StatusForbidden, apiRequest{route: route, body: body})
 		c.want(http.StatusBadRequest, apiRequest{route: route, body: "{}", login: "read"})
 	}
+}
+
+// dismiss dismisses a customer, reads what follows from that, and undoes it as a generated client does.
+func (c *apiClient) dismiss(a *appliance) {
+	var list api.Infected
+	a.getJSON("/api/v1/infected?kind=c2", &list)
+	name := list.Hosts[0].Pseudonym
+	const post, undo = "POST /api/v1/dismissals", "DELETE /api/v1/dismissals/{pseudonym}/{kind}"
+	c.succeed(post, "", fmt.Sprintf(`{"pseudonym": %q, "kind": "c2", "reason": "a researcher", "days": 7, "by": "ben"}`, name))
+	c.want(http.StatusNotFound, apiRequest{route: post, body: fmt.Sprintf(`{"pseudonym": %q, "kind": "c2", "reason": "none"}`, absentHost)})
+	c.succeed("GET /api/v1/hosts/{pseudonym}", name, "")
+	for _, path := range []string{"dismissals", "withdrawn", "cases"} {
+		c.succeed("GET /api/v1/"+path, "", "")
+	}
+	bare := apiRequest{route: undo, arg: name, login: c.role(undo), change: func(r *http.Request) {
+		r.URL.Path = "/api/v1/dismissals/" + name + "/c2"
+		r.Header.Del("Content-Type")
+	}}
+	c.want(http.StatusOK, bare)
+	c.noteSuccess(bare)
+	c.want(http.StatusNotFound, bare)
+	c.want(http.StatusUnsupportedMediaType, apiRequest{route: "DELETE /api/v1/seeds", body: "{}", change: func(r *http.Request) { r.Header.Del("Content-Type") }})
 }
 
 // absentHost is not in the traffic.

@@ -78,6 +78,8 @@ type API struct {
 	streams     chan struct{} // has room while another may read
 	refused     atomic.Uint64 // readers of streams
 	changeSeeds sync.Mutex    // one change of the API's seeds at a time
+
+	changeDismissals sync.Mutex // likewise, for all dismissals have one key in the log
 }
 
 // New returns the API of a detector.
@@ -89,6 +91,10 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/cases/{number}", a.shared(a.getCase))
 	a.handle(Read, "GET /api/v1/cases/{number}/links", a.shared(a.getCaseLinks))
 	a.handle(Triage, "POST /api/v1/cases/{number}/verdict", a.postVerdict)
+	a.handle(Read, "GET /api/v1/dismissals", a.shared(a.getDismissals))
+	a.handle(Triage, "POST /api/v1/dismissals", a.postDismissal)
+	a.handle(Triage, "DELETE /api/v1/dismissals/{pseudonym}/{kind}", a.deleteDismissal)
+	a.handle(Read, "GET /api/v1/withdrawn", a.shared(a.getWithdrawn))
 	a.handle(Read, "GET /api/v1/login", getLogin)
 	a.handle(Read, "GET /api/v1/names", a.getNames)
 	a.handle(Admin, "POST /api/v1/names", a.postNames)
@@ -107,7 +113,7 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/seeds", a.getSeeds)
 	a.handle(Admin, "POST /api/v1/seeds", a.postSeeds)
 	a.handle(Admin, "DELETE /api/v1/seeds", a.deleteSeeds)
-	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "seeds"} {
+	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "dismissals", "dismissals/{pseudonym}/{kind}", "withdrawn", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "seeds"} {
 		a.handle(Read, "/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})

@@ -13,7 +13,6 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/result"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -76,7 +75,7 @@ type Case struct {
 	finding.Summary
 	Feeds []string   `json:"feeds,omitempty"` // the lists that have its known bots
 	Life  cases.Life `json:"life"`            // new, growing, steady, shrinking or gone
-	State string     `json:"state"`           // open, gone, or the verdict
+	State string     `json:"state"`           // open, gone, dismissed, or the verdict
 	Until time.Time  `json:"until,omitzero"`  // when a case that is put off opens again
 	Rule  string     `json:"rule"`            // why a rule takes it for harmless, "" if none does
 	Since time.Time  `json:"since"`           // end of the slice that saw it first
@@ -85,6 +84,8 @@ type Case struct {
 	Family string `json:"family,omitempty"`
 	// Verdict is the newest one that a person gave, if there is any.
 	Verdict *CaseVerdict `json:"verdict,omitempty"`
+	// Dismissed counts those of its customers that are dismissed.
+	Dismissed int `json:"dismissed,omitempty"`
 }
 
 // CaseVerdict says who judged a case. Who judges it next can name its place, and is told if
@@ -147,6 +148,8 @@ type CaseMember struct {
 	// Customer says that it is within the customer prefixes; false if none are known.
 	Customer bool `json:"customer,omitempty"`
 	BotScore int  `json:"bot_score"`
+	// Dismissed says that its part in the case does not count: it must get neither a notice nor a route.
+	Dismissed bool `json:"dismissed,omitempty"`
 	// Finding says what a bot of a case with a key did, to be read after "This host". It is "" once
 	// the case is harmless, or the traffic has left the window.
 	Finding string `json:"finding,omitempty"`
@@ -244,7 +247,7 @@ func first[T any](n int, list []T) []T { return list[:min(n, len(list))] }
 func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 	c := Case{
 		Number: x.Number, Summary: x.Judge().Summary, Feeds: x.Feeds, Life: x.Life, State: x.State(), Rule: x.Rule,
-		Since: e.End(x.Since), Seen: e.End(x.Seen), Family: x.Verdict.Family,
+		Since: e.End(x.Since), Seen: e.End(x.Seen), Family: x.Verdict.Family, Dismissed: x.Dismissed,
 	}
 	if x.Delisted {
 		c.Feeds = nil
@@ -275,7 +278,7 @@ func (a *API) getCase(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	answer := details(e, a.detector.Scores(), x, top)
+	answer := details(e, a.customers(), x, top)
 	a.tellContacts(r.Context(), e, a.detector.Cases(), x, answer.Members, answer.Former)
 	answer.setRoles()
 	for _, known := range a.detector.Cases().Alike(x) {
@@ -324,7 +327,7 @@ func Ports(g *cases.Group) []CasePort {
 }
 
 // details tells all that is known of a case, with its newest hosts.
-func details(e *epoch.Epoch, lists *score.Lists, x *cases.Case, top int) CaseDetails {
+func details(e *epoch.Epoch, all customers, x *cases.Case, top int) CaseDetails {
 	d := CaseDetails{
 		Case: NewCase(e, x), Clears: clears(x),
 		Ports: Ports(&x.Group), Sizes: []CaseSize{}, History: []CaseEvent{}, Members: []CaseMember{}, Former: []CaseMember{},
@@ -346,12 +349,12 @@ func details(e *epoch.Epoch, lists *score.Lists, x *cases.Case, top int) CaseDet
 		if x.Life == cases.Gone {
 			m.Last = x.Seen
 		}
-		d.Members = append(d.Members, newCaseMember(e, lists, x, m))
+		d.Members = append(d.Members, newCaseMember(e, all, x, m))
 	}
 	former := slices.Clone(x.Former)
 	slices.SortStableFunc(former, func(a, b cases.Member) int { return cmp.Compare(b.Last, a.Last) })
 	for _, m := range first(top, former) {
-		d.Former = append(d.Former, newCaseMember(e, lists, x, m))
+		d.Former = append(d.Former, newCaseMember(e, all, x, m))
 	}
 	return d
 }

@@ -30,12 +30,12 @@ func TestSilentBotnet(t *testing.T) {
 	for _, hosts := range []int{9, 9, 7, 4} {
 		step(hosts)
 	}
-	d := details(e, new(score.Lists), c.Find(1), 100)
+	d := details(e, newCustomers(new(score.Lists), cases.New(1)), c.Find(1), 100)
 	if len(d.Members) != 4 || !d.Members[0].Until.IsZero() || len(d.Former) != 5 || d.Former[0].Until != end(3) || d.Former[4].Until != end(2) || d.Former[4].Since != end(1) {
 		t.Errorf("got members %+v, former ones %+v", d.Members, d.Former)
 	}
 	c.Step(c.At+day, nil, nil)
-	if d = details(e, new(score.Lists), c.Find(1), 2); d.Life != cases.Gone || len(d.Members) != 2 || d.Members[0].Until != end(4) || len(d.Former) != 2 {
+	if d = details(e, newCustomers(new(score.Lists), cases.New(1)), c.Find(1), 2); d.Life != cases.Gone || len(d.Members) != 2 || d.Members[0].Until != end(4) || len(d.Former) != 2 {
 		t.Errorf("gone: got members %+v, former ones %+v", d.Members, d.Former)
 	}
 }
@@ -80,7 +80,7 @@ func TestFormerServer(t *testing.T) {
 	if err := c.Restore(c.Save()); err != nil {
 		t.Fatal(err)
 	}
-	d := details(e, new(score.Lists), c.Find(1), 100)
+	d := details(e, newCustomers(new(score.Lists), cases.New(1)), c.Find(1), 100)
 	if len(d.Former) != 1 || !d.Former[0].WasServer || slices.ContainsFunc(d.Members, func(m CaseMember) bool { return m.WasServer }) {
 		t.Errorf("got members %+v, former ones %+v", d.Members, d.Former)
 	}

@@ -35,7 +35,7 @@ func TestContacts(t *testing.T) {
 	known.Step(9, []cases.Group{group}, nil)
 	end := func(s flow.Slice) time.Time { return time.Unix(int64(s)*300, 0).UTC() }
 	e, x := &epoch.Epoch{Window: epoch.Window{Slice: 9, End: end, View: g.Freeze()}}, known.Find(1)
-	d := details(e, new(score.Lists), x, 10)
+	d := details(e, newCustomers(new(score.Lists), cases.New(1)), x, 10)
 	new(API).tellContacts(t.Context(), e, known, x, d.Members)
 	for i, want := range []Contact{{end(5), 700, 17, 500, end(5), 2, nil}, {end(3), 600, 17, 700, end(3), 2, nil}, {end(4), 500, 17, 600, end(4), 2, nil}, {}} {
 		if got := d.Members[i].Contact; got != want {
@@ -45,7 +45,7 @@ func TestContacts(t *testing.T) {
 	// For a day after the keys rotated the graph knows hosts by their former names.
 	was, is := wire.Name{Pseudonym: host(2).Pseudonym, Generation: 1}, wire.Name{Pseudonym: flow.Pseudonym{77}, Generation: 2}
 	known.Rename(map[wire.Name]wire.Name{was: is})
-	renamed := details(e, new(score.Lists), known.Find(1), 10)
+	renamed := details(e, newCustomers(new(score.Lists), cases.New(1)), known.Find(1), 10)
 	new(API).tellContacts(t.Context(), e, known, known.Find(1), renamed.Members)
 	want := CaseMember{Pseudonym: is.Pseudonym.Text(2), Since: end(9), Contact: Contact{end(3), 600, 17, 700, end(3), 2, nil}}
 	if !slices.Contains(renamed.Members, want) {
@@ -56,7 +56,7 @@ func TestContacts(t *testing.T) {
 
 	// In a star only contacts with its server count.
 	x.Kind, x.Period, x.Centre = "star", 300, host(2).Pseudonym
-	star := details(e, new(score.Lists), x, 10)
+	star := details(e, newCustomers(new(score.Lists), cases.New(1)), x, 10)
 	new(API).tellContacts(t.Context(), e, known, x, star.Members)
 	if got, want := star.Members[2].Contact, (Contact{OwnPort: 600, Partners: 1}); star.Members[0].Role != "server" || got != want {
 		t.Errorf("star: got %+v, want %+v", got, want)

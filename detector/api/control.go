@@ -30,10 +30,15 @@ func (a *API) append(ctx context.Context, last uint64, c wire.Control, conflict 
 	if err != nil {
 		return fmt.Errorf("append %s: %w", m.Key, err)
 	}
+	a.awaitRead(seq)
+	return nil
+}
+
+// awaitRead waits a while for the detector to read a message.
+func (a *API) awaitRead(seq uint64) {
 	for until := time.Now().Add(readBack); a.detector.Status().Position < seq && time.Now().Before(until); {
 		time.Sleep(10 * time.Millisecond)
 	}
-	return nil
 }
 
 // appendBody appends the body of a request as the message under a key. want describes a valid one.

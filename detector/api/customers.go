@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
@@ -43,11 +44,16 @@ type customer struct {
 
 // customers joins the lists of an epoch with what the roster remembers.
 type customers struct {
-	lists *score.Lists
-	known *cases.Cases
+	lists  *score.Lists
+	known  *cases.Cases
+	exempt func() map[exemption]bool // computed once, and only if it is needed
 }
 
-func (a *API) customers() customers { return customers{a.detector.Scores(), a.detector.Cases()} }
+func (a *API) customers() customers { return newCustomers(a.detector.Scores(), a.detector.Cases()) }
+
+func newCustomers(lists *score.Lists, known *cases.Cases) customers {
+	return customers{lists, known, sync.OnceValue(func() map[exemption]bool { return exemptions(known) })}
+}
 
 // of returns one customer by any of its names. Its score is 0 if it is on no list.
 func (c customers) of(p flow.Pseudonym) customer {
@@ -80,10 +86,10 @@ func (c customers) pace(last time.Time) string {
 	return Active
 }
 
-// quiet reports whether a customer is quiet again. One of a harmless case was never infected.
+// quiet reports whether a customer is quiet again. One that is cleared was never infected.
 func (c customers) quiet(r roster.Record) bool {
 	x := c.known.Find(r.Case)
-	return c.known.Roster.Quiet(r) && (x == nil || x.State() != cases.Harmless)
+	return c.known.Roster.Quiet(r) && (x == nil || !c.isCleared(x, r.Pseudonym))
 }
 
 // list returns the customers of a list: infected, watch or [Quiet]. The highest score comes first,

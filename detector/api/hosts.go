@@ -38,6 +38,9 @@ type Host struct {
 	Findings []score.Part `json:"findings"`
 	Standing
 	Joined []JoinedCase `json:"joined,omitempty"` // the cases of its findings
+	// Withdrawn are its findings that do not count, and Dismissals those in force, with or without a finding.
+	Withdrawn  []WithdrawnFinding `json:"withdrawn,omitempty"`
+	Dismissals []Dismissal        `json:"dismissals,omitempty"`
 	// Customer says that it is within the customer prefixes; false if none are known.
 	Customer bool `json:"customer,omitempty"`
 	// Ranks are multiples of the average; a share is that of the hosts with a
@@ -117,7 +120,8 @@ func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
 	}
 	h := Host{Pseudonym: r.PathValue("pseudonym"), Slice: e.Slice, Beats: []HostBeat{}, Peers: []Peer{}}
 	h.findCase(a, e, p)
-	if h.setScore(a, e, p); h.Case > 0 || h.State != "" {
+	h.setScore(a, e, p)
+	if isCleared := len(h.Withdrawn)+len(h.Dismissals) > 0; h.Case > 0 || h.State != "" || isCleared {
 		return writeJSON(w, h)
 	}
 	if err != nil {
@@ -137,11 +141,13 @@ func (h *Host) findCase(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	}
 }
 
-// setScore sets the bot score, its parts and the standing.
+// setScore sets the bot score, its parts, the standing, and what does not count.
 func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	all := a.customers()
 	c := all.of(p)
 	h.BotScore, h.List, h.Findings, h.Standing = c.Score, c.List(), append([]score.Part{}, c.Parts...), c.Standing
+	h.Withdrawn = all.withdrawnOf(c.Host.Pseudonym)
+	h.Dismissals = newDismissals(e, all.known, all.known.DismissalsOf(p))
 	for _, part := range c.Parts {
 		if x := all.known.Find(part.Case); x != nil {
 			h.Joined = append(h.Joined, JoinedCase{x.Number, e.End(x.Joined(c.Host))})

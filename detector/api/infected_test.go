@@ -20,7 +20,7 @@ import (
 // someScanners returns n infected customers. Number i has the count i, was seen last i × 25 minutes
 // ago, in a circle of a day, and first 10 × i hours before that. Every second one scans TCP 2323.
 func someScanners(n int) customers {
-	c, now := customers{new(score.Lists), cases.New(288)}, time.Unix(1_800_000_000, 0)
+	c, now := newCustomers(new(score.Lists), cases.New(288)), time.Unix(1_800_000_000, 0)
 	var records []roster.Record
 	for i := range n {
 		last := now.Add(-time.Duration(i*25%1440) * time.Minute)

@@ -40,16 +40,16 @@ func (a *API) getCaseLinks(w http.ResponseWriter, r *http.Request) error {
 		seeds[e.View.Host(s).Pseudonym] = true
 	}
 	places, pairs := x.Part(maxLinked)
-	lists := a.detector.Scores()
+	all := a.customers()
 	answer := CaseLinks{Hosts: make([]LinkedHost, len(places)), Links: pairs}
 	for i, place := range places {
 		m := x.Members[place]
-		answer.Hosts[i] = LinkedHost{newCaseMember(e, lists, x, m), seeds[m.Host.Pseudonym]}
+		answer.Hosts[i] = LinkedHost{newCaseMember(e, all, x, m), seeds[m.Host.Pseudonym]}
 	}
 	return writeJSON(w, answer)
 }
 
-func newCaseMember(e *epoch.Epoch, lists *score.Lists, x *cases.Case, m cases.Member) CaseMember {
+func newCaseMember(e *epoch.Epoch, all customers, x *cases.Case, m cases.Member) CaseMember {
 	c := CaseMember{Pseudonym: m.Host.Pseudonym.Text(m.Generation), Since: e.End(m.Since), Role: x.Role(m), WasServer: x.WasServer(m), Customer: m.Customer}
 	if m.Last > 0 {
 		c.Until = e.End(m.Last)
@@ -61,7 +61,8 @@ func newCaseMember(e *epoch.Epoch, lists *score.Lists, x *cases.Case, m cases.Me
 		c.LastContact = e.End(m.Contact)
 	}
 	c.Flow = m.Flow.Evidence()
-	entry := lists.Of(m.Host.Pseudonym)
+	c.Dismissed = all.isDismissed(x, m.Host.Pseudonym)
+	entry := all.lists.Of(m.Host.Pseudonym)
 	c.BotScore = entry.Score
 	if i := slices.IndexFunc(entry.Parts, func(p score.Part) bool { return p.Case == x.Number }); i >= 0 && x.Key != "" {
 		p := &entry.Parts[i]

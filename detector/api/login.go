@@ -14,7 +14,7 @@ type Role uint8
 const (
 	NoRole Role = iota // may do nothing
 	Read               // may read everything, and change nothing
-	Triage             // may also judge cases
+	Triage             // may also judge cases and dismiss findings
 	Admin              // may also set seeds, drain detectors, and speak for the key holder
 )
 

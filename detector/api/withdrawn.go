@@ -1,5 +1,15 @@
 package api
 
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
 // Withdrawals is the answer of /api/v1/withdrawn: the evidence that does not count, and why.
 type Withdrawals struct {
 	Withdrawn []Withdrawal `json:"withdrawn"`
@@ -19,3 +29,99 @@ const (
 	ByDismissal = "dismissal" // a person dismissed it for this customer
 	ByExemption = "exemption" // a collector's configuration exempts the host
 )
+
+// WithdrawnFinding is a finding that does not count against its host. Rules do not examine an exempt
+// host, so one that is [ByExemption] stands for all findings of its kind, and has the weight 0.
+type WithdrawnFinding struct {
+	score.Part
+	By string `json:"by"` // as in a [Withdrawal]
+	// Dismissal is the kind of the dismissal that covers it. That of a beacon can be c2.
+	Dismissal string `json:"dismissal,omitempty"`
+}
+
+func newWithdrawnFinding(f score.Withdrawn) WithdrawnFinding {
+	if f.Dismissal == "" {
+		return WithdrawnFinding{Part: f.Part, By: ByVerdict}
+	}
+	return WithdrawnFinding{Part: f.Part, By: ByDismissal, Dismissal: f.Dismissal}
+}
+
+func (a *API) getWithdrawn(w http.ResponseWriter, _ *http.Request) error {
+	if e, _ := a.detector.Epoch(); e == nil {
+		return errNoEpoch
+	}
+	return writeJSON(w, Withdrawals{a.customers().withdrawals()})
+}
+
+// withdrawals returns each withdrawal once, ascending by pseudonym.
+func (c customers) withdrawals() []Withdrawal {
+	list := []Withdrawal{}
+	for _, h := range c.lists.Cleared {
+		for _, f := range h.Findings {
+			w := Withdrawal{Pseudonym: h.Host.Pseudonym.Text(h.Generation), Kind: f.Kind, By: newWithdrawnFinding(f).By}
+			if w.By == ByVerdict {
+				w.Case = f.Case
+			}
+			list = append(list, w)
+		}
+	}
+	for _, d := range c.known.Dismissals {
+		list = append(list, Withdrawal{Pseudonym: d.Host.Pseudonym.Text(d.Host.Generation), Kind: d.Kind, By: ByDismissal})
+	}
+	for name, kind := range c.known.Exempt() {
+		list = append(list, Withdrawal{Pseudonym: name.Pseudonym.Text(name.Generation), Kind: kind, By: ByExemption})
+	}
+	slices.SortFunc(list, func(a, b Withdrawal) int {
+		return cmp.Or(cmp.Compare(a.Pseudonym, b.Pseudonym), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.By, b.By), cmp.Compare(a.Case, b.Case))
+	})
+	return slices.Compact(list)
+}
+
+// withdrawnOf returns the withdrawn findings of a host by its newest name, with the exemptions last.
+func (c customers) withdrawnOf(p flow.Pseudonym) (list []WithdrawnFinding) {
+	for _, f := range c.lists.WithdrawnOf(p) {
+		list = append(list, newWithdrawnFinding(f))
+	}
+	var exempt []string
+	for name, kind := range c.known.Exempt() {
+		if name.Pseudonym == p {
+			exempt = append(exempt, kind)
+		}
+	}
+	slices.Sort(exempt)
+	for _, kind := range slices.Compact(exempt) {
+		part := score.Part{Kind: kind, Text: "is exempt from findings of the kind " + kind}
+		list = append(list, WithdrawnFinding{Part: part, By: ByExemption})
+	}
+	return list
+}
+
+// exemption says that a host, by its newest name, is spared a kind of finding.
+type exemption struct {
+	host flow.Pseudonym
+	kind string
+}
+
+func exemptions(known *cases.Cases) map[exemption]bool {
+	exempt := map[exemption]bool{}
+	for name, kind := range known.Exempt() {
+		exempt[exemption{name.Pseudonym, kind}] = true
+	}
+	return exempt
+}
+
+// isDismissed reports whether a host's part in a case is dismissed. In the case of a listed server, a
+// member's only finding may be of another kind than the case: its beacon.
+func (c customers) isDismissed(x *cases.Case, p flow.Pseudonym) bool {
+	if c.known.IsDismissed(x, p) {
+		return true
+	}
+	hasDismissed := slices.ContainsFunc(c.lists.WithdrawnOf(p), func(f score.Withdrawn) bool { return f.Case == x.Number && f.Dismissal != "" })
+	hasOther := slices.ContainsFunc(c.lists.Of(p).Parts, func(f score.Part) bool { return f.Case == x.Number })
+	return hasDismissed && !hasOther
+}
+
+// isCleared reports whether a host's part in a case is withdrawn in any way.
+func (c customers) isCleared(x *cases.Case, p flow.Pseudonym) bool {
+	return x.State() == cases.Harmless || c.known.IsDismissed(x, p) || c.exempt()[exemption{p, x.Kind}]
+}

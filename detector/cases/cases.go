@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/roster"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -27,6 +28,7 @@ const keepDays = 90
 type Cases struct {
 	day   flow.Slice
 	names names
+	rules map[string]wire.Rules // by collector, as [Cases.Rule] got them
 	state
 }
 
@@ -42,6 +44,10 @@ type state struct {
 	LeftOut int
 	// Roster is the history of the infected list, which follows from the cases.
 	Roster roster.Roster `json:",omitzero"`
+	// Dismissals are those in force, ascending by host and kind. They are never changed, only replaced.
+	// DismissedAt is the place in the log of the newest one that was taken.
+	Dismissals  []Dismissal `json:",omitempty"`
+	DismissedAt uint64      `json:",omitempty"`
 }
 
 // New returns no cases. A day is the number of slices in 24 hours.
@@ -109,9 +115,15 @@ func (c *Cases) WasConfirmed(x *Case) bool {
 func (c *Cases) JoinedLately(x *Case) int { return x.JoinedAfter(c.At - min(c.At, c.day)) }
 
 // JoinedConfirmed is JoinedLately for a botnet that a person confirmed: who was there by
-// then is not new.
-func (c *Cases) JoinedConfirmed(x *Case) int {
-	return x.JoinedAfter(max(x.Verdict.Since, c.At-min(c.At, c.day)))
+// then is not new, and who is dismissed does not count.
+func (c *Cases) JoinedConfirmed(x *Case) (n int) {
+	after := max(x.Verdict.Since, c.At-min(c.At, c.day))
+	for _, m := range x.Members {
+		if m.Since > after && !c.IsDismissed(x, m.Host.Pseudonym) {
+			n++
+		}
+	}
+	return n
 }
 
 // NumberOf returns the number of the case that a group of the newest epoch is, 0 if
@@ -158,6 +170,7 @@ func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, settle fun
 		return
 	}
 	c.At = s
+	c.expireDismissals()
 	groups = c.admit(groups)
 	bots := make(map[flow.Host]bool, len(seeds))
 	for _, h := range seeds {

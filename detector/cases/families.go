@@ -10,7 +10,7 @@ import (
 )
 
 // Families returns the bots and servers of the cases that are [Cases.Confirmed] with a family, ordered by
-// the family's name. Victims and former members are left out.
+// the family's name. Victims, former members and dismissed ones are left out.
 func (c *Cases) Families() (families []finding.Family) {
 	former := c.Former()
 	for i := range c.Known {
@@ -22,26 +22,31 @@ func (c *Cases) Families() (families []finding.Family) {
 		if !known {
 			families = slices.Insert(families, at, finding.Family{Name: x.Verdict.Family})
 		}
-		x.addTo(&families[at], former)
+		c.addTo(&families[at], x, former)
 	}
 	return families
 }
 
 // Verdicts returns the bots of the cases that are [Cases.Confirmed], and the hosts whose findings are
-// harmless by a verdict or a rule.
+// dismissed, or harmless by a verdict or a rule.
 func (c *Cases) Verdicts() finding.Verdicts {
 	v, former := finding.Verdicts{Cleared: map[flow.Pseudonym][]string{}}, c.Former()
 	var confirmed finding.Family
 	for i := range c.Known {
 		switch x := &c.Known[i]; {
 		case c.Confirmed(x):
-			x.addTo(&confirmed, former)
+			c.addTo(&confirmed, x, former)
 		case x.Key != "" && x.State() == Harmless:
 			for _, m := range x.Members {
 				for _, name := range append([]flow.Pseudonym{m.Host.Pseudonym}, former[m.Host.Pseudonym]...) {
 					v.Cleared[name] = append(v.Cleared[name], x.Kind)
 				}
 			}
+		}
+	}
+	for _, d := range c.Dismissals {
+		for _, name := range append([]flow.Pseudonym{d.Host.Pseudonym}, former[d.Host.Pseudonym]...) {
+			v.Cleared[name] = append(v.Cleared[name], d.Kind)
 		}
 	}
 	v.Targets = c.targets(former)
@@ -65,9 +70,12 @@ func (c *Cases) targets(former map[flow.Pseudonym][]flow.Pseudonym) map[string][
 }
 
 // addTo adds the hosts of a case to a family, under their newest and their former names.
-func (x *Case) addTo(f *finding.Family, former map[flow.Pseudonym][]flow.Pseudonym) {
+func (c *Cases) addTo(f *finding.Family, x *Case, former map[flow.Pseudonym][]flow.Pseudonym) {
 	others := all.KindOf(x.Kind).Others
 	for _, m := range x.Members {
+		if c.IsDismissed(x, m.Host.Pseudonym) {
+			continue
+		}
 		role := others
 		if m.Host.Pseudonym == x.Centre {
 			role = x.ActsAs(m)

@@ -41,8 +41,10 @@ func (g *Group) Role(m Member) string {
 }
 
 // ActsAs returns the role of a host.
-func (g *Group) ActsAs(m Member) finding.Role {
-	k := all.KindOf(g.Kind)
+func (g *Group) ActsAs(m Member) finding.Role { return g.roleIn(all.KindOf(g.Kind), m) }
+
+// roleIn is ActsAs for a caller that has looked up the group's kind.
+func (g *Group) roleIn(k *finding.Kind, m Member) finding.Role {
 	if m.Host.Pseudonym == g.Centre && k.Centre.Role != "" {
 		return k.Centre.Role
 	}

@@ -47,6 +47,7 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 		x.Former = Former(slices.DeleteFunc(former, func(m Member) bool { _, still := find(x.Members, m.Host); return still }))
 	}
 	c.Servers = c.names.all(c.Servers)
+	c.renameDismissals()
 	c.Roster = c.Roster.Rename(func(r roster.Record) roster.Record {
 		if n, former := c.names[r.Pseudonym]; former {
 			r.Pseudonym, r.Generation = n.Pseudonym, n.Generation
@@ -81,6 +82,14 @@ func (ns names) now(m Member) Member {
 		m.Host.Pseudonym, m.Generation = n.Pseudonym, n.Generation
 	}
 	return m
+}
+
+// newest returns the name that a host has now.
+func (ns names) newest(n wire.Name) wire.Name {
+	if now, former := ns[n.Pseudonym]; former {
+		return now
+	}
+	return n
 }
 
 func (ns names) host(h flow.Host) flow.Host { return ns.now(Member{Host: h}).Host }

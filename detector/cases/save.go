@@ -48,6 +48,9 @@ func (c *Cases) Restore(b []byte) error {
 	if !s.Servers.canonical() {
 		return errors.New("cases: the servers of the baseline are out of order")
 	}
+	if !slices.IsSortedFunc(s.Dismissals, compareDismissals) {
+		return errors.New("cases: the dismissals are out of order")
+	}
 	c.state = s
 	return nil
 }

@@ -3,6 +3,7 @@ package cases
 import (
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/flowhound/flowhound/internal/fill"
@@ -16,6 +17,7 @@ func TestCheckpointRoundTrip(t *testing.T) {
 		fill.Random(rand.New(rand.NewPCG(seed, 0)), &c.state)
 		c.At, c.Last, c.Servers = c.At+200, c.Last+2, servers(c.Servers)
 		c.Roster.Records = c.Roster.Records[:min(1, len(c.Roster.Records))] // more must be in order
+		slices.SortFunc(c.Dismissals, compareDismissals)
 		for i := range c.Known {
 			x := &c.Known[i]
 			x.Number, x.Seen, x.Hosts, x.Verdict.Is = uint32(i+1), x.Seen+200, x.Hosts+3, Botnet
@@ -36,7 +38,7 @@ func TestCheckpointRoundTrip(t *testing.T) {
 			x.CentreName = "" // only in a title
 
 			x.Contacts, x.FirstContacts, x.CustomerBits, x.Flows = nil, nil, nil, nil // only in the checkpoint
-			x.Rule = ""                                                               // follows from the rules in force
+			x.Rule, x.Dismissed, x.AllDismissed = "", 0, false                        // follows from the rules in force
 		}
 		again := New(day)
 		if err := again.Restore(c.Save()); err != nil {

@@ -16,7 +16,9 @@ type Told struct {
 	Rules    map[string]wire.Rules  // by collector
 	Renamed  Renamed                // hosts, since the keys rotated
 	League   League                 `json:",omitzero"`
-	Said     uint64                 // the last message with a verdict, rules or new names
+	Said     uint64                 // the last message with a verdict, a dismissal, rules or new names
+
+	Dismissals []wire.LoggedDismissal `json:",omitempty"` // the newest ones, oldest first
 }
 
 // Verdict is a person's verdict and its place in the log.
@@ -52,6 +54,10 @@ func (v *Verdict) UnmarshalJSON(b []byte) error {
 // 4,096 cases can be judged, and the verdict taken back.
 const maxVerdicts = 1 << 13
 
+// maxDismissals is maxVerdicts for dismissals: in one slice the cases can get as many as they have room
+// for.
+const maxDismissals = 1 << 14
+
 // League are the groups that operators found together in their newest round, and the
 // slice in which it ended.
 type League struct {
@@ -81,6 +87,10 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 	case wire.Verdict:
 		t.Verdicts = append(t.Verdicts, Verdict{at, c})
 		t.Verdicts = t.Verdicts[max(0, len(t.Verdicts)-maxVerdicts):]
+	case wire.Dismissal:
+		closed := max(open, 1) - 1
+		t.Dismissals = append(t.Dismissals, wire.LoggedDismissal{At: at, Since: closed, Dismissal: c})
+		t.Dismissals = t.Dismissals[max(0, len(t.Dismissals)-maxDismissals):]
 	default: // of a later release
 		return
 	}

@@ -17,14 +17,20 @@ func (s *scorer) addFindings() {
 			if f.Folded && !isHarmless(x) && !hasOwnCase {
 				x = byKey(f.Kind, finding.Others, flow.Pseudonym{})
 			}
-			if isHarmless(x) {
-				ev.cleared = true
-				continue
-			}
 			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: f.Flow.Evidence()}
 			p.setListing(f.Listing)
 			p.setCase(x)
-			ev.add(sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym})
+			part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
+			switch dismissal := s.known.DismissedAs(subject.Pseudonym, f.Kind, f.Target); {
+			case isHarmless(x):
+				ev.withdraw(part, "")
+				ev.cleared = true
+			case dismissal != "":
+				ev.withdraw(part, dismissal)
+				ev.cleared = ev.cleared || f.Key != "" // a hint explains no other hint
+			default:
+				ev.add(part)
+			}
 		}
 	}
 }

@@ -30,16 +30,21 @@ func (s *scorer) addGroups() {
 			continue
 		}
 		g.known = s.known.For(g.Group)
-		switch {
-		case isHarmless(g.known):
+		if isHarmless(g.known) {
 			s.clear(g)
-		case g.confirmed() || g.isWatched():
+		}
+		if g.isJudged() || g.isWatched() {
 			s.addBots(g)
 		}
 	}
 }
 
 func (g *searched) confirmed() bool { return g.known != nil && g.known.Verdict.Is == cases.Botnet }
+
+// isJudged reports whether a person said what the group is.
+func (g *searched) isJudged() bool {
+	return g.confirmed() || g.known != nil && g.known.Verdict.Is == cases.Harmless
+}
 
 // isWatched reports whether the bots of a group are listed without a verdict.
 func (g *searched) isWatched() bool {
@@ -110,7 +115,8 @@ func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts boo
 	}
 	ev := s.of(m.Host, m.Generation)
 	isRanked := m.Rank.Surprise > 0
-	if isRanked {
+	dismissal := s.known.DismissedAs(m.Pseudonym, g.Kind, g.Centre)
+	if isRanked && dismissal == "" && !isHarmless(g.known) {
 		ev.add(sourced{Part: rankPart(m.Rank, p), inGroup: true, name: m.Pseudonym})
 	}
 	// Shared peers alone convict nobody: the rank from the known bots must name the host, too.
@@ -122,7 +128,18 @@ func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts boo
 	case groupConvicts && peering == result.ManyPartners && !lacksRank:
 		p.Weight = groupWeight
 	}
-	ev.add(sourced{Part: p, inGroup: true, name: m.Pseudonym})
+	membership := sourced{Part: p, inGroup: true, name: m.Pseudonym}
+	switch {
+	case isHarmless(g.known):
+		ev.withdraw(membership, "")
+	case dismissal != "":
+		ev.withdraw(membership, dismissal)
+		if g.known != nil {
+			ev.harmless = append(ev.harmless, g.known)
+		}
+	default:
+		ev.add(membership)
+	}
 }
 
 // rankPart returns the part of a bot's rank, with the case and time of its membership. It is a hint: its

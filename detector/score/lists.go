@@ -62,10 +62,14 @@ type Lists struct {
 	// CustomersKnown is false if the window has no host within the customer prefixes: then outside
 	// hosts can be listed, too.
 	CustomersKnown bool
+	// Cleared are the hosts with withdrawn findings, in canonical order.
+	Cleared []Cleared
 
 	entries map[flow.Pseudonym]*Entry // by all names
 	kinds   map[[2]string]int         // hosts by list and kind
 	feeds   map[string]int            // infected hosts by the feeds that convict them
+
+	withdrawn map[flow.Pseudonym][]Withdrawn // by all names
 }
 
 // Of returns the entry of a host by any of its names, the zero Entry if its score is 0.
@@ -135,6 +139,7 @@ func (s *scorer) lists() *Lists {
 			}
 		}
 	}
+	s.listCleared(l, former)
 	l.Infected, l.Watch = entries[:infected:infected], entries[infected:]
 	return l
 }

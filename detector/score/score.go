@@ -7,7 +7,7 @@
 // so a score from 50 on and being on the infected list mean the same. The weights are judgement:
 // a score orders hosts by their evidence, and is not a probability.
 //
-// Lists are a function of the result and of the cases with their verdicts, and so are the same on
+// Lists are a function of the result and of the cases with their verdicts and dismissals, and so are the same on
 // every detector of a ring.
 package score
 
@@ -93,8 +93,9 @@ type evidence struct {
 	host       flow.Host
 	generation flow.Generation
 	parts      []sourced
-	cleared    bool          // a finding of it is harmless by a verdict or a rule
-	harmless   []*cases.Case // the cases of searches that it is in, and that are harmless so
+	withdrawn  []sourced
+	cleared    bool          // a finding of it is dismissed, or harmless by a verdict or a rule
+	harmless   []*cases.Case // the cases of searches in which its part is cleared so
 }
 
 // sourced is a part with what tells it from others of its kind.
@@ -104,20 +105,25 @@ type sourced struct {
 	target  flow.Pseudonym // by its newest name
 	inGroup bool           // a search found it
 	name    flow.Pseudonym // that the host has in the graph
+
+	dismissal string // of a withdrawn one, see [Withdrawn]
 }
 
-// add adds a part. During a key rotation a host has the same part under both of its names: the
+func (ev *evidence) add(p sourced) { ev.parts = addPart(ev.parts, p) }
+
+// addPart adds a part. During a key rotation a host has the same part under both of its names: the
 // heavier one stays, then the later one.
-func (ev *evidence) add(p sourced) {
-	i := slices.IndexFunc(ev.parts, func(q sourced) bool {
+func addPart(parts []sourced, p sourced) []sourced {
+	i := slices.IndexFunc(parts, func(q sourced) bool {
 		return q.name != p.name && q.Kind == p.Kind && q.key == p.key && q.target == p.target && q.Case == p.Case
 	})
 	switch {
 	case i < 0:
-		ev.parts = append(ev.parts, p)
-	case cmp.Or(cmp.Compare(p.Weight, ev.parts[i].Weight), p.Time.Compare(ev.parts[i].Time)) > 0:
-		ev.parts[i] = p
+		parts = append(parts, p)
+	case cmp.Or(cmp.Compare(p.Weight, parts[i].Weight), p.Time.Compare(parts[i].Time)) > 0:
+		parts[i] = p
 	}
+	return parts
 }
 
 // explained reports whether a hint may follow from traffic that is known to be harmless. A hint

@@ -10,13 +10,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Control is a Commit, a Close, a Seeds, a Verdict, a Rules, a Names or a League, by value.
+// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Rules, a Names or a League, by value.
 type Control interface {
 	// Message returns the encoded message.
 	Message() Message
 }
 
-var _, _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Rules{}, Names{}, League{}
+var _, _, _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Rules{}, Names{}, League{}
 
 // Commit ends a flush: it makes the batches right before it count.
 type Commit struct {
@@ -161,6 +161,10 @@ func ReadControl(m Message) (Control, error) {
 		return read(m, &v, func() bool {
 			return CheckName(v.Is) == nil && optionalName(v.Reason) && optionalName(v.Family) && CheckRemark(v.By) == nil && CheckRemark(v.Note) == nil
 		})
+	}
+	if m.Key == DismissalKey {
+		d := Dismissal{}
+		return read(m, &d, func() bool { return d.Validate() == nil })
 	}
 	if m.Key == namesKey {
 		n := Names{}

@@ -121,6 +121,8 @@ func goldens() []golden {
 		{name: "verdict", c: Verdict{Case: 17, Is: "harmless", Reason: "file-sharing"}},
 		{name: "verdict-family", c: Verdict{Case: 7, Is: "botnet", Reason: "honeypot", Family: "pushdo"}},
 		{name: "verdict-note", c: Verdict{Case: 7, Is: "botnet", By: "anna", Note: "ticket 2026-117"}},
+		{name: "dismissal", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Days: 30, Reason: "mail relay", By: "anna"}},
+		{name: "dismissal-undo", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Undo: true}},
 		{name: "verdict-later", c: Verdict{Case: math.MaxUint32, Is: "later", Days: 7}},
 	}
 }
@@ -287,6 +289,11 @@ func TestBadControl(t *testing.T) {
 	f("rules.a", `{"ports":["65536/tcp"]}`)
 	f("names", `{"now":{"p1.2.aaaaaaaaaaaaaaaaaaaaaaaaaa":"p1.2.aaaaaaaaaaaaaaaaaaaaaaaaaa"}}`)
 	f("names", `{"now":{"p1.1.aaaaaaaaaaaaaaaaaaaaaaaaaa":"192.0.2.1"}}`)
+	f("dismissal", `{}`)
+	f("dismissal", `{"kind":"spam","days":30}`)
+	f("dismissal", `{"kind":"spam","days":366,"reason":"relay"}`)
+	f("dismissal", `{"kind":"spam","days":30,"reason":"relay at 192.0.2.1"}`)
+	f("dismissal", `{"kind":"192-0-2-1","undo":true}`)
 	f("verdict.17", `{}`)
 	f("verdict.17", `{"is":"a botnet"}`)
 	f("verdict.17", `{"is":"harmless","reason":"`+strings.Repeat("a", MaxName+1)+`"}`)

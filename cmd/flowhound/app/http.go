@@ -185,7 +185,7 @@ func (c HTTPConfig) guard(next http.Handler) http.Handler {
 			http.Error(w, "this host name is not in http.hosts", http.StatusMisdirectedRequest)
 			return
 		}
-		if !changesNothing(r.Method) && !isJSON(r) {
+		if !changesNothing(r.Method) && !isJSON(r) && !isBareDelete(r) {
 			http.Error(w, "want Content-Type: application/json", http.StatusUnsupportedMediaType)
 			return
 		}
@@ -200,6 +200,12 @@ func (c HTTPConfig) guard(next http.Handler) http.Handler {
 
 func changesNothing(method string) bool {
 	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
+}
+
+// isBareDelete reports whether a request is a DELETE without a body. Generated clients give it no
+// Content-Type, and no form can send it.
+func isBareDelete(r *http.Request) bool {
+	return r.Method == http.MethodDelete && r.ContentLength == 0
 }
 
 func isJSON(r *http.Request) bool {

@@ -70,13 +70,33 @@ func (r *revealCall) wanted() ([]api.CaseMember, error) {
 	if err != nil {
 		return nil, err
 	}
-	members = r.filter(members)
+	members, err = r.spareDismissed(r.filter(members))
+	if err != nil {
+		return nil, err
+	}
 	if r.output == xarfOutput && len(members) > 0 {
 		for _, m := range r.of.Members {
 			if m.Role != "" && r.of.RoleOf(m) == finding.Server {
 				return append(members, m), nil // reports name it
 			}
 		}
+	}
+	return members, nil
+}
+
+// spareDismissed leaves out the dismissed members, for any output may become a notice. One that is named
+// is revealed, but gets no route.
+func (r *revealCall) spareDismissed(members []api.CaseMember) ([]api.CaseMember, error) {
+	others := slices.DeleteFunc(slices.Clone(members), func(m api.CaseMember) bool { return m.Dismissed })
+	dismissed := len(members) - len(others)
+	switch {
+	case dismissed == 0:
+		return members, nil
+	case len(r.named) == 0:
+		r.warnings = append(r.warnings, "left out "+finding.Plural(dismissed, "dismissed host")+": see flowhound dismiss --list")
+		return others, nil
+	case isRoutes(r.output):
+		return nil, fmt.Errorf("%s is dismissed in case %s: --output %s is for bots", r.named[0], r.number, r.output)
 	}
 	return members, nil
 }
