@@ -149,7 +149,7 @@ func (x *Case) reconsider(s flow.Slice) {
 		x.reopen(s, "the postponement has expired")
 	case x.Seeds > v.Seeds:
 		x.reopen(s, fmt.Sprintf("now has %d listed hosts, up from %d", x.Seeds, v.Seeds))
-	case x.Hosts >= 2*v.Hosts:
+	case x.hasOutgrown(v.Hosts):
 		x.reopen(s, fmt.Sprintf("now has %d hosts, up from %d", x.Hosts, v.Hosts))
 	}
 }
