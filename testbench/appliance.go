@@ -47,6 +47,8 @@ type ApplianceConfig struct {
 	Infected     []byte         // and of one with the role infected
 	// Named are the customers that RADIUS accounting makes subscribers, by an address of each.
 	Named []netip.Addr
+	// Configure changes the configuration last, if it is set.
+	Configure func(*app.Config)
 }
 
 // StartAppliance starts an appliance, which log tells about.
@@ -82,6 +84,9 @@ func (a *Appliance) start(ctx context.Context, log io.Writer, c ApplianceConfig)
 		}
 	}
 	cfg.Logging.Level = app.Quiet
+	if c.Configure != nil {
+		c.Configure(&cfg)
+	}
 	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging)}); err != nil {
 		return err
 	}

@@ -1,7 +1,8 @@
 // Package console serves the pages that people look at: overview, customers, cases, routers, feeds, health.
 // They read the API like any other program, and need no build step. The overview and the lists are
 // written here, so that they are there at once, and without JavaScript too; of the other
-// pages Go only writes the frame. Nothing here can turn a pseudonym into an address.
+// pages Go only writes the frame. This package has no key, and sends no address or name to the detector.
+// For a login with the right, the browser asks the key holder's routes, which the appliance serves beside it.
 package console
 
 import (
@@ -40,7 +41,7 @@ var (
 		{"routers", "Routers", "routers", nil}, {"feeds", "Feeds", "feeds", newFeeds}, {"health", "Health", "health", nil},
 	}
 	// others are reached by a link: case?number=7, host?pseudonym=p1.1.…
-	others = []page{{"case", "Case", "case", nil}, {"host", "Host", "host", nil}}
+	others = []page{{"case", "Case", "case", nil}, {"host", "Host", "host", nil}, {"lookup", "Not searched", "lookup", newLookup}}
 )
 
 // verdict is what a person can choose, with its reasons.
@@ -55,14 +56,15 @@ type frame struct {
 	Menu     []page
 	Verdicts []verdict
 	Words    []word
-	ReadOnly bool // the login may not judge
+	ReadOnly bool   // the login may not judge
+	Withheld string // why it may not see addresses, "" if it may
 	// Content is what the page says, where that is not left to its script, and Tag names it.
 	Content template.HTML
 	Tag     string
 }
 
 func newFrame(r *http.Request, p page) frame {
-	f := frame{page: p, Menu: menu, Words: words, ReadOnly: readOnly(r)}
+	f := frame{page: p, Menu: menu, Words: words, ReadOnly: readOnly(r), Withheld: whyNoReveal(r)}
 	for _, is := range []string{cases.Botnet, cases.Harmless, cases.Later} {
 		f.Verdicts = append(f.Verdicts, verdict{is, cases.Reasons[is]})
 	}
@@ -83,16 +85,17 @@ func Handler(api http.Handler) http.Handler {
 		w.Header().Set("Content-Type", "text/css; charset=utf-8")
 		_, _ = w.Write([]byte(chart.Style))
 	})
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleFunc("GET /console/keywords", serveKeywords(api))
+	mux.HandleFunc("GET /{$}", screened(api, func(w http.ResponseWriter, r *http.Request) {
 		if newQuery(r.URL.Query()) != (query{}) { // the list of cases was here
 			moved(w, r, "cases")
 			return
 		}
 		menu[0].serve(w, source{api, r})
-	})
-	mux.HandleFunc("GET /infected", func(w http.ResponseWriter, r *http.Request) { moved(w, r, "customers") })
+	}))
+	mux.HandleFunc("GET /infected", screened(api, func(w http.ResponseWriter, r *http.Request) { moved(w, r, "customers") }))
 	for _, p := range slices.Concat(menu[1:], others) {
-		mux.HandleFunc("GET /"+p.Path, func(w http.ResponseWriter, r *http.Request) { p.serve(w, source{api, r}) })
+		mux.HandleFunc("GET /"+p.Path, screened(api, func(w http.ResponseWriter, r *http.Request) { p.serve(w, source{api, r}) }))
 	}
 	return mux
 }

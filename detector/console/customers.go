@@ -16,14 +16,15 @@ import (
 // customers is what the page of customers says. Its address has the parameters of /api/v1/infected,
 // which selects, sorts and pages.
 type customers struct {
-	Page    api.Infected
-	Counts  api.Overview
-	Problem string // why there is nothing to show, "" if there is
-	Asked   url.Values
+	Page      api.Infected
+	Counts    api.Overview
+	Problem   string // why there is nothing to show, "" if there is
+	Asked     url.Values
+	MayReveal bool // the login may search by address
 }
 
 func newCustomers(s source) any {
-	c := &customers{Asked: url.Values{}}
+	c := &customers{Asked: url.Values{}, MayReveal: api.LoginOf(s.by).Reveal}
 	for _, name := range []string{"state", "new", "kind", "case", "search", "sort", "offset"} {
 		if value := strings.TrimSpace(s.by.URL.Query().Get(name)); value != "" {
 			c.Asked.Set(name, value)
@@ -97,6 +98,9 @@ func (c *customers) Unfiltered() string {
 	}
 	return ""
 }
+
+// Missed reports whether a search found nobody. That must not read as if somebody were clean.
+func (c *customers) Missed() bool { return c.Asked.Has("search") && c.Page.Total == 0 }
 
 // Filters returns the choices of the form.
 func (c *customers) Filters() []filter {

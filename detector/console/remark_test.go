@@ -71,17 +71,3 @@ func TestRemarksAsTheDetector(t *testing.T) {
 		}
 	}
 }
-
-// An address or account that is typed into the search stays in the browser, which says where to look it up.
-func TestSearchKeepsAddresses(t *testing.T) {
-	b := peer.Browse(t)
-	b.Open(serve(t, map[string]any{"status": well, "cases": api.Cases{Open: 1, Total: 1, Cases: []api.ListedCase{{Case: star().Case}}}}) + "/cases")
-	for text, refused := range map[string]bool{"198.51.100.7": true, "2001:db8::1": true, "alice@example.net": true, "8443 file sharing": false} {
-		b.Await("document.readyState === 'complete'")
-		got := b.Eval(fmt.Sprintf("var field = document.querySelector('#search'); field.value = %q; "+
-			"field.dispatchEvent(new Event('input', {bubbles: true})); field.validationMessage", text)).(string)
-		if strings.Contains(got, "flowhound lookup") != refused {
-			t.Errorf("%s: got %q, want it refused: %v", text, got, refused)
-		}
-	}
-}

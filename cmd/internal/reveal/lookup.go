@@ -127,7 +127,7 @@ func (h *Handler) sight(ctx context.Context, c *call, found holder.Found) (sight
 
 // conclude returns the result of a search, and says it.
 func (h *Handler) conclude(c *call, found holder.Found, seen sighting) (Result, string) {
-	const noTraffic = "The window has no traffic of it, so FlowHound cannot tell whether it is infected."
+	const noTraffic = "FlowHound has no recent traffic from it, and so cannot tell whether it is infected."
 	isName := !found.Prefix.IsValid()
 	isCustomer, customersKnown := c.hasCustomer(found)
 	isCustomer = isCustomer || seen.customer
@@ -143,7 +143,7 @@ func (h *Handler) conclude(c *call, found holder.Found, seen sighting) (Result, 
 	case seen.traffic && len(seen.hosts) == 0:
 		return Clean, "This prefix has traffic in the window, and none of its hosts has a finding."
 	case seen.traffic:
-		return Found, "FlowHound knows these hosts for it."
+		return Found, "These hosts match the search."
 	case isCustomer:
 		return NoTraffic, "This is a customer. " + noTraffic
 	}

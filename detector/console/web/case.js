@@ -1,4 +1,5 @@
 // One case: who belongs together, why, since when, and what to do.
+import { caseAddresses } from "./address.js";
 import { byId, el, show, table } from "./dom.js";
 import { get, watch } from "./server.js";
 import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
@@ -6,7 +7,6 @@ import { curve } from "./curve.js";
 import { flow } from "./findings.js";
 import { judgeButton, told } from "./judge.js";
 import { picture } from "./picture.js";
-import { requestButton } from "./request.js";
 import { level, signs, sure } from "./signs.js";
 import { during, timeline } from "./timeline.js";
 
@@ -78,9 +78,7 @@ function draw([c, links]) {
         c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`)] : null,
         el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
         sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
-        el("h2", {}, "IP addresses"),
-        el("p", {}, "The console shows only ", help("Pseudonym", "pseudonyms"), ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."),
-        requestButton(c),
+        caseAddresses(c),
         el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
     el("h2", {}, `Members (${shown})`),
     !c.key ? el("p", {}, "The table shows how many ", help("Peers", "peers"), " each host has in this case, and its ", help("First contact", "first"), " and ", help("Last contact", "last contact"), " with them.") : null,

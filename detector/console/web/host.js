@@ -1,7 +1,7 @@
 // One host: what it did and when, its traffic, and what would clear it.
+import { hostAddress } from "./address.js";
 import { byId, el, show } from "./dom.js";
 import { behaviour, convicts, findings } from "./findings.js";
-import { requestButton } from "./request.js";
 import { get, watch } from "./server.js";
 import { signs } from "./signs.js";
 import { beacons, history, peers, services } from "./traffic.js";
@@ -44,16 +44,15 @@ const ranks = (h) => el("p", { class: "note" }, h.out + h.in ? [`${plural(h.out,
   help("Server rank", "server rank"), ` ${h.server_rank.toFixed(1)} × (top ${percent(h.server_share)})`] : "This host has no traffic in the window.");
 
 function draw([h, c, window, now]) {
-  const since = h.suspect?.since ?? c?.since;
   const searched = c && !c.key; // the findings say why a host is in a rule's case
   show(byId("main"),
     el("p", { class: "muted" }, h.customer ? "Customer " : "Host ", el("span", { class: "code" }, h.pseudonym)),
     el("h1", {}, title(h)),
     standing(h),
+    hostAddress(h, c),
     h.findings.length ? findings(h.findings) : c ? membership(h, c) : null,
     history(h, now),
     services(h),
-    c ? [el("h2", {}, "IP address"), requestButton(c, h.left ? { pseudonym, until: h.left } : { pseudonym, since })] : null,
     h.seed || h.suspect && searched ? [el("h2", {}, "Evidence"), c && h.findings.length ? membership(h, c) : null, why(h)] : null,
     searched && !h.left && c.state !== "gone" ? [el("h2", {}, "When this host clears"), clears(c, window)] : null,
     beacons(h), peers(h), ranks(h));

@@ -1,7 +1,7 @@
 // Keeps a page current that the appliance writes.
 import { byId, show } from "./dom.js";
 import { comeBack } from "./place.js";
-import { objection } from "./remark.js";
+import { watchSearch } from "./search.js";
 import { patience, watch } from "./server.js";
 import { minute } from "./words.js";
 
@@ -40,19 +40,9 @@ function draw(tag) {
   }
 }
 
-// Who looks for a customer types the address or the account, which the detector must not be sent.
-// Only an account with a realm can be told from a keyword.
-function refusal(text) {
-  if (objection(text).includes("address")) return "The console cannot search by IP address. Run flowhound lookup ADDRESS instead.";
-  return text.includes("@") ? "The console cannot search by subscriber name. Run flowhound lookup NAME instead." : "";
-}
-
-main.addEventListener("input", ({ target }) => {
-  if (target.id === "search") target.setCustomValidity(refusal(target.value));
-});
-
 // live keeps the page current, and calls finish whenever it was written anew.
 export function live(finish = () => {}) {
+  watchSearch();
   local();
   finish();
   comeBack();

@@ -39,7 +39,7 @@ function outcome(request, answers) {
   const answer = answers.find((h) => h.note === request.reason);
   if (answer) return [el("strong", {}, "✓ Answered"), ` by ${answer.by}, who has the addresses.`];
   if (answers.length > request.answers) return `This request has not been answered yet. ${answers.at(-1).by} has since revealed addresses in this case. Ask whether they include the hosts you need.`;
-  return "Not answered yet. The operator with the key sends you the addresses. They never appear in the console.";
+  return "Not answered yet. The operator with the key sends you the addresses.";
 }
 
 // finish says where the file is, to whom it goes, and how the answer is seen.
@@ -51,7 +51,7 @@ function finish(name, hosts) {
     el("ol", {},
       el("li", {}, "Send the file to an operator with the pseudonymisation key, by email or in a ticket. The file contains no addresses."),
       el("li", {}, "The operator runs ", el("code", {}, `sudo flowhound reveal --request ${name}`), " on the machine with the key, and sends you the addresses."),
-      el("li", {}, "The console shows when the addresses were revealed, but never the addresses themselves. The audit file records the reason.")),
+      el("li", {}, "The console shows when the addresses were revealed, but not the addresses themselves. The audit file records the reason.")),
     el("menu", {}, close));
   form.hidden = true;
   handed.hidden = false;

@@ -1,0 +1,122 @@
+// Shows the address of a host, or those of a case's servers, to a login with the right. They are kept
+// in this module alone, so they outlast a refresh and end with the page.
+import { byId, el, show } from "./dom.js";
+import { behaviour, flow } from "./findings.js";
+import { requestButton } from "./request.js";
+import { post, Refusal } from "./server.js";
+import { bytes, count, help, host, minute, plural, service } from "./words.js";
+
+const dialog = byId("reveal"); // null for a login without the right
+const form = dialog?.querySelector("form");
+let asked; // the body of the request without its reason, and what draws the answer
+let revealed; // the hosts of the answer
+
+const fact = (title, ...value) => el("div", {}, el("dt", {}, title), el("dd", {}, value));
+
+const code = (text) => el("strong", { class: "code" }, text);
+
+function identity(h) {
+  const address = h.address ? code(h.address) : "none known";
+  if (h.address && !h.subscriber) return el("dl", { class: "facts" }, fact("IP address", address));
+  return el("dl", { class: "facts" }, fact("Subscriber", h.subscriber ? code(h.subscriber) : "name not known on this node"), fact("IP address now", address));
+}
+
+function holder(f) {
+  if (f.attribution === "disputed") return [". ", el("strong", { class: "hot" }, "Disputed"), ": this flow may be somebody else's, so send no notice for it."];
+  if (!f.subscriber) return null;
+  const session = f.session ? `, session ${f.session}` : "";
+  const doubt = f.attribution === "unconfirmed" ? " (not yet confirmed by accounting)" : "";
+  return `, held by ${f.subscriber}${session}${doubt}`;
+}
+
+function source(f) {
+  const nat = f.public_address ? [" behind ", code(f.public_address)] : null;
+  return el("li", {}, `${behaviour(f)}: `, flow(f.flow), ", sent by ", code(f.address), nat, holder(f));
+}
+
+function listing(l) {
+  const port = l.port ? `port ${l.port}` : "any port";
+  const family = l.family ? `, ${l.family}` : "";
+  const since = l.since ? ["since ", minute(l.since)] : "without a date";
+  const doubt = l.set_aside ? `, set aside as ${l.set_aside}` : "";
+  return el("li", {}, "Listed by ", el("strong", {}, l.feed), " ", since, ": ", code(l.entry), `, ${port}${family}${doubt}`);
+}
+
+function clients(s) {
+  const name = s.other ? "other ports" : service(s.proto, s.port);
+  const silent = s.unanswered ? `, ${count(s.unanswered)} without a reply` : "";
+  const each = s.flows ? `, ${bytes(s.bytes / s.flows)} per flow` : "";
+  return el("li", {}, `${plural(s.peers, "client")} on ${name}${silent}: ${plural(s.flows, "flow")}, ${bytes(s.bytes)}${each}`);
+}
+
+function describe(h, title) {
+  const details = [h.listings?.map(listing), h.services?.map(clients), h.flows?.map(source)].flat().filter(Boolean);
+  return el("div", { class: "card revealed" }, title, identity(h), details.length ? el("ul", {}, details) : null);
+}
+
+// wrongEntry says how to recognise a wrong feed entry, and what to do about it.
+function wrongEntry(server) {
+  const address = server.address?.split("/")[0] ?? "ADDRESS";
+  return [
+    el("p", {}, el("strong", {}, "Is the feed's entry wrong? "), "Find the owner with ", el("code", {}, `whois ${address}`),
+      ". The entry is probably wrong if the address belongs to a CDN or a well-known service, the entry is old, or many clients exchange much data with it."),
+    el("p", {}, "If so, do not block the server. Set the verdict ", el("strong", {}, "harmless: mistake"), ", which withdraws this finding from all customers of the case. ",
+      "Then add the address to a feed with the role ", el("code", {}, "shared"), ", so that no feed can flag it again, and tell the feed's publisher."),
+  ];
+}
+
+function drawServers(servers) {
+  const listed = servers.find((s) => s.listings || s.services);
+  const title = (s) => el("p", { class: "muted" }, "Server ", host(s.pseudonym, null));
+  return [servers.map((s) => describe(s, title(s))), listed ? wrongEntry(listed) : null];
+}
+
+// place returns the addresses if they were revealed, and else the button that asks for them.
+function place(label, body, draw) {
+  const button = el("button", { type: "button", id: "show-address" }, label);
+  button.addEventListener("click", () => {
+    asked = { body, draw };
+    form.querySelector("[role=alert]").textContent = "";
+    dialog.showModal();
+  });
+  return el("div", { id: "address", tabindex: "-1" }, revealed ? draw(revealed) : button);
+}
+
+async function reveal(event) {
+  event.preventDefault();
+  try {
+    const answer = await post("api/v1/reveal", { ...asked.body, reason: form.reason.value });
+    revealed = answer.hosts;
+  } catch (error) {
+    form.querySelector("[role=alert]").textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
+    return;
+  }
+  dialog.close();
+  show(byId("address"), asked.draw(revealed));
+  byId("address").focus();
+}
+
+form?.addEventListener("submit", reveal);
+form?.cancel.addEventListener("click", () => dialog.close());
+
+// hostAddress offers the address of a host. Without the right, it can be requested for the host's case c.
+export function hostAddress(h, c) {
+  const { pseudonym } = h;
+  if (dialog) return place("Show address", { pseudonym }, ([shown]) => describe(shown));
+  if (!c) return null;
+  const member = h.left ? { pseudonym, until: h.left } : { pseudonym, since: h.suspect?.since ?? c.since };
+  return requestButton(c, member);
+}
+
+// caseAddresses offers the addresses of a case's servers. Those of all members can only be requested.
+export function caseAddresses(c) {
+  const title = el("h2", {}, "IP addresses");
+  const hasServer = [...c.members, ...c.former].some((m) => m.acts_as === "server");
+  if (!dialog) {
+    return [title, el("p", {}, "This login sees only ", help("Pseudonym", "pseudonyms"),
+      ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."), requestButton(c)];
+  }
+  const members = el("p", { class: "muted" }, "The page of each member shows its address. ",
+    el("code", {}, `flowhound reveal --case ${c.number} --reason TEXT`), " lists them all.");
+  return [title, hasServer ? place("Show address of the server", { case: c.number }, drawServers) : null, members];
+}

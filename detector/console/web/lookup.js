@@ -1,0 +1,4 @@
+// The page that explains a search for an address or a name.
+import { live } from "./live.js";
+
+live();

@@ -1,0 +1,126 @@
+// Keeps addresses and names out of URLs. A search for ports, pseudonyms and keywords goes to the list.
+// Any other text goes to the key holder's route, or stays in the browser. The rules are those of search.go.
+import { byId, el, show } from "./dom.js";
+import { get, post, Refusal } from "./server.js";
+
+const mostNumbers = 3; // four are an IPv4 address
+const leastPrefix = 4; // letters that stand for a longer keyword
+const lastPort = 65535;
+const pseudonymStart = /^p1\.\d*(\.[a-z2-7]*)?$/;
+const pseudonym = /^p1\.\d+\.[a-z2-7]{26}$/;
+
+const dialog = byId("lookup"); // null for a login without the right
+const form = dialog?.querySelector("form");
+
+function wordsOf(text) {
+  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
+  return words.map((word) => word.replace(/^[,;:().]+|[,;:().]+$/g, ""));
+}
+
+const isPort = (word) => /^\d+$/.test(word) && Number(word) <= lastPort;
+
+function isKeyword(keywords, word) {
+  const mayBeShortened = word.length >= leastPrefix;
+  return keywords.some((keyword) => keyword === word || mayBeShortened && keyword.startsWith(word));
+}
+
+// mayBePersonal says whether a search may be an address or a subscriber's name.
+export async function mayBePersonal(text) {
+  const words = wordsOf(text);
+  if (words.filter(isPort).length > mostNumbers || text.includes("::")) return true;
+  const others = words.filter((word) => !isPort(word) && !pseudonymStart.test(word));
+  if (others.length === 0) return false;
+  const keywords = await get("console/keywords").catch(() => []);
+  return others.some((word) => !isKeyword(keywords, word));
+}
+
+const hostPage = (name) => `host?pseudonym=${encodeURIComponent(name)}`;
+
+// begin asks for the reason of a search, or says why this login cannot search.
+function begin(text) {
+  if (!dialog) {
+    byId("unsearched").showModal();
+    return;
+  }
+  form.search.value = text;
+  form.time.value = "";
+  clear();
+  dialog.showModal();
+}
+
+function clear() {
+  form.querySelector("[role=alert]").textContent = "";
+  show(byId("looked-up"));
+}
+
+const titles = {
+  found: "Several hosts",
+  clean: "No findings",
+  no_traffic: "No traffic",
+  outside: "Not a customer",
+  unknown_name: "Unknown name",
+  uncertain: "Subscriber not certain",
+  unchecked: "Not checked",
+};
+
+const lists = { infected: "infected", watch: "on the watch list" };
+
+function match(host, result) {
+  const name = host.subscriber ? `Subscriber ${host.subscriber}` : `Address ${host.address}`;
+  if (result === "unchecked") return el("li", {}, `${name}: `, el("span", { class: "code" }, host.pseudonym));
+  if (!host.known) return el("li", {}, `${name}: no traffic`);
+  const standing = result === "outside" ? "an outside host" : lists[host.list] ?? "no findings";
+  return el("li", {}, el("a", { href: hostPage(host.pseudonym) }, name), `: ${standing}`);
+}
+
+// answered goes to the page of the one host that was found. After a key rotation it has two pseudonyms.
+function answered({ result, says, hosts }) {
+  const [first] = hosts;
+  const isOneHost = hosts.every((host) => host.address === first.address && host.subscriber === first.subscriber);
+  if (result === "found" && isOneHost) {
+    dialog.close();
+    location.assign(hostPage(first.pseudonym));
+    return;
+  }
+  const list = hosts.length ? el("ul", {}, hosts.map((host) => match(host, result))) : null;
+  show(byId("looked-up"), el("div", { class: "blind" }, el("strong", {}, titles[result]), el("p", {}, says), list));
+}
+
+async function lookUp(event) {
+  event.preventDefault();
+  clear();
+  const time = form.time.value ? new Date(form.time.value) : undefined;
+  try {
+    answered(await post("api/v1/lookup", { search: form.search.value, reason: form.reason.value, time }));
+  } catch (error) {
+    form.querySelector("[role=alert]").textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
+  }
+}
+
+async function search(event) {
+  const box = event.target;
+  const field = box.querySelector("#search");
+  if (!field) return;
+  event.preventDefault();
+  const text = field.value.trim();
+  const findsCustomers = box.classList.contains("customer");
+  if (findsCustomers && pseudonym.test(text)) {
+    location.assign(hostPage(text));
+  } else if (await mayBePersonal(text)) {
+    begin(text);
+  } else {
+    field.value = text; // not what was typed while the keywords were loaded
+    box.submit();
+  }
+}
+
+// watchSearch takes over the search box of the page.
+export function watchSearch() {
+  const main = byId("main");
+  main.addEventListener("submit", search);
+  main.addEventListener("click", ({ target }) => {
+    if (target.id === "as-name") begin(byId("search").value);
+  });
+  form?.addEventListener("submit", lookUp);
+  form?.cancel.addEventListener("click", () => dialog.close());
+}
