@@ -50,6 +50,8 @@ tags:
     description: Infected customers and single hosts.
   - name: Cases
     description: Groups of hosts and their verdicts.
+  - name: Tickets
+    description: What `flowhound report` has done about the infected customers.
   - name: Listed hosts
     description: Hosts from threat feeds, and hosts that you add through the API.
   - name: Graph
@@ -381,6 +383,90 @@ paths:
         "421": {$ref: "#/components/responses/UnknownHost"}
         "500": {$ref: "#/components/responses/LogFailed"}
         "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/tickets:
+    get:
+      operationId: listTickets
+      tags: [Tickets]
+      summary: List tickets
+      description: Returns the state of `flowhound report` and one page of its tickets. Only the node that runs the service has them. A ticket must match all filters that you set.
+      x-role: read
+      parameters:
+        - name: state
+          in: query
+          description: Return only tickets in one of these states.
+          schema: {type: array, items: {$ref: "#/components/schemas/TicketState"}}
+        - name: pseudonym
+          in: query
+          description: Return only the tickets of these hosts, and those with an evidence flow from one of these addresses.
+          schema: {type: array, items: {type: string}}
+        - name: case
+          in: query
+          description: Return only tickets with a finding in this case.
+          schema: {type: integer, minimum: 1, maximum: 2147483647}
+        - name: top
+          in: query
+          description: The page size.
+          schema: {type: integer, minimum: 0, maximum: 10000, default: 100}
+        - name: offset
+          in: query
+          description: The number of tickets to skip.
+          schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}
+      responses:
+        "200":
+          description: One page of tickets.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Tickets"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500":
+          description: The state of the service cannot be read.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+
+  /api/v1/tickets/{pseudonym}/send:
+    post:
+      operationId: sendNotice
+      tags: [Tickets]
+      summary: Send a notice that waits for review
+      description: Releases findings from the review queue, and records the login in the audit file. The service sends the notice at its next poll, if the findings are still listed. The notice does not count towards the hourly limit.
+      x-role: triage
+      parameters:
+        - name: pseudonym
+          in: path
+          required: true
+          description: The `pseudonym` of the ticket.
+          schema: {type: string, pattern: "^p1\\.[0-9]+\\.[a-z2-7]{26}$"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SendRequest"}
+            example: {kinds: [scan]}
+      responses:
+        "200":
+          description: The updated ticket, without `undelivered`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Ticket"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409":
+          description: The customer has no finding of these kinds in the review queue.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500":
+          description: The state or the audit file cannot be written. Nothing was released.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "503":
+          description: The service is busy with a poll. Nothing was released.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
 
   /api/v1/feeds:
     get:
@@ -2318,6 +2404,169 @@ components:
             seed:
               description: True if the host is a listed host.
               type: boolean
+
+    Tickets:
+      description: The state of `flowhound report`, and one page of its tickets.
+      type: object
+      required: [service, counts, total, offset, tickets]
+      properties:
+        service:
+          description: The health of the service.
+          allOf: [{$ref: "#/components/schemas/ReportService"}]
+        counts:
+          description: The number of tickets in each state. The filters apply, except for `state`.
+          type: object
+          additionalProperties: {type: integer}
+        total:
+          description: The number of tickets that match all filters.
+          type: integer
+        offset:
+          description: The number of matching tickets before this page.
+          type: integer
+        tickets:
+          description: The review queue comes first, from the longest wait. The other tickets follow, from the newest event.
+          type: array
+          items: {$ref: "#/components/schemas/Ticket"}
+
+    ReportService:
+      description: The health of `flowhound report` on this node.
+      type: object
+      required: [state, says, outputs]
+      properties:
+        state:
+          description: The first state that applies. `stopped` means by the hourly limit. A `blind` service reports no customer as quiet, because flows are missing.
+          type: string
+          enum: [not_set_up, not_running, cannot_poll, stopped, blind, running]
+        says:
+          description: The state in a sentence.
+          type: string
+        polled:
+          description: When the last poll ended.
+          type: string
+          format: date-time
+        error:
+          description: Why the last poll failed, without addresses and URLs.
+          type: string
+        epoch:
+          description: The end of the last epoch that the service has read.
+          type: string
+          format: date-time
+        stopped:
+          description: When the hourly limit was exceeded.
+          type: string
+          format: date-time
+        blind:
+          description: Why flows are missing.
+          type: string
+        outputs:
+          description: The outputs, ordered by name.
+          type: array
+          items: {$ref: "#/components/schemas/ReportOutput"}
+
+    ReportOutput:
+      description: An output of `flowhound report`.
+      type: object
+      required: [name, pending]
+      properties:
+        name:
+          description: The name in `report.outputs`.
+          type: string
+        pending:
+          description: The number of events that the output has not accepted.
+          type: integer
+        error:
+          description: Why the last attempt failed, without addresses and URLs.
+          type: string
+        since:
+          description: When the attempts began to fail.
+          type: string
+          format: date-time
+        gone:
+          description: True if the webhook answered 410. It is not tried again until the service restarts.
+          type: boolean
+
+    TicketState:
+      description: |
+        The first state that applies:
+
+        - `review`: findings wait for a person.
+        - `released`: a person has released the notice, and the next poll sends it.
+        - `held`: the hourly limit holds the notice.
+        - `undelivered`: an output has not accepted an event of this customer.
+        - `notified`: an incident is open.
+        - `accounting`: no accounting record has yet confirmed the subscriber's session.
+        - `discarded`: a person has dropped the held notice.
+        - `quiet`, `retracted`: the last incident ended with this event.
+      type: string
+      enum: [review, released, held, undelivered, notified, accounting, discarded, quiet, retracted]
+
+    Ticket:
+      description: What `flowhound report` remembers of an address or a subscriber. An infected customer has no ticket if none of its findings has an evidence flow, if the service skips it, or if `service.epoch` is older than the infected list.
+      type: object
+      required: [pseudonym, state, score, findings]
+      properties:
+        pseudonym:
+          description: The pseudonym of the customer.
+          type: string
+        matches:
+          description: The requested pseudonyms that are the customer's. After a key rotation they can differ from `pseudonym`.
+          type: array
+          items: {type: string}
+        source_of:
+          description: The requested pseudonyms of addresses that the customer's evidence flows came from.
+          type: array
+          items: {type: string}
+        state:
+          description: The state of the ticket.
+          allOf: [{$ref: "#/components/schemas/TicketState"}]
+        since:
+          description: When the wait for a review began, or else the time of the last event.
+          type: string
+          format: date-time
+        score:
+          description: The bot score when the customer was last listed.
+          type: integer
+        findings:
+          description: The findings that the state is about, the newest first.
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
+        incident:
+          description: The ID of the last incident.
+          type: string
+        first_notice:
+          description: When its first notice was queued. Can be unknown for an incident that release 0.4.0 opened.
+          type: string
+          format: date-time
+        last_notice:
+          description: When its last notice was queued.
+          type: string
+          format: date-time
+        quiet:
+          description: When it ended with the event `quiet`.
+          type: string
+          format: date-time
+        retracted:
+          description: When it was retracted.
+          type: string
+          format: date-time
+        reason:
+          description: Why it was retracted.
+          type: string
+          enum: [verdict, dismissal, exemption, feed, evidence]
+        undelivered:
+          description: The outputs that have not accepted an event of this customer.
+          type: array
+          items: {type: string}
+
+    SendRequest:
+      description: The findings to release from the review queue.
+      type: object
+      required: [kinds]
+      properties:
+        kinds:
+          description: The kinds of the findings that you have reviewed. Findings of other kinds stay in the queue.
+          type: array
+          items: {$ref: "#/components/schemas/FindingKind"}
 
     Feeds:
       description: The state of the threat feeds.

@@ -59,6 +59,7 @@ func TestReportUnit(t *testing.T) {
 	o.await("cat /var/log/flowhound/customers.jsonl", "198.51.100.7")
 	o.await("setpriv --reuid nobody --regid intelmq --clear-groups cat /var/spool/flowhound/*.jsonl", "198.51.100.7")
 	o.await(o.printed("flowhound report status -c /etc/flowhound/flowhound.yaml"), "tickets: 1 event pending")
+	o.await("curl -s 127.0.0.1:8470/api/v1/tickets", `"name":"tickets","pending":1`) // the appliance's sandbox has the store
 	o.run("systemctl reload flowhound")
 	o.await("journalctl --no-pager -o cat -u flowhound-report", "reloaded")
 }

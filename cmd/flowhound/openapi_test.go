@@ -47,6 +47,7 @@ func TestOpenAPIResponses(t *testing.T) {
 	}
 	c.eventually(a, "GET /readyz", "")
 	c.succeed("GET /debug/pprof/{name}", "goroutine", "")
+	c.sendNotice(a)
 	c.triage(a)
 	c.dismiss(a)
 	c.changeHosts()

@@ -55,6 +55,7 @@ func TestOpenAPIFields(t *testing.T) {
 		"RefusedExporter": exporters.Refused{}, "LeagueRequest": wire.League{}, "NamesRequest": wire.Names{},
 		"LookupRequest": reveal.LookupRequest{}, "Lookup": reveal.Lookup{}, "RevealRequest": reveal.Request{}, "Revealed": reveal.Revealed{},
 		"Dismissals": api.Dismissals{}, "DismissalRequest": api.DismissalRequest{}, "Withdrawals": api.Withdrawals{},
+		"Tickets": api.Tickets{}, "SendRequest": api.SendRequest{},
 	} {
 		compareFields(t, name, schemas[name].Value, reflect.TypeOf(v))
 	}
@@ -129,6 +130,7 @@ func TestOpenAPIEnums(t *testing.T) {
 	}
 	f("Group.level", levels)
 	f("CustomerState", api.States)
+	f("TicketState", api.TicketStates)
 	f("Verdict.is", slices.Collect(maps.Keys(cases.Reasons)))
 	f("Reason", slices.Concat(slices.Collect(maps.Values(cases.Reasons))...))
 }

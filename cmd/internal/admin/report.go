@@ -107,9 +107,9 @@ func runReport(ctx context.Context, cfg report.Config, deps report.Deps, load re
 func newReportStatusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "show reported customers, undelivered events and held notices",
+		Short: "show the service's health, its outputs, and the notices that wait",
 		Long: `Reads the state of flowhound report. The service may be running or stopped. Held notices
-are counted by case; --output json lists each notice with its pseudonym.`,
+and the review queue are counted by case; --output json lists each with its pseudonym.`,
 		Args: cobra.NoArgs,
 	}
 	load, output := addReportFlags(cmd), cli.AddOutputFlag(cmd)

@@ -12,7 +12,9 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/report"
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/escape"
 )
 
@@ -33,7 +35,10 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 			list.Outro += fmt.Sprintf("%s skipped: %s\n", finding.Plural(n, "infected host"), reason)
 		}
 	}
-	return list.Print(w, output)
+	if err := list.Print(w, output); err != nil {
+		return err
+	}
+	return printReviewQueue(w, p.Review, output)
 }
 
 func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
@@ -41,32 +46,70 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 		return cli.PrintJSON(w, s)
 	}
 	var b strings.Builder
+	fmt.Fprintln(&b, escape.Line(s.Service.Says))
 	finding.English.Fprintf(&b, "reported: %d infected, %d quiet again\n", s.Infected, s.Quiet)
 	if !s.Epoch.IsZero() {
 		fmt.Fprintf(&b, "infected list read up to %s\n", cli.Minute(s.Epoch))
 	}
-	if s.Blind != "" {
+	if s.Blind != "" && s.Service.State != api.ReportBlind {
 		fmt.Fprintf(&b, "no customer can be reported as quiet: %s\n", escape.Line(s.Blind))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Pending)) {
 		fmt.Fprintf(&b, "output %s: %s pending\n", name, finding.Plural(s.Pending[name], "event"))
+		b.WriteString(describeFailure(s.Service.Outputs, name))
 	}
-	list := listHeld(s.Held)
+	var held [][]score.Part
+	for _, e := range s.Held {
+		held = append(held, e.Findings)
+	}
+	list := listByCase(held)
 	if !s.Stopped.IsZero() {
 		fmt.Fprintf(&b, "\nSTOPPED by report.max_per_hour since %s: %s\n", cli.Minute(s.Stopped), finding.Plural(len(s.Held), "held notice"))
 		list.Outro = fmt.Sprintf("\nto drop a case's notices: flowhound report discard --case N\nto send them and resume:  flowhound report resume --max %d\n", len(s.Held))
 	}
 	list.Intro = b.String()
+	if err := list.Print(w, output); err != nil {
+		return err
+	}
+	return printReviewQueue(w, s.Review, output)
+}
+
+// describeFailure returns the lines that say why an output takes no events, "" if it does.
+func describeFailure(outputs []api.ReportOutput, name string) string {
+	i := slices.IndexFunc(outputs, func(o api.ReportOutput) bool { return o.Name == name })
+	if i < 0 || outputs[i].Error == "" {
+		return ""
+	}
+	o := outputs[i]
+	lines := fmt.Sprintf("  failing since %s: %s\n", cli.Minute(o.Since), escape.Line(o.Error))
+	if o.Gone {
+		lines += "  no more attempts: repair the receiver or its url, and restart flowhound report\n"
+	}
+	return lines
+}
+
+// printReviewQueue prints the queue by case.
+func printReviewQueue(w io.Writer, queue []api.Ticket, output cli.Format) error {
+	if len(queue) == 0 {
+		return nil
+	}
+	var waiting [][]score.Part
+	for _, t := range queue {
+		waiting = append(waiting, t.Findings)
+	}
+	list := listByCase(waiting)
+	list.Intro = fmt.Sprintf("\nwaiting for review: %s\n", finding.Plural(len(queue), "customer"))
+	list.Outro = "\nto send one notice:   Tickets in the console\nto send a whole case: flowhound judge N botnet --reason malware\n"
 	return list.Print(w, output)
 }
 
-// listHeld sums notices by the cases of their findings, the largest first.
-func listHeld(held []notice.Event) cli.Listing {
+// listByCase sums customers by the cases of their findings, the largest first.
+func listByCase(customers [][]score.Part) cli.Listing {
 	var sources []notice.Source
 	counts, examples := map[notice.Source]int{}, map[notice.Source]string{}
-	for _, e := range held {
+	for _, findings := range customers {
 		seen := map[notice.Source]bool{}
-		for _, p := range e.Findings {
+		for _, p := range findings {
 			s := notice.Source{Kind: p.Kind, Case: p.Case}
 			if counts[s] == 0 {
 				sources, examples[s] = append(sources, s), p.Text

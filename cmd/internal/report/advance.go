@@ -8,6 +8,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // progress is what one reading of the list brought.
@@ -57,6 +58,7 @@ type Preview struct {
 	Events  []notice.Event `json:"events"`  // that it would deliver
 	Held    []notice.Event `json:"held"`    // notices that the limit would hold back
 	Skipped map[string]int `json:"skipped"` // listed hosts without a notice, by reason
+	Review  []api.Ticket   `json:"review"`  // customers who would wait for a person
 }
 
 // DryRun reads the list once. It changes no file, and reveals no address.
@@ -80,5 +82,5 @@ func DryRun(ctx context.Context, cfg Config, deps Deps) (*Preview, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Preview{append([]notice.Event{}, p.events...), append([]notice.Event{}, st.Held()...), p.skipped}, nil
+	return &Preview{append([]notice.Event{}, p.events...), append([]notice.Event{}, st.Held()...), p.skipped, reviewQueue(st)}, nil
 }

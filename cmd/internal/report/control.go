@@ -8,21 +8,25 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // Status is the stored state as an operator sees it.
 type Status struct {
-	Stopped  time.Time      `json:"stopped,omitzero"` // when the limit was exceeded
-	Epoch    time.Time      `json:"epoch,omitzero"`   // the end of the last one that was read
-	Blind    string         `json:"blind,omitempty"`  // why no customer becomes quiet
-	Infected int            `json:"infected"`         // customers with an open incident
-	Quiet    int            `json:"quiet"`            // customers who are remembered as quiet
-	Pending  map[string]int `json:"pending"`          // events that each output lacks
-	Held     []notice.Event `json:"held"`             // notices that the limit holds back
+	Stopped  time.Time         `json:"stopped,omitzero"` // when the limit was exceeded
+	Epoch    time.Time         `json:"epoch,omitzero"`   // the end of the last one that was read
+	Blind    string            `json:"blind,omitempty"`  // why no customer becomes quiet
+	Infected int               `json:"infected"`         // customers with an open incident
+	Quiet    int               `json:"quiet"`            // customers who are remembered as quiet
+	Pending  map[string]int    `json:"pending"`          // events that each output lacks
+	Held     []notice.Event    `json:"held"`             // notices that the limit holds back
+	Review   []api.Ticket      `json:"review"`           // customers who wait for a person
+	Service  api.ReportService `json:"service"`
 }
 
 func statusOf(st *state) Status {
 	s := Status{Stopped: st.Stopped, Epoch: st.Clock.End, Blind: st.Clock.Blind, Pending: map[string]int{}, Held: append([]notice.Event{}, st.Held()...)}
+	s.Review = reviewQueue(st)
 	for _, c := range st.Customers {
 		if c.State().Accuses() {
 			s.Infected++
@@ -51,9 +55,13 @@ func (s Store) Status(cfg Config) (*Status, error) {
 		return nil, err
 	}
 	status := statusOf(st)
+	pending := func(name string) int { return len(after(st.Queue, s.cursor(name, st.Seq))) }
 	for name := range cfg.Outputs {
-		status.Pending[name] = len(after(st.Queue, s.cursor(name, st.Seq)))
+		status.Pending[name] = pending(name)
 	}
+	h := s.health()
+	status.Service = h.describe(st.Stopped, st.Clock, time.Now())
+	status.Service.Outputs = h.outputs(pending)
 	return &status, nil
 }
 

@@ -64,6 +64,7 @@ func (c *courier) insist(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
+		c.health.noteDelivery(c.name, err)
 		if err == nil {
 			if failures > 0 {
 				c.deps.Logger.Info("events delivered again", "output", c.name, "failures", failures)

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/metric"
 )
 
@@ -33,7 +34,7 @@ func NewMetrics(outputs ...string) *Metrics {
 	m.errors = m.counter("delivery_errors_total", "Failed attempts to deliver events.", "output")
 	m.watched = m.counter("watched_seconds_total", "Time during which the service followed the infected list and flows arrived.").WithLabelValues()
 	m.dropped = m.counter("dropped_total", "Tracked customers and queued events that were dropped, by reason.", "reason").WithLabelValues(erasedKey)
-	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet.", "state")
+	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet, and those with findings that wait for review.", "state")
 	m.skipped = m.gauge("skipped_hosts", "Hosts on the infected list that cannot be reported.", "reason")
 	m.pending = m.gauge("pending_events", "Events that an output has not accepted yet.", "output")
 	m.stopped = m.gauge("stopped", "Set to 1 if notices are stopped because report.max_per_hour was exceeded, otherwise 0.").WithLabelValues()
@@ -86,6 +87,7 @@ func (m *Metrics) show(st *state, dropped int) {
 	m.stopped.Set(stopped)
 	m.customers.WithLabelValues(string(notice.Infected)).Set(float64(s.Infected))
 	m.customers.WithLabelValues(string(notice.Quiet)).Set(float64(s.Quiet))
+	m.customers.WithLabelValues(api.TicketReview).Set(float64(len(s.Review)))
 	m.dropped.Add(float64(dropped))
 }
 

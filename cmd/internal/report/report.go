@@ -54,10 +54,11 @@ type Service struct {
 	couriers  []*courier
 	metrics   *Metrics
 
-	claim io.Closer
-	group *lifecycle.Group
-	news  again.News          // of the goroutine that follows the list
-	lines *subscribers.Reader // likewise
+	claim  io.Closer
+	health *healthLog
+	group  *lifecycle.Group
+	news   again.News          // of the goroutine that follows the list
+	lines  *subscribers.Reader // likewise
 }
 
 // New validates the configuration and reads the outputs' secrets.
@@ -107,6 +108,9 @@ func (s *Service) Start(context.Context) (err error) {
 	if err := s.update(s.restoreCursors); err != nil {
 		return err
 	}
+	if s.health, err = startHealthLog(s.cfg, s.deps); err != nil {
+		return err
+	}
 	s.group = lifecycle.NewGroup(context.Background())
 	s.group.Go("list", s.follow)
 	for _, c := range s.couriers {
@@ -131,6 +135,9 @@ func (s *Service) Stop(context.Context) (err error) {
 	if s.group != nil {
 		s.group.Stop()
 	}
+	if s.claim != nil && s.health != nil {
+		s.health.noteStop()
+	}
 	if s.claim != nil {
 		err, s.claim = s.claim.Close(), nil
 	}
@@ -142,7 +149,12 @@ func (s *Service) Failed() <-chan error { return s.group.Failed() }
 
 func (s *Service) follow(ctx context.Context) error {
 	for {
-		if err := s.poll(ctx); err != nil && ctx.Err() == nil && s.news.Due(err.Error()) {
+		err := s.poll(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		s.health.notePoll(err)
+		if err != nil && s.news.Due(err.Error()) {
 			s.deps.Logger.Warn("cannot poll the infected list", "err", err)
 		}
 		if err := again.Sleep(ctx, s.cfg.Interval); err != nil {

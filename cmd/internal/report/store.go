@@ -2,6 +2,8 @@ package report
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,9 +14,11 @@ import (
 	"slices"
 	"sort"
 	"syscall"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/report/notice"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
@@ -124,12 +128,28 @@ func hasEvidence(findings []score.Part) bool {
 // update changes the state under the store's lock, and returns it once it is on disk. After an
 // error the file is as it was.
 func (s Store) update(change func(*state) error) (*state, error) {
+	return s.updateAfter(atomicfile.Lock, change)
+}
+
+// updateContext is update that waits for the lock only until ctx ends.
+func (s Store) updateContext(ctx context.Context, change func(*state) error) (*state, error) {
+	lock := func(dir *os.File) (err error) {
+		waited := again.Until(ctx, time.Millisecond, 20*time.Millisecond, func() bool {
+			err = atomicfile.TryLock(dir)
+			return !errors.Is(err, syscall.EWOULDBLOCK)
+		})
+		return cmp.Or(waited, err)
+	}
+	return s.updateAfter(lock, change)
+}
+
+func (s Store) updateAfter(lock func(dir *os.File) error, change func(*state) error) (*state, error) {
 	dir, err := os.Open(string(s))
 	if err != nil {
 		return nil, err
 	}
 	defer dir.Close()
-	if err := atomicfile.Lock(dir); err != nil {
+	if err := lock(dir); err != nil {
 		return nil, fmt.Errorf("lock %s: %w", s, err)
 	}
 	st, before, err := s.load()

@@ -41,6 +41,8 @@ type Customer struct {
 	Review      []score.Part `json:"review,omitempty"`
 	ReviewSince time.Time    `json:"review_since,omitzero"`
 	Released    []string     `json:"released,omitempty"`
+	// WaitingScore is the bot score while findings are in Review or Waiting, for the person who decides.
+	WaitingScore int `json:"waiting_score,omitempty"`
 }
 
 // Source tells a customer's findings apart.
@@ -79,6 +81,10 @@ func (c *Customer) observe(name string, h Host, v *View, r Rules) bool {
 	})
 	slices.SortStableFunc(evidence, func(a, b score.Part) int { return b.Flow.Time.Compare(a.Flow.Time) })
 	evidence = c.screen(evidence, v.Now, r)
+	c.WaitingScore = 0
+	if len(c.Review)+len(c.Waiting) > 0 {
+		c.WaitingScore = h.Score
+	}
 	if len(evidence) == 0 {
 		return false
 	}
@@ -160,6 +166,7 @@ func (c *Customer) record(e Event, v *View) {
 			c.Cases = append(c.Cases, p.Case)
 		}
 	}
+	c.First, c.Latest = c.Notices() // the last event may be all that remembers them
 	c.Last = &e
 }
 

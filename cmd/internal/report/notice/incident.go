@@ -1,6 +1,9 @@
 package notice
 
-import "iter"
+import (
+	"iter"
+	"time"
+)
 
 // Incident is what is remembered of the events that share an [Event.Incident].
 type Incident struct {
@@ -9,6 +12,21 @@ type Incident struct {
 	// Cases are those of all its notices; 0 stands for none. Release 0.4.0 has them in place of claims, and
 	// would retract an incident without them.
 	Cases []uint32 `json:"cases,omitempty"`
+	// First and Latest are when its first and its newest notice before Last were made. Use [Incident.Notices].
+	First  time.Time `json:"first,omitzero"`
+	Latest time.Time `json:"latest,omitzero"`
+}
+
+// Notices returns when the first and the last notice were made, zero for a time that is not known.
+func (in *Incident) Notices() (first, latest time.Time) {
+	first, latest = in.First, in.Latest
+	if in.Last == nil || !in.Last.Type.Accuses() {
+		return first, latest
+	}
+	if in.Last.ID == in.Last.Incident {
+		first = in.Last.Created
+	}
+	return first, in.Last.Created
 }
 
 // incidents yields the customer's incidents, to be changed in place.

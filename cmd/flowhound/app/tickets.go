@@ -1,0 +1,123 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/report"
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+const (
+	defaultTickets = 100
+	maxTickets     = 10_000 // of a page
+	maxSendBody    = 4 << 10
+	// sendPatience is how long a release waits for a poll of flowhound report to end. It is shorter than
+	// the console waits for the answer.
+	sendPatience = 8 * time.Second
+)
+
+// ticketRoutes serves the tickets of flowhound report, from the state directory that the two share.
+type ticketRoutes struct{ desk *report.Desk }
+
+func (a *App) addTicketRoutes() {
+	keyFile := a.cfg.Collector.Keys.File
+	if a.role == DetectorOnly {
+		keyFile = ""
+	}
+	t := ticketRoutes{report.NewDesk(a.cfg.Report, report.StoreIn(a.cfg.StateDir), keyFile)}
+	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
+	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
+	a.routes.Handle("/api/v1/tickets", api.Handle(api.Read, refuseMethod))
+	a.routes.Handle("/api/v1/tickets/{pseudonym}/send", api.Handle(api.Read, refuseMethod))
+}
+
+func refuseMethod(*http.Request) (any, error) {
+	return nil, api.WithStatus(http.StatusMethodNotAllowed, errors.New("method not allowed"))
+}
+
+func (t ticketRoutes) list(r *http.Request) (any, error) {
+	s, err := readTicketSelection(r.URL.Query())
+	if err != nil {
+		return nil, api.WithStatus(http.StatusBadRequest, err)
+	}
+	return t.desk.Tickets(s)
+}
+
+func readTicketSelection(query url.Values) (report.Selection, error) {
+	s := report.Selection{States: query["state"], Pseudonyms: query["pseudonym"]}
+	for _, state := range s.States {
+		if !slices.Contains(api.TicketStates, state) {
+			return s, fmt.Errorf("state: want one of %s", strings.Join(api.TicketStates, ", "))
+		}
+	}
+	for _, name := range s.Pseudonyms {
+		if err := checkPseudonym(name); err != nil {
+			return s, err
+		}
+	}
+	number, errCase := readNumber(query, "case", 0, 1, math.MaxInt32)
+	offset, errOffset := readNumber(query, "offset", 0, 0, math.MaxInt32)
+	top, errTop := readNumber(query, "top", defaultTickets, 0, maxTickets)
+	s.Case, s.Offset, s.Top = uint32(number), offset, top
+	return s, cmp.Or(errCase, errOffset, errTop)
+}
+
+// checkPseudonym does not quote the text, which may be an address.
+func checkPseudonym(text string) error {
+	if _, _, err := flow.ParsePseudonym(text); err != nil {
+		return errors.New("pseudonym: want p1, the generation and 26 characters, as in /api/v1/infected")
+	}
+	return nil
+}
+
+func readNumber(query url.Values, name string, otherwise, least, most int) (int, error) {
+	text := query.Get(name)
+	if text == "" {
+		return otherwise, nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil || n < least || n > most {
+		return 0, fmt.Errorf("%s: want %d to %d", name, least, most)
+	}
+	return n, nil
+}
+
+func (t ticketRoutes) send(r *http.Request) (any, error) {
+	name := r.PathValue("pseudonym")
+	kinds, err := readKinds(r)
+	if err := cmp.Or(checkPseudonym(name), err); err != nil {
+		return nil, api.WithStatus(http.StatusBadRequest, err)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), sendPatience)
+	defer cancel()
+	ticket, err := t.desk.Send(ctx, name, kinds, cmp.Or(api.LoginOf(r).Name, "console"))
+	switch {
+	case errors.Is(err, report.ErrNotWaiting):
+		return nil, api.WithStatus(http.StatusConflict, err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return nil, api.WithStatus(http.StatusServiceUnavailable, errors.New("flowhound report is busy, and nothing was released: try again"))
+	}
+	return ticket, err
+}
+
+func readKinds(r *http.Request) ([]string, error) {
+	var request api.SendRequest
+	d := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxSendBody))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&request); err != nil || len(request.Kinds) == 0 {
+		return nil, errors.New(`request body: want the kinds of the findings to send, as in {"kinds": ["scan"]}`)
+	}
+	return request.Kinds, nil
+}

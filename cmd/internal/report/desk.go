@@ -1,0 +1,217 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// ErrNotWaiting is returned by [Desk.Send] if there is nothing to release.
+var ErrNotWaiting = errors.New("no such finding of this customer waits for review")
+
+// Desk shows the tickets of a store to another process than the service, and releases notices. It is
+// safe for concurrent use.
+type Desk struct {
+	store        Store
+	keyFile      string
+	isConfigured bool
+
+	mu    sync.Mutex // guards index
+	index *index
+}
+
+// NewDesk returns the desk of a store, which need not exist. keyFile is "" in a process that must
+// not read the key. It then finds a ticket only by the pseudonym that the service has.
+func NewDesk(cfg Config, store Store, keyFile string) *Desk {
+	return &Desk{store: store, keyFile: keyFile, isConfigured: len(cfg.Outputs) > 0}
+}
+
+// Selection says which tickets are wanted. An empty filter selects all.
+type Selection struct {
+	States      []string
+	Pseudonyms  []string
+	Case        uint32
+	Offset, Top int
+}
+
+// Tickets returns a page of tickets. It does not wait for the store's lock.
+func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
+	page := api.Tickets{Counts: map[string]int{}, Offset: s.Offset, Tickets: []api.Ticket{}}
+	for _, state := range api.TicketStates {
+		page.Counts[state] = 0
+	}
+	file, err := os.Open(d.store.path(stateName))
+	if errors.Is(err, fs.ErrNotExist) {
+		page.Service = d.withoutState()
+		return page, nil
+	}
+	if err != nil {
+		return page, err
+	}
+	defer file.Close()
+	x, err := d.indexOf(file)
+	if err != nil {
+		return page, fmt.Errorf("%s: %w", file.Name(), err)
+	}
+
+	h := d.store.health()
+	cursors := map[string]uint64{}
+	for name := range h.Outputs {
+		cursors[name] = d.store.cursor(name, x.seq)
+	}
+	page.Service = h.describe(x.stopped, x.clock, time.Now())
+	page.Service.Outputs = h.outputs(func(name string) int { return x.pending(cursors[name]) })
+
+	asked := d.translate(s.Pseudonyms, x.keys, x.generation)
+	for _, e := range x.choose(s, asked, cursors, &page) {
+		t, err := e.ticket(file)
+		if err != nil {
+			return page, fmt.Errorf("%s: %w", file.Name(), err)
+		}
+		for _, o := range page.Service.Outputs {
+			if e.queued > cursors[o.Name] {
+				t.Undelivered = append(t.Undelivered, o.Name)
+			}
+		}
+		t.State = withDelivery(t.State, len(t.Undelivered) > 0)
+		t.Matches = asked[e.name]
+		for _, source := range e.sources {
+			t.SourceOf = append(t.SourceOf, asked[source]...)
+		}
+		page.Tickets = append(page.Tickets, t)
+	}
+	return page, nil
+}
+
+// withoutState describes a service that has never run here.
+func (d *Desk) withoutState() api.ReportService {
+	s := api.ReportService{Outputs: []api.ReportOutput{}}
+	s.State = api.ReportNotSetUp
+	s.Says = "flowhound report is not set up on this node. If it runs on another node, that node's console has the tickets."
+	if d.isConfigured {
+		s.State = api.ReportNotRunning
+		s.Says = "flowhound report has outputs, but has never run on this node, so no notices are sent."
+	}
+	return s
+}
+
+func (d *Desk) indexOf(file *os.File) (*index, error) {
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.index == nil || !d.index.isOf(info) {
+		d.index, err = readIndex(file, info)
+	}
+	return d.index, err
+}
+
+// choose returns the entries of a page, and sets its counts. asked is what translate returned.
+func (x *index) choose(s Selection, asked map[string][]string, cursors map[string]uint64, page *api.Tickets) (chosen []*entry) {
+	delivered := x.seq // to all outputs
+	for _, cursor := range cursors {
+		delivered = min(delivered, cursor)
+	}
+	isAsked := func(name string) bool { return len(asked[name]) > 0 }
+	for i := range x.entries {
+		e := &x.entries[i]
+		fitsName := len(s.Pseudonyms) == 0 || isAsked(e.name) || slices.ContainsFunc(e.sources, isAsked)
+		fitsCase := s.Case == 0 || slices.Contains(e.cases, s.Case)
+		if !fitsName || !fitsCase {
+			continue
+		}
+		state := withDelivery(e.state, e.queued > delivered)
+		page.Counts[state]++
+		if len(s.States) > 0 && !slices.Contains(s.States, state) {
+			continue
+		}
+		page.Total++
+		if page.Total > s.Offset && len(chosen) < s.Top {
+			chosen = append(chosen, e)
+		}
+	}
+	return chosen
+}
+
+// translate returns pseudonyms by their names in a generation of the key with a fingerprint. After a
+// rotation, the detector and the service change to the new pseudonyms at different times.
+func (d *Desk) translate(names []string, fingerprint string, to flow.Generation) map[string][]string {
+	isForeign := func(name string) bool {
+		_, g, _ := flow.ParsePseudonym(name)
+		return g != to
+	}
+	rename := func(name string) string { return name }
+	if d.keyFile != "" && to != 0 && slices.ContainsFunc(names, isForeign) {
+		// The service may have its key elsewhere. Then only the same pseudonyms match.
+		if keys, err := openKeyring(d.keyFile); err == nil {
+			defer keys.Wipe()
+			if keys.Fingerprint() == fingerprint {
+				rename = func(name string) string { return keys.inGeneration(name, to) }
+			}
+		}
+	}
+	translated := map[string][]string{}
+	for _, name := range names {
+		there := rename(name)
+		translated[there] = append(translated[there], name)
+	}
+	return translated
+}
+
+// inGeneration returns a host's pseudonym in a generation, or name if the file lacks either key.
+func (k *keyring) inGeneration(name string, g flow.Generation) string {
+	a := k.address(name)
+	if !a.IsValid() || k.permuters[g] == nil {
+		return name
+	}
+	return k.permuters[g].Host(flow.AddrFrom(a)).Pseudonym.Text(g)
+}
+
+// Send releases a customer's findings of some kinds from the review queue, with a line in the
+// service's audit file. The service sends the notice at its next poll. name is that of the ticket.
+func (d *Desk) Send(ctx context.Context, name string, kinds []string, user string) (t api.Ticket, err error) {
+	if d.store.exists() != nil {
+		return t, ErrNotWaiting
+	}
+	_, err = d.store.updateContext(ctx, func(st *state) error {
+		released := waitingKinds(st, name, kinds)
+		if len(released) == 0 {
+			return ErrNotWaiting
+		}
+		audit := d.store.health().AuditFile
+		if audit == "" {
+			return errors.New("the audit file of flowhound report is not known: start that service")
+		}
+		st.Release(name, released)
+		t = ticketOf(name, st.Customers[name])
+		r := pseudonym.Request{Time: time.Now(), User: user, Case: auditCase, Reason: "send notice"}
+		return pseudonym.Note(audit, r, fmt.Sprintf("released from review: %s (%s)", name, strings.Join(released, ", ")))
+	})
+	return t, err
+}
+
+// waitingKinds returns those of some kinds that a customer has in the review queue.
+func waitingKinds(st *state, name string, kinds []string) (waiting []string) {
+	c := st.Customers[name]
+	if c == nil {
+		return nil
+	}
+	for _, p := range unreleased(c) {
+		if slices.Contains(kinds, p.Kind) && !slices.Contains(waiting, p.Kind) {
+			waiting = append(waiting, p.Kind)
+		}
+	}
+	return waiting
+}

@@ -1,0 +1,101 @@
+package api
+
+import (
+	"time"
+
+	"github.com/flowhound/flowhound/detector/score"
+)
+
+// Tickets is the answer of /api/v1/tickets: what flowhound report has done about the customers. The
+// appliance serves it from that service's files. A detector knows nothing of it.
+type Tickets struct {
+	Service ReportService `json:"service"`
+	// Counts has each of [TicketStates]. It heeds the filters of the request, except that for states.
+	Counts map[string]int `json:"counts"`
+	// Total counts the tickets that were asked for, and Offset those of them before this page.
+	Total  int `json:"total"`
+	Offset int `json:"offset"`
+	// Tickets has the review queue first, from the longest wait, and then the others, from the newest.
+	Tickets []Ticket `json:"tickets"`
+}
+
+// The states of flowhound report. If several apply, the first one counts.
+const (
+	ReportNotSetUp   = "not_set_up" // on this node
+	ReportNotRunning = "not_running"
+	ReportCannotPoll = "cannot_poll"
+	ReportStopped    = "stopped" // by the hourly limit
+	ReportBlind      = "blind"   // flows are missing, so that no ticket is closed
+	ReportRunning    = "running"
+)
+
+// ReportService is the health of flowhound report.
+type ReportService struct {
+	State   string         `json:"state"`
+	Says    string         `json:"says"`             // the state in a sentence
+	Polled  time.Time      `json:"polled,omitzero"`  // when the last poll ended
+	Error   string         `json:"error,omitempty"`  // of that poll
+	Epoch   time.Time      `json:"epoch,omitzero"`   // the end of the last one that was read
+	Stopped time.Time      `json:"stopped,omitzero"` // when the limit was exceeded
+	Blind   string         `json:"blind,omitempty"`  // why flows are missing
+	Outputs []ReportOutput `json:"outputs"`          // by name
+}
+
+// ReportOutput is a receiver of events.
+type ReportOutput struct {
+	Name    string `json:"name"`
+	Pending int    `json:"pending"` // events that it lacks
+	// Error is that of the last attempt, and Since is when the first of the failed attempts was.
+	Error string    `json:"error,omitempty"`
+	Since time.Time `json:"since,omitzero"`
+	Gone  bool      `json:"gone,omitempty"` // it answered 410, and is not tried again until a restart
+}
+
+// The states of a ticket. If several apply, the first one counts.
+const (
+	TicketReview      = "review"      // findings wait for a person
+	TicketReleased    = "released"    // a person let the notice go, and the next poll sends it
+	TicketHeld        = "held"        // by the hourly limit
+	TicketUndelivered = "undelivered" // an output lacks an event
+	TicketNotified    = "notified"    // an incident is open
+	TicketAccounting  = "accounting"  // no record has yet confirmed the subscriber's session
+	TicketDiscarded   = "discarded"   // a person dropped the held notice
+	TicketQuiet       = "quiet"
+	TicketRetracted   = "retracted"
+)
+
+// TicketStates lists all states of a ticket.
+var TicketStates = []string{
+	TicketReview, TicketReleased, TicketHeld, TicketUndelivered, TicketNotified,
+	TicketAccounting, TicketDiscarded, TicketQuiet, TicketRetracted,
+}
+
+// Ticket is what flowhound report remembers of an address or a subscriber.
+type Ticket struct {
+	Pseudonym string `json:"pseudonym"`
+	// Matches are the requested pseudonyms that are the customer's, in any generation of the key.
+	// SourceOf are those of addresses that its evidence flows came from.
+	Matches  []string `json:"matches,omitempty"`
+	SourceOf []string `json:"source_of,omitempty"`
+
+	State string    `json:"state"`
+	Since time.Time `json:"since,omitzero"` // of the wait for a review, or else of the last event
+	Score int       `json:"score"`
+	// Findings are those that the state is about, the newest first.
+	Findings []score.Part `json:"findings"`
+
+	// The rest describes the last incident, and is zero if there was none.
+	Incident    string    `json:"incident,omitempty"`
+	FirstNotice time.Time `json:"first_notice,omitzero"`
+	LastNotice  time.Time `json:"last_notice,omitzero"`
+	Quiet       time.Time `json:"quiet,omitzero"`
+	Retracted   time.Time `json:"retracted,omitzero"`
+	Reason      string    `json:"reason,omitempty"`      // of the retraction
+	Undelivered []string  `json:"undelivered,omitempty"` // outputs that lack an event
+}
+
+// SendRequest is the body of POST /api/v1/tickets/{pseudonym}/send.
+type SendRequest struct {
+	// Kinds are those of the findings that the person saw. Others stay in the review queue.
+	Kinds []string `json:"kinds"`
+}
