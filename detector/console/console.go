@@ -1,4 +1,4 @@
-// Package console serves the pages that people look at: overview, customers, cases, routers, feeds, health.
+// Package console serves the pages that people look at: overview, customers, cases, tickets, routers, feeds, health.
 // They read the API like any other program, and need no build step. The overview and the lists are
 // written here, so that they are there at once, and without JavaScript too; of the other
 // pages Go only writes the frame. This package has no key, and sends no address or name to the detector.
@@ -38,6 +38,7 @@ type page struct {
 var (
 	menu = []page{
 		{"./", "Overview", "overview", newOverview}, {"customers", "Customers", "customers", newCustomers}, {"cases", "Cases", "cases", newList},
+		{"tickets", "Tickets", "tickets", newTickets},
 		{"routers", "Routers", "routers", nil}, {"feeds", "Feeds", "feeds", newFeeds}, {"health", "Health", "health", nil},
 	}
 	// others are reached by a link: case?number=7, host?pseudonym=p1.1.…

@@ -18,6 +18,7 @@ import (
 type customers struct {
 	Page      api.Infected
 	Counts    api.Overview
+	Notices   notices
 	Problem   string // why there is nothing to show, "" if there is
 	Asked     url.Values
 	MayReveal bool // the login may search by address
@@ -37,6 +38,7 @@ func newCustomers(s source) any {
 	if err := cmp.Or(s.get(page, &c.Page), s.get("/api/v1/overview", &c.Counts)); err != nil {
 		c.Problem = err.Error()
 	}
+	c.Notices = s.ticketsOf(c.Page.Hosts)
 	return c
 }
 
@@ -138,6 +140,9 @@ func (c *customers) Headings() []heading {
 		{column: column{Title: "Pseudonym", Class: "name wide"}}, {column: column{Title: "Bot score", Class: "n", Sort: "score"}},
 		{column: column{Title: "State"}}, {column: column{Title: "Findings", Class: "wide"}},
 		{column: column{Title: "First seen", Sort: "first_seen"}}, {column: column{Title: "Last seen", Sort: "last_seen"}},
+	}
+	if c.Notices.IsSetUp() {
+		list = append(list, heading{column: column{Title: "Ticket"}})
 	}
 	for i := range list {
 		h := &list[i]

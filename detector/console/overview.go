@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 	"strconv"
 	"time"
@@ -18,6 +19,7 @@ type overview struct {
 	Problem string // why there is nothing to show, "" if there is
 	Blind   blind
 	Feeds   api.Feeds
+	Notices notices
 
 	open int // cases that are to be looked at
 }
@@ -29,6 +31,7 @@ func newOverview(s source) any {
 		o.Problem = err.Error()
 	}
 	_ = s.get("/api/v1/feeds", &o.Feeds) // it fails only if the overview does
+	o.Notices = s.notices(url.Values{"top": {"0"}})
 	o.open = list.Open - len(list.Folded.Cases)
 	return o
 }
@@ -120,7 +123,8 @@ func (o *overview) Steps() (steps []step) {
 			Title: "Set collector.customers", Text: "Until you do, outside hosts are counted too. To get a proposed list of prefixes, run:", Command: "flowhound customers",
 		})
 	}
-	if o.Infected > 0 {
+	steps = append(steps, o.Notices.steps()...)
+	if o.Infected > 0 && !o.Notices.IsSetUp() && o.Notices.problem == "" {
 		steps = append(steps, o.notify())
 	}
 	if more > 0 {
@@ -133,7 +137,7 @@ func (o *overview) Steps() (steps []step) {
 func (o *overview) notify() step {
 	s := step{
 		Title: "Notify " + finding.Plural(o.Infected, noun(o.CustomersKnown)), link: link{Label: "Show the list", Address: "customers"},
-		Text: "To get their IP addresses, run this on the machine with the pseudonymisation key:", Command: "flowhound reveal --infected --reason TEXT",
+		Text: "flowhound report is not set up on this node. Unless it runs on another one, get their IP addresses on the machine with the pseudonymisation key:", Command: "flowhound reveal --infected --reason TEXT",
 	}
 	if 0 < o.New && o.New < o.Infected {
 		s.Title, s.Address = s.Title+finding.English.Sprintf(", %d of them new", o.New), "customers?sort=first_seen"

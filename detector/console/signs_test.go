@@ -43,6 +43,7 @@ func TestSigns(t *testing.T) {
 	answer := func(v any) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(v) }
 	}
+	mux.Handle("/api/v1/tickets", answer(noTickets))
 	list, details := someCases(4), star()
 	details.SetCustomers(5)
 	details.Members[1].Customer = true

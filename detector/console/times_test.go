@@ -25,6 +25,9 @@ func serve(t *testing.T, answers map[string]any) string {
 		if !ok && r.URL.Path == "/api/v1/exporters" {
 			answer, ok = []map[string]string{{"name": "edge"}}, true
 		}
+		if !ok && r.URL.Path == "/api/v1/tickets" {
+			answer, ok = noTickets, true
+		}
 		if !ok {
 			w.WriteHeader(http.StatusNotFound)
 			answer = map[string]string{"error": "no such resource"}

@@ -8,6 +8,7 @@ import { flow } from "./findings.js";
 import { judgeButton, told } from "./judge.js";
 import { picture } from "./picture.js";
 import { level, signs, sure } from "./signs.js";
+import { caseTickets, readTickets } from "./ticket.js";
 import { during, timeline } from "./timeline.js";
 
 const number = new URLSearchParams(location.search).get("number");
@@ -61,7 +62,7 @@ const size = (c) => [el("h2", {}, "Size"), c.sizes.some((s) => s.hosts !== c.hos
 const facts = (c) => [help("Trend", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
   c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "listed host")), listed(c.feeds)] : ["no ", help("Listed hosts", "listed hosts")], linked(c) ? ` · ${services(c.ports)}` : null];
 
-function draw([c, links]) {
+function draw([c, links, tickets]) {
   document.title = `Case ${c.number} · FlowHound`;
   const hosts = c.key ? found : members;
   const shown = c.members.length < c.hosts ? `the newest ${count(c.members.length)} of ${count(c.hosts)}` : count(c.hosts);
@@ -76,6 +77,7 @@ function draw([c, links]) {
       el("div", {}, linked(c) ? picture(links, c) : null, c.key ? activity(c) : null, size(c)),
       el("div", {},
         c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`)] : null,
+        caseTickets(c, tickets),
         el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
         sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
         caseAddresses(c),
@@ -87,4 +89,4 @@ function draw([c, links]) {
     c.former.length ? [el("h2", {}, `Hosts that left in the last week (${count(c.former.length)}${c.former.length < newest ? "" : " or more"})`), hosts(c.former, "Left", "until")] : null);
 }
 
-watch(() => Promise.all([get(`${path}?top=${newest}`), get(`${path}/links`)]), draw);
+watch(() => Promise.all([get(`${path}?top=${newest}`), get(`${path}/links`), readTickets({ case: number, top: 0 })]), draw);

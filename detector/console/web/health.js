@@ -1,12 +1,13 @@
-// The path from packet to case, and how far behind each part of it is.
+// The path from packet to notice, and how far behind each part of it is.
 import { byId, el, show } from "./dom.js";
 import { get, Refusal, unless, watch } from "./server.js";
+import { noticeStage, readTickets } from "./ticket.js";
 import { clock, count, plural, span } from "./words.js";
 
 const age = (time) => (Date.now() - Date.parse(time)) / 1000;
 
-// Each stage tells its name, what it does, how far it is behind, and whether somebody
-// has to look.
+// Each stage tells its name, what it does, how far it is behind, whether somebody
+// has to look, and whether it is unused.
 const routers = (exporters) => {
   const heard = exporters.filter((e) => e.records);
   const look = exporters.filter((e) => e.problem || e.advice).length;
@@ -47,7 +48,7 @@ const ranking = (d) => {
 
 const cases = (c) => ["Cases", c instanceof Refusal ? c.message : `${count(c.open)} open of ${count(c.total)}`, "", false];
 
-const stage = ([name, text, behind, look]) => el("li", { class: look ? "look" : null },
+const stage = ([name, text, behind, look, unused]) => el("li", { class: look ? "look" : unused ? "unused" : null },
   el("h2", {}, name), el("p", {}, text), el("p", { class: "behind" }, look ? "⚠ " : "", behind));
 
 const collectors = (d) => [el("h2", {}, "Collectors"),
@@ -59,10 +60,11 @@ const ring = (members) => members?.length ? [el("h2", {}, "Detectors"),
     m.missed ? el("strong", { class: "hot" }, `missing for ${span(age(m.missed))}: ${m.why}`)
       : m.heard > "1970" ? `last seen ${span(age(m.heard))} ago` : el("strong", { class: "hot" }, "unreachable"))))] : null;
 
-function draw([status, exporters, found, { members }]) {
+function draw([status, exporters, found, { members }, tickets]) {
   const { collector: c, detector: d } = status.roles;
   const next = d?.epoch && new Date(Date.parse(d.epoch.end) + 1000 * d.slice_seconds + (Date.parse(d.epoch.ranked) - Date.parse(d.epoch.end)));
   const stages = [...(c ? [routers(exporters), collector(c), log(c, status.spool)] : []), ...(d ? [graph(d), held(d), ranking(d), cases(found)] : [])];
+  if (d || tickets.service.state !== "not_set_up") stages.push(noticeStage(tickets));
   const faulty = stages.filter(([, , , look]) => look).map(([name]) => name);
   show(byId("main"),
     el("h1", {}, status.ready ? "FlowHound is processing new data" : "FlowHound is not ready",
@@ -76,4 +78,4 @@ function draw([status, exporters, found, { members }]) {
 
 // The time makes every answer new: ages grow also where all else stands still.
 watch(() => Promise.all([get("api/v1/status"), unless(get("api/v1/exporters")), unless(get("api/v1/cases?top=0")),
-  unless(get("api/v1/members")), Date.now()]), draw);
+  unless(get("api/v1/members")), readTickets({ top: 0 }), Date.now()]), draw);

@@ -4,6 +4,7 @@ import { byId, el, show } from "./dom.js";
 import { behaviour, convicts, findings } from "./findings.js";
 import { get, watch } from "./server.js";
 import { signs } from "./signs.js";
+import { hostTicket, readTickets } from "./ticket.js";
 import { beacons, history, peers, services } from "./traffic.js";
 import { caseLink, count, help, listed, minute, percent, plural, span } from "./words.js";
 
@@ -43,7 +44,7 @@ const ranks = (h) => el("p", { class: "note" }, h.out + h.in ? [`${plural(h.out,
   help("Client rank", "client rank"), ` ${h.client_rank.toFixed(1)} × the average (top ${percent(h.client_share)}) · `,
   help("Server rank", "server rank"), ` ${h.server_rank.toFixed(1)} × (top ${percent(h.server_share)})`] : "This host has no traffic in the window.");
 
-function draw([h, c, window, now]) {
+function draw([h, c, window, now, tickets]) {
   const searched = c && !c.key; // the findings say why a host is in a rule's case
   show(byId("main"),
     el("p", { class: "muted" }, h.customer ? "Customer " : "Host ", el("span", { class: "code" }, h.pseudonym)),
@@ -51,6 +52,7 @@ function draw([h, c, window, now]) {
     standing(h),
     hostAddress(h, c),
     h.findings.length ? findings(h.findings) : c ? membership(h, c) : null,
+    hostTicket(h, tickets, now),
     history(h, now),
     services(h),
     h.seed || h.suspect && searched ? [el("h2", {}, "Evidence"), c && h.findings.length ? membership(h, c) : null, why(h)] : null,
@@ -61,7 +63,7 @@ function draw([h, c, window, now]) {
 async function read() {
   const [h, status] = await Promise.all([get(`api/v1/hosts/${encodeURIComponent(pseudonym)}?peers=${most}`), get("api/v1/status")]);
   const { window_seconds: window, epoch } = status.roles.detector;
-  return [h, h.case ? await get(`api/v1/cases/${h.case}?top=0`) : null, window, epoch?.end];
+  return [h, h.case ? await get(`api/v1/cases/${h.case}?top=0`) : null, window, epoch?.end, await readTickets({ pseudonym })];
 }
 
 watch(read, draw);

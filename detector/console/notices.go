@@ -1,0 +1,114 @@
+package console
+
+import (
+	"net/url"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/score"
+)
+
+// notices is what the overview and the list of customers know of flowhound report.
+type notices struct {
+	api.Tickets
+	problem string // why the tickets cannot be read, "" if they can
+}
+
+func (s source) notices(query url.Values) (n notices) {
+	if err := s.get("/api/v1/tickets?"+query.Encode(), &n.Tickets); err != nil {
+		n.problem = err.Error()
+	}
+	return n
+}
+
+// ticketsOf returns the tickets of a page of hosts.
+func (s source) ticketsOf(hosts []api.ListedHost) notices {
+	if len(hosts) == 0 {
+		return notices{}
+	}
+	query := url.Values{"top": {"1000"}} // an address can have had several subscribers
+	for _, h := range hosts {
+		query.Add("pseudonym", h.Pseudonym)
+	}
+	return s.notices(query)
+}
+
+func isSetUp(s api.ReportService) bool { return s.State != "" && s.State != api.ReportNotSetUp }
+
+// IsSetUp reports whether this node has tickets.
+func (n notices) IsSetUp() bool { return isSetUp(n.Service) }
+
+// steps returns what flowhound report leaves to a person.
+func (n notices) steps() []step {
+	toTickets := link{Label: "Tickets", Address: "tickets"}
+	steps := repairs(n.Service)
+	if n.problem != "" {
+		steps = append(steps, step{Title: "Repair the state of flowhound report", Text: n.problem})
+	}
+	if waiting := n.Counts[api.TicketReview]; waiting > 0 {
+		steps = append(steps, step{Title: "Review " + finding.Plural(waiting, "notice"), Text: "Send each notice, or dismiss its finding."})
+	}
+	for i := range steps {
+		steps[i].link = toTickets
+	}
+	return steps
+}
+
+// repairs returns what keeps a service from sending notices.
+func repairs(s api.ReportService) (steps []step) {
+	switch s.State {
+	case api.ReportNotRunning:
+		steps = append(steps, step{Title: "Start flowhound report", Text: s.Says, Command: "systemctl start flowhound-report"})
+	case api.ReportCannotPoll:
+		steps = append(steps, step{Title: "Repair flowhound report", Text: s.Says})
+	}
+	if !s.Stopped.IsZero() {
+		steps = append(steps, step{
+			Title:   "Decide on the notices that the hourly limit holds",
+			Text:    "No new customer is notified until you resume. To see how to send or discard them, run:",
+			Command: "flowhound report status",
+		})
+	}
+	for _, o := range s.Outputs {
+		if o.Error == "" {
+			continue
+		}
+		repair := step{Title: "Repair the output " + o.Name, Text: finding.Plural(o.Pending, "event") + " not delivered: " + o.Error + "."}
+		if o.Gone {
+			repair.Text += " It is not tried again until you run:"
+			repair.Command = "systemctl restart flowhound-report"
+		}
+		steps = append(steps, repair)
+	}
+	return steps
+}
+
+// ticketCell is what the list of customers says of one's ticket.
+type ticketCell struct {
+	Ticket *ticketRow // nil if there is none
+	// IsAnothers says that the customer is an address, and the ticket that of a subscriber who had it.
+	IsAnothers bool
+	Absence    string // why an infected customer has none
+}
+
+// TicketOf returns the ticket of a listed host. ticket.js decides likewise.
+func (c *customers) TicketOf(h api.ListedHost) ticketCell {
+	tickets := c.Notices.Tickets.Tickets
+	own := slices.IndexFunc(tickets, func(t api.Ticket) bool { return slices.Contains(t.Matches, h.Pseudonym) })
+	holder := slices.IndexFunc(tickets, func(t api.Ticket) bool { return slices.Contains(t.SourceOf, h.Pseudonym) })
+	hasEvidence := slices.ContainsFunc(h.Findings, func(p score.Part) bool { return p.Convicts() && p.Flow != nil })
+	switch {
+	case own >= 0:
+		return ticketCell{Ticket: &ticketRow{tickets[own]}}
+	case c.Page.List != score.Infected:
+		return ticketCell{}
+	case !hasEvidence:
+		return ticketCell{Absence: "no notice: no evidence flow"}
+	case holder >= 0:
+		return ticketCell{Ticket: &ticketRow{tickets[holder]}, IsAnothers: true}
+	case c.Notices.Service.Epoch.Before(c.Page.Epoch.End):
+		return ticketCell{Absence: "not polled yet"}
+	}
+	return ticketCell{Absence: "no notice: skipped"}
+}

@@ -1,0 +1,154 @@
+package console
+
+import (
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
+)
+
+// ticketList is a part of the page of tickets.
+type ticketList struct {
+	Name, Title string
+	states      []string
+	top         int // tickets that are shown while the page has all lists
+}
+
+const reviewList = "review"
+
+var ticketLists = []ticketList{
+	{reviewList, "Review queue", []string{api.TicketReview, api.TicketReleased}, perPage},
+	{"held", "Held by the hourly limit", []string{api.TicketHeld}, 10},
+	{"undelivered", "Not delivered", []string{api.TicketUndelivered}, 10},
+	{"accounting", "Waiting for accounting", []string{api.TicketAccounting}, 10},
+	{"recent", "Recent tickets", []string{api.TicketNotified, api.TicketDiscarded, api.TicketQuiet, api.TicketRetracted}, 20},
+}
+
+// tickets is what the page of tickets says. Its address can name one list, an offset in it, and a case.
+type tickets struct {
+	Service  api.ReportService
+	Sections []ticketSection
+	Case     string
+	IsNarrow bool   // it shows one list or one case
+	ReadOnly bool   // the login may not send
+	Problem  string // why there is nothing to show, "" if there is
+}
+
+// ticketSection is a list with a page of its tickets.
+type ticketSection struct {
+	ticketList
+	api.Tickets
+	Pages []link
+}
+
+func newTickets(s source) any {
+	asked := s.by.URL.Query()
+	t := &tickets{Case: asked.Get("case"), ReadOnly: readOnly(s.by)}
+	lists := ticketLists
+	only := slices.IndexFunc(lists, func(l ticketList) bool { return l.Name == asked.Get("list") })
+	if only >= 0 {
+		lists = lists[only : only+1]
+	}
+	t.IsNarrow = only >= 0 || t.Case != ""
+	for _, l := range lists {
+		query := url.Values{"state": l.states, "case": {t.Case}, "top": {strconv.Itoa(l.top)}}
+		if only >= 0 {
+			query.Set("top", strconv.Itoa(perPage))
+			query.Set("offset", asked.Get("offset"))
+		}
+		section := ticketSection{ticketList: l}
+		if err := s.get("/api/v1/tickets?"+query.Encode(), &section.Tickets); err != nil {
+			t.Problem = err.Error()
+			return t
+		}
+		t.Service = section.Service
+		section.Pages = t.pages(section, only >= 0)
+		if section.Total > 0 || only >= 0 || section.IsReview() {
+			t.Sections = append(t.Sections, section)
+		}
+	}
+	return t
+}
+
+// pages returns the links to the tickets that a section does not show.
+func (t *tickets) pages(s ticketSection, isAlone bool) (links []link) {
+	add := func(label string, offset int) {
+		query := url.Values{"list": {s.Name}}
+		if t.Case != "" {
+			query.Set("case", t.Case)
+		}
+		if offset > 0 {
+			query.Set("offset", strconv.Itoa(offset))
+		}
+		links = append(links, link{Label: label, Address: "tickets?" + query.Encode()})
+	}
+	if s.Offset > 0 {
+		add("← Previous", min(s.Offset, s.Total)-perPage)
+	}
+	next := s.Offset + len(s.Tickets.Tickets)
+	switch {
+	case next >= s.Total:
+	case isAlone:
+		add("Next →", next)
+	default:
+		add(finding.English.Sprintf("Show all %d", s.Total), 0)
+	}
+	return links
+}
+
+// IsSetUp reports whether this node has tickets.
+func (t *tickets) IsSetUp() bool { return isSetUp(t.Service) }
+
+// Repairs returns what keeps notices from being sent.
+func (t *tickets) Repairs() []step { return repairs(t.Service) }
+
+// IsReview reports whether the section is the review queue.
+func (s ticketSection) IsReview() bool { return s.Name == reviewList }
+
+// Rows returns the section's tickets.
+func (s ticketSection) Rows() (rows []ticketRow) {
+	for _, t := range s.Tickets.Tickets {
+		rows = append(rows, ticketRow{t})
+	}
+	return rows
+}
+
+// Range says which tickets are shown.
+func (s ticketSection) Range() string {
+	return finding.English.Sprintf("%d to %d of %d", s.Offset+1, s.Offset+len(s.Tickets.Tickets), s.Total)
+}
+
+type ticketRow struct{ api.Ticket }
+
+// ticketLabels name the states, as ticket.js does.
+var ticketLabels = map[string]string{
+	api.TicketReview: "waits for review", api.TicketReleased: "released", api.TicketHeld: "held by the limit",
+	api.TicketUndelivered: "not delivered", api.TicketNotified: "notified", api.TicketAccounting: "waits for accounting",
+	api.TicketDiscarded: "discarded", api.TicketQuiet: "closed as quiet", api.TicketRetracted: "retracted",
+}
+
+// Label names the state.
+func (r ticketRow) Label() string { return ticketLabels[r.State] }
+
+// Waits reports whether a person can send the notice.
+func (r ticketRow) Waits() bool { return r.State == api.TicketReview }
+
+// When returns the time of the event that the state is named after, zero for another state.
+func (r ticketRow) When() time.Time {
+	switch r.State {
+	case api.TicketNotified, api.TicketQuiet, api.TicketRetracted:
+		return r.Since
+	}
+	return time.Time{}
+}
+
+// Why returns the reason of a retraction, "" for another state.
+func (r ticketRow) Why() string {
+	if r.State != api.TicketRetracted {
+		return ""
+	}
+	return r.Reason
+}
