@@ -67,7 +67,7 @@ func newRecord(e event) record {
 	}
 	r := record{
 		Time: e.Time, ECS: ecs{"8.11.0"},
-		Message: fmt.Sprintf("case %d: %s%s, %s; %s: %s", e.Number, e.What, why, e.Size(), e.Level, e.Says),
+		Message: fmt.Sprintf("case %d: %s%s, %s; %s: %s", e.Number, e.What, why, e.Size(), e.LevelText(), e.Says),
 		Event: ecsEvent{Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
 			Module: "flowhound", Dataset: "flowhound.cases", Action: e.What, Reason: e.Reason},
 	}

@@ -305,6 +305,10 @@ paths:
           in: query
           description: The maximum number of entries in `members`, and also in `former`.
           schema: {type: integer, minimum: 0, maximum: 1000000, default: 100}
+        - name: offset
+          in: query
+          description: The number of entries to skip in `members`.
+          schema: {type: integer, minimum: 0, maximum: 1000000, default: 0}
       responses:
         "200":
           description: The case with its members and history.
@@ -1493,6 +1497,9 @@ components:
             key:
               description: What the members have in common, such as "TCP 23".
               type: string
+            says:
+              description: The title of the case.
+              type: string
             state:
               description: The triage state.
               allOf: [{$ref: "#/components/schemas/CaseState"}]
@@ -2236,7 +2243,7 @@ components:
               type: array
               items: {$ref: "#/components/schemas/CaseEvent"}
             members:
-              description: The current members. The central host comes first, then the newest members.
+              description: The current members. The central host comes first, then the customers, then the outside hosts. Within each, the newest come first.
               type: array
               items: {$ref: "#/components/schemas/CaseMember"}
             former:

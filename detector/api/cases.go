@@ -106,7 +106,7 @@ type CaseDetails struct {
 	Ports   []CasePort   `json:"ports"`
 	Sizes   []CaseSize   `json:"sizes"`   // oldest first
 	History []CaseEvent  `json:"history"` // oldest first
-	Members []CaseMember `json:"members"` // one that has a role, then who joined last
+	Members []CaseMember `json:"members"` // one that has a role, then customers, then who joined last
 	Former  []CaseMember `json:"former"`  // who left in the last week, the last one first
 }
 
@@ -117,8 +117,7 @@ type CasePort struct {
 	Share float64 `json:"share"` // of the linked pairs
 }
 
-// CaseSize is the number of hosts from a time on, and the gain then, which is every
-// host's score.
+// CaseSize is the number of hosts from a time on, and the gain then.
 type CaseSize struct {
 	Time  time.Time `json:"time"`
 	Hosts int       `json:"hosts"`
@@ -274,11 +273,17 @@ func (a *API) getCase(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	offset, err := intParam(r, "offset", 0, 0, maxTop)
+	if err != nil {
+		return err
+	}
 	e, x, err := a.caseOf(r)
 	if err != nil {
 		return err
 	}
-	answer := details(e, a.customers(), x, top)
+	answer := details(e, a.customers(), x, offset+top)
+	answer.Members = answer.Members[min(offset, len(answer.Members)):]
+	answer.Former = first(top, answer.Former)
 	a.tellContacts(r.Context(), e, a.detector.Cases(), x, answer.Members, answer.Former)
 	answer.setRoles()
 	for _, known := range a.detector.Cases().Alike(x) {
@@ -342,6 +347,9 @@ func details(e *epoch.Epoch, all customers, x *cases.Case, top int) CaseDetails 
 	slices.SortStableFunc(members, func(a, b cases.Member) int {
 		if x.Role(a) != x.Role(b) {
 			return cmp.Compare(x.Role(b), x.Role(a))
+		}
+		if a.Customer != b.Customer {
+			return map[bool]int{true: -1, false: 1}[a.Customer]
 		}
 		return cmp.Compare(b.Since, a.Since)
 	})

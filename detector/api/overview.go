@@ -61,7 +61,8 @@ type Behaviour struct {
 type BehaviourCase struct {
 	Number uint32 `json:"number"`
 	Key    string `json:"key,omitempty"`
-	State  string `json:"state"` // as that of a [Case]
+	Says   string `json:"says,omitempty"` // its title
+	State  string `json:"state"`          // as that of a [Case]
 	Family string `json:"family,omitempty"`
 	Tally
 }
@@ -90,8 +91,14 @@ func (c customers) overview(e epoch.Summary) Overview {
 	return o
 }
 
+// kindInCase tells the behaviours of one case apart: that of a C2 server also has its clients' beacon.
+type kindInCase struct {
+	kind   string
+	number uint32
+}
+
 func (c customers) behaviours(infected []customer) []Behaviour {
-	byKind, byCase := map[string]Tally{}, map[uint32]Tally{}
+	byKind, byCase := map[string]Tally{}, map[kindInCase]Tally{}
 	for _, h := range infected {
 		for i, p := range h.Parts {
 			if !p.Convicts() {
@@ -101,7 +108,7 @@ func (c customers) behaviours(infected []customer) []Behaviour {
 			if firstOfKind(h.Parts, i) {
 				count(byKind, p.Kind, s)
 			}
-			count(byCase, p.Case, s)
+			count(byCase, kindInCase{p.Kind, p.Case}, s)
 		}
 	}
 	list := []Behaviour{}
@@ -119,11 +126,11 @@ func count[K comparable](tallies map[K]Tally, key K, s Standing) {
 }
 
 // casesOf returns the cases of a kind that have a tally.
-func (c customers) casesOf(kind string, tallies map[uint32]Tally) []BehaviourCase {
+func (c customers) casesOf(kind string, tallies map[kindInCase]Tally) []BehaviourCase {
 	list := []BehaviourCase{}
-	for number, t := range tallies {
-		if x := c.known.Find(number); x != nil && x.Kind == kind {
-			list = append(list, BehaviourCase{number, x.Key, x.State(), x.Verdict.Family, t})
+	for in, t := range tallies {
+		if x := c.known.Find(in.number); x != nil && in.kind == kind {
+			list = append(list, BehaviourCase{x.Number, x.Key, x.Judge().Says, x.State(), x.Verdict.Family, t})
 		}
 	}
 	slices.SortFunc(list, func(a, b BehaviourCase) int { return cmp.Or(b.Infected-a.Infected, cmp.Compare(a.Number, b.Number)) })

@@ -39,7 +39,7 @@ func TestCustomersPage(t *testing.T) {
 	f("/customers?state=idle&sort=-last_seen&offset=50&search=23&top=9", `name="state" value="idle"`, `href="customers?sort=-last_seen&state=idle" id="unfiltered"`,
 		`aria-sort="ascending"`, ">top=50&offset=50&search=23&sort=-last_seen&state=idle<", `"customers?search=23&sort=-last_seen&state=idle">← Previous`)
 	f("/infected?watch=true&kind=scan&offset=99999", ">top=50&kind=scan&offset=99999&state=watch<", "offset=49950&state=watch\">← Previous")
-	inOrder(t, mainOf(t, url+"/customers?search=%3Cb%3Eone"), `value="&lt;b&gt;one"`, "hints: odd-port")
+	inOrder(t, mainOf(t, url+"/customers?search=%3Cb%3Eone"), `value="&lt;b&gt;one"`, "Hints: Unusual port")
 }
 
 // A Mirai's page says that it scans, with the flow that identifies the subscriber. Its 100 silent peers

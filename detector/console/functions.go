@@ -13,6 +13,7 @@ import (
 	"github.com/flowhound/flowhound/detector/chart"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/detector/score"
 )
 
 // functions are what the templates call.
@@ -47,8 +48,8 @@ type filter struct {
 type choice struct{ Value, Text string }
 
 var filters = []filter{
-	{"level", "Confidence", among(finding.Levels...)},
-	{"kind", "Kind", among(kinds()...)},
+	{"level", "Confidence", levels()},
+	{"kind", "Kind", kinds()},
 	{"state", "State", slices.Insert(among(cases.Open, cases.Botnet, cases.Harmless, cases.Later, string(cases.Gone)), 2, choice{closed, "triaged or gone"})},
 	{"sort", "Sort", sorts()},
 }
@@ -61,14 +62,23 @@ func among[T ~string](values ...T) []choice {
 	return all
 }
 
-func kinds() (names []string) {
-	for _, k := range all.Kinds() {
-		names = append(names, k.Name)
+func levels() []choice {
+	choices := []choice{{"", "any"}}
+	for _, l := range finding.Levels {
+		choices = append(choices, choice{string(l), l.Text()})
 	}
-	return names
+	return choices
 }
 
-func kindTitle(name string) string { return all.KindOf(name).Title }
+func kinds() []choice {
+	choices := []choice{{"", "any"}}
+	for _, k := range all.Kinds() {
+		choices = append(choices, choice{k.Name, k.Title})
+	}
+	return choices
+}
+
+func kindTitle(name string) string { return score.Title(name) }
 
 func sorts() (all []choice) {
 	for _, o := range orders {

@@ -85,13 +85,16 @@ func (o *overview) Share(b api.Behaviour) int {
 // mostCases is how many cases are named for a behaviour.
 const mostCases = 3
 
-// Named returns the cases that are named for a behaviour. Those with a centre differ by that, and not
-// by their keys.
+// Named returns the cases that are named for a behaviour. The key tells a rule's cases apart, unless
+// they have a centre. All others keep their titles.
 func (*overview) Named(b api.Behaviour) []api.BehaviourCase {
 	named := slices.Clone(b.Cases[:min(mostCases, len(b.Cases))])
 	for i := range named {
 		if all.KindOf(b.Kind).Centre.Role != "" {
 			named[i].Key = ""
+		}
+		if named[i].Key != "" {
+			named[i].Says = ""
 		}
 	}
 	return named

@@ -87,6 +87,7 @@ func (q query) finds(c *api.ListedCase) bool {
 // text is all that can be searched for in a case.
 func text(c *api.ListedCase) string {
 	parts := []string{"case", strconv.Itoa(int(c.Number)), c.Says, string(c.Level), c.Kind, c.State, string(c.Life), c.Family, c.Rule, c.Centre}
+	parts = append(parts, c.Confidence, kindTitle(c.Kind))
 	for _, p := range c.Ports {
 		if p.Share >= leastShare {
 			parts = append(parts, finding.Service{Proto: p.Proto, Port: p.Port}.String())

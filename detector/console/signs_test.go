@@ -18,7 +18,7 @@ import (
 // star is a case of five hosts that call one server.
 func star() api.CaseDetails {
 	c := api.CaseDetails{Clears: "It clears.", Former: []api.CaseMember{}, Ports: []api.CasePort{}, Sizes: []api.CaseSize{}, History: []api.CaseEvent{}}
-	c.Summary = finding.Summary{Level: finding.Likely, Looks: finding.Botnet, Says: "5 hosts call one server on TCP 8443 every 5 minutes: this looks like a botnet",
+	c.Summary = finding.Summary{Level: finding.Likely, Looks: finding.Botnet, Says: "5 hosts call one server on TCP 8443 every 5 minutes",
 		Signs: []finding.Sign{{For: true, Text: "hardly anybody else calls the server"}, {Text: "something explains it"}}}
 	c.Number, c.Kind, c.State, c.Life, c.Hosts, c.Gain, c.PeriodSeconds = 1, "star", cases.Open, cases.Fresh, 6, 94432, 300
 	c.Evidence = []string{"5 hosts call one server every 5.0 min ± 2 %"}
@@ -117,9 +117,9 @@ func TestSigns(t *testing.T) {
 	b.Await("document.querySelector('.picture')")
 	has("likely a botnet")
 	has("This is the server that the other hosts beacon to: " + details.Members[0].Pseudonym)
-	has(details.Members[0].Pseudonym + " server\t5\t1970-01-01 00:00 UTC\t1970-01-01 00:05 UTC")
+	has(details.Members[0].Pseudonym + "\tno\t0\t5 (the server)\t1970-01-01 00:00 UTC\t1970-01-01 00:05 UTC")
 	has("5 customers, 1 outside host")
-	has(details.Members[1].Pseudonym + " customer\t")
+	has(details.Members[1].Pseudonym + "\tyes\t")
 	has("hardly anybody else calls the server")
 	if b.Eval("document.querySelector('main').innerText.includes('94,432')") == true {
 		t.Error("the gain is there before anybody asked")

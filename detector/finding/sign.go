@@ -25,6 +25,14 @@ func (l Level) Surer(other Level) bool {
 	return slices.Index(Levels, l) < slices.Index(Levels, other)
 }
 
+// Text returns a level as people read it without the other levels beside it.
+func (l Level) Text() string {
+	if l == Maybe {
+		return "may be a botnet"
+	}
+	return string(l)
+}
+
 // says returns a level in words that suit a group with one bot, or with several.
 func (l Level) says(hasOneBot bool) string {
 	switch {
@@ -32,10 +40,8 @@ func (l Level) says(hasOneBot bool) string {
 		return "likely infected"
 	case l == Maybe && hasOneBot:
 		return "may be infected"
-	case l == Maybe:
-		return "may be a botnet"
 	}
-	return string(l)
+	return l.Text()
 }
 
 // hasOneBot reports whether only one host of a group would be a bot.

@@ -88,12 +88,13 @@ const shownMembers = 5000
 var source string
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"count":  func(n int) string { return finding.English.Sprintf("%d", n) },
-	"plural": finding.Plural,
-	"gain":   func(x float64) string { return finding.English.Sprint(math.Floor(10*x) / 10) }, // not more than it is
-	"utc":    func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
-	"class":  chart.Class,
-	"style":  func() template.CSS { return template.CSS(chart.Style) },
+	"count":     func(n int) string { return finding.English.Sprintf("%d", n) },
+	"plural":    finding.Plural,
+	"kindTitle": score.Title,
+	"gain":      func(x float64) string { return finding.English.Sprint(math.Floor(10*x) / 10) }, // not more than it is
+	"utc":       func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
+	"class":     chart.Class,
+	"style":     func() template.CSS { return template.CSS(chart.Style) },
 }).Parse(source))
 
 // Write writes the page.

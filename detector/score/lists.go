@@ -109,6 +109,14 @@ func Kinds() (names []string) {
 	return append(names, Rank)
 }
 
+// Title returns what people read for one of the [Kinds].
+func Title(kind string) string {
+	if kind == Rank {
+		return "Rank from known bots"
+	}
+	return all.KindOf(kind).Title
+}
+
 // lists scores and orders the hosts.
 func (s *scorer) lists() *Lists {
 	entries := make([]Entry, 0, len(s.hosts))

@@ -47,6 +47,7 @@ func (x *detectedGroup) applyAllowlist(known *cases.Cases) {
 	}
 	x.Rule = c.Rule
 	x.Level = finding.Harmless
+	x.Confidence = finding.Harmless.Text()
 	x.Says += " (benign by the allowlist rule " + c.Rule + ")"
 }
 

@@ -6,7 +6,7 @@ import (
 
 // things puts groups together that are pieces of one thing, in the order of the first of
 // each: they share half of the hosts of the smaller one, as the callers of a botnet's two
-// servers do, or behave alike.
+// servers do, have the same centre, or behave alike.
 func things(all []detectedGroup) [][]detectedGroup {
 	of := make([]int, len(all)) // the first group of the thing
 	for i := range of {
@@ -27,7 +27,8 @@ func things(all []detectedGroup) [][]detectedGroup {
 	}
 	for i := range all {
 		for j := range i {
-			if of[i] != of[j] && all[i].kept.BehavesLike(all[j].kept) {
+			hasSameCentre := all[i].Role != "" && all[i].kept.Centre == all[j].kept.Centre
+			if of[i] != of[j] && (hasSameCentre || all[i].kept.BehavesLike(all[j].kept)) {
 				join(i, j)
 			}
 		}

@@ -29,9 +29,11 @@ CONFIDENCE shows how likely the case is to be a botnet:
 
   likely a botnet    a finding in each host's own traffic, two independent indicators,
                      or a listed host (a match in a threat feed)
-  may be one         one more indicator for a botnet than against
+  may be a botnet    one more indicator for a botnet than against
   unclear            the indicators cancel out, or there are none
   probably harmless  file sharing or similar; these cases are summarised in one line
+
+A case with a single bot is "likely infected" or "may be infected".
 
 Each open case is followed by its indicators for (+) and against (-) a botnet. SINCE is
 when the case was first found. Run flowhound case N to see its ports and hosts.
@@ -57,13 +59,13 @@ func ListCases(l *api.Cases) cli.Listing {
 		list.Rows = append(list.Rows, []any{c.Number, c.State, kindOf(c.Case), c.Hosts, c.Seeds, c.Gain, string(c.Life), c.Since, c.Seen, string(c.Level), c.Says, c.Centre, c.LastActive,
 			ifCounted(c.Customers), ifCounted(c.OutsideHosts)})
 		if !c.Folded() {
-			short.Rows = append(short.Rows, []any{c.Number, string(c.Level), c.State, c.Since, withSigns(c.Case)})
+			short.Rows = append(short.Rows, []any{c.Number, c.LevelText(), c.State, c.Since, withSigns(c.Case)})
 		}
 	}
 	short.Outro = "\n" + lookFirst(l) + confirmed(l) + probablyHarmless(l)
 	short.Outro += finding.English.Sprintf("%d open of %d cases among %d hosts, window ending %s\n", l.Open, l.Total, l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	if l.LeftOut > 0 {
-		short.Outro += finding.English.Sprintf("%d more groups have no case, because the case limit is reached. They are weaker than those listed.\n", l.LeftOut)
+		short.Outro += finding.English.Sprintf("%d more groups have no case, because the case limit is reached. They are weaker than those shown.\n", l.LeftOut)
 	}
 	if l.Total == 0 && l.Epoch.Hosts == 0 {
 		short.Outro = NoFlows
@@ -142,7 +144,7 @@ func kindOf(c api.Case) string {
 
 // NewCaseCommand returns flowhound case.
 func NewCaseCommand() *cobra.Command {
-	return newListCommand("/api/v1/cases", "top", "hosts, newest first", listCase, &cobra.Command{
+	return newListCommand("/api/v1/cases", "top", "hosts, customers first", listCase, &cobra.Command{
 		Use:   "case N",
 		Short: "show one case with its indicators, history and hosts",
 		Long: `Shows what the hosts of a case do, the confidence that they are a botnet, and the
@@ -192,6 +194,7 @@ func listCase(c *api.CaseDetails) cli.Listing {
 			fmt.Fprintf(&b, "  the links use many ports, each for less than %g %% of them\n", 100*words.LeastShare)
 		}
 	}
+	sayEntry(&b, c)
 	if c.Clears != "" {
 		fmt.Fprintf(&b, "\n%s\n", c.Clears)
 	}
@@ -209,7 +212,11 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		fmt.Fprintf(&b, "  %s  %s\n", cli.Minute(e.Time), escape.Line(what))
 	}
 	fmt.Fprintf(&b, "\nsize: %s\n", sizes(c.Sizes))
-	finding.English.Fprintf(&b, "\n%d of %d hosts, newest first", len(c.Members), c.Hosts)
+	order := "newest first"
+	if c.Customers != nil {
+		order = "customers first"
+	}
+	finding.English.Fprintf(&b, "\n%d of %d hosts, %s", len(c.Members), c.Hosts, order)
 	if len(c.Former) > 0 {
 		fmt.Fprintf(&b, ", and %d that left in the last week", len(c.Former))
 	}
@@ -222,6 +229,20 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		list.Short = shortFindings(c, list.Intro)
 	}
 	return list
+}
+
+// sayEntry writes what a person needs to doubt the feed entry of a listed server.
+func sayEntry(b *strings.Builder, c *api.CaseDetails) {
+	hasServer := c.Key != finding.Others && all.KindOf(c.Kind).Centre.Role != ""
+	if c.Entry == nil || !hasServer {
+		return
+	}
+	fmt.Fprintf(b, "\nfeed entry: %s, %s\n", c.Entry.Source(), cmp.Or(c.Entry.Since, "without a date"))
+	finding.English.Fprintf(b, "  %s: %d beacon, %d browse", finding.Plural(c.Hosts-1, "client"), c.Entry.Beaconing, c.Entry.Browsing)
+	if c.Bytes > 0 {
+		fmt.Fprintf(b, "; %s per client (median)", finding.Size(c.Bytes))
+	}
+	b.WriteByte('\n')
 }
 
 // shortFindings lists the members of a rule's case, each with what it did or with its role.

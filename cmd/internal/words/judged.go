@@ -18,7 +18,7 @@ func Say(b *strings.Builder, what string, s finding.Summary) {
 
 // SayLevel is say without the numbers of customers and outside hosts.
 func SayLevel(b *strings.Builder, what string, s finding.Summary) {
-	fmt.Fprintf(b, "%s: %s\n%s\n", what, s.Level, cli.Wrap("  "+s.Says, 2, 2))
+	fmt.Fprintf(b, "%s: %s\n%s\n", what, s.LevelText(), cli.Wrap("  "+s.Says, 2, 2))
 	for _, sign := range s.Signs {
 		fmt.Fprintln(b, cli.Wrap("  "+Signed(sign), 4, 4))
 	}

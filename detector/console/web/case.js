@@ -1,11 +1,12 @@
 // One case: who belongs together, why, since when, and what to do.
 import { caseAddresses } from "./address.js";
-import { byId, el, show, table } from "./dom.js";
+import { byId, el, show } from "./dom.js";
 import { get, watch } from "./server.js";
 import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
 import { curve } from "./curve.js";
-import { flow } from "./findings.js";
+import { entry } from "./entry.js";
 import { judgeButton, told } from "./judge.js";
+import { former, members, perPage } from "./members.js";
 import { picture } from "./picture.js";
 import { level, signs, sure } from "./signs.js";
 import { caseTickets, readTickets } from "./ticket.js";
@@ -13,26 +14,14 @@ import { during, timeline } from "./timeline.js";
 
 const number = new URLSearchParams(location.search).get("number");
 const path = `api/v1/cases/${encodeURIComponent(number)}`;
-const newest = 100; // members that are listed
+const offset = Math.max(0, Number.parseInt(new URLSearchParams(location.search).get("offset")) || 0); // members before this page
 const rows = 12; // members on the timeline
+let hasScrolled = false; // to the members, which a link to another page of them asks for
 
 const list = (items) => el("ul", {}, items.map((item) => el("li", {}, item)));
 
 const happened = (h) => el("tr", {}, el("td", {}, minute(h.time)),
   el("td", {}, h.what, h.case ? el("a", { href: `case?number=${h.case}` }, ` case ${h.case}`) : null, h.reason ? `: ${h.reason}` : "", h.by ? `, by ${h.by}` : "", h.note ? `: ${h.note}` : ""));
-
-const known = (value, say) => value ? say(value) : "unknown";
-
-// members lists hosts with their contacts, and with the time when they joined, or left.
-const members = (hosts, title, when) => table(`Hosts that ${title.toLowerCase()} most recently are listed first`,
-  [["Host", "name wide"], ["Peers", "n wide"], ["First contact", "wide"], ["Last contact", "wide"], [title, "wide"]],
-  hosts.map((m) => [[host(m.pseudonym), m.role ? ` ${m.role}` : null, m.customer ? " customer" : null],
-    known(m.partners, count), known(m.first_contact, minute), known(m.last_contact, minute), minute(m[when])]));
-
-// found lists the hosts of a rule's case, each with what it did.
-const found = (hosts, title, when) => table(`Hosts that ${title.toLowerCase()} most recently are listed first`,
-  [["Host", "name wide"], ["Bot score", "n wide", () => help("Bot score")], ["Finding", "wide"], ["Last seen", "wide"], [title, "wide"]],
-  hosts.map((m) => [host(m.pseudonym), String(m.bot_score), m.role ? `the ${m.role}` : m.finding ?? "", m.flow ? flow(m.flow) : known(m.last_contact, minute), minute(m[when])]));
 
 // centre names the host that all others of a case are linked with, which is the first if there is one.
 const centre = (c) => c.members[0]?.role ? el("p", {}, el("strong", {}, `This is ${about(c).centre}: `), host(c.members[0].pseudonym, "centre")) : null;
@@ -62,13 +51,19 @@ const size = (c) => [el("h2", {}, "Size"), c.sizes.some((s) => s.hosts !== c.hos
 const facts = (c) => [help("Trend", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
   c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "listed host")), listed(c.feeds)] : ["no ", help("Listed hosts", "listed hosts")], linked(c) ? ` · ${services(c.ports)}` : null];
 
-function draw([c, links, tickets]) {
-  document.title = `Case ${c.number} · FlowHound`;
-  const hosts = c.key ? found : members;
-  const shown = c.members.length < c.hosts ? `the newest ${count(c.members.length)} of ${count(c.hosts)}` : count(c.hosts);
+// mergedInto points from a case that has merged to the one that goes on.
+function mergedInto(c) {
+  const merge = c.history.findLast((h) => h.what === "merged into" || h.what === "came back");
+  if (c.life !== "gone" || !merge?.case) return null;
+  return el("p", { class: "blind" }, "This case has merged into ", el("a", { href: `case?number=${merge.case}` }, `case ${merge.case}`), ". Set a verdict there.");
+}
+
+function draw([c, links, page, tickets]) {
+  document.title = `Case ${c.number}: ${c.says} · FlowHound`;
   show(byId("main"),
     el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, level(c)), judgeButton(c)),
     el("p", { class: "says" }, c.says),
+    mergedInto(c),
     breakdown(c),
     c.verdict && c.state !== "open" ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
     centre(c),
@@ -76,17 +71,24 @@ function draw([c, links, tickets]) {
     el("div", { class: "beside" },
       el("div", {}, linked(c) ? picture(links, c) : null, c.key ? activity(c) : null, size(c)),
       el("div", {},
+        entry(c),
         c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`)] : null,
         caseTickets(c, tickets),
         el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
         sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
         caseAddresses(c),
         el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
-    el("h2", {}, `Members (${shown})`),
-    !c.key ? el("p", {}, "The table shows how many ", help("Peers", "peers"), " each host has in this case, and its ", help("First contact", "first"), " and ", help("Last contact", "last contact"), " with them.") : null,
-    hosts(c.members, "Joined", "since"),
-    c.members.length < c.hosts ? el("p", {}, el("code", {}, `flowhound case ${c.number} --top ${c.hosts} --output csv`), " lists all members.") : null,
-    c.former.length ? [el("h2", {}, `Hosts that left in the last week (${count(c.former.length)}${c.former.length < newest ? "" : " or more"})`), hosts(c.former, "Left", "until")] : null);
+    members(c, page.members, offset),
+    former(c));
+  if (location.hash === "#members" && !hasScrolled) byId("members").scrollIntoView();
+  hasScrolled = true;
 }
 
-watch(() => Promise.all([get(`${path}?top=${newest}`), get(`${path}/links`), readTickets({ case: number, top: 0 })]), draw);
+// read gets the case with its first members, which describe it, and with those of this page.
+function read() {
+  const first = get(`${path}?top=${perPage}`);
+  const page = offset > 0 ? get(`${path}?top=${perPage}&offset=${offset}`) : first;
+  return Promise.all([first, get(`${path}/links`), page, readTickets({ case: number, top: 0 })]);
+}
+
+watch(read, draw);

@@ -33,7 +33,7 @@ function sides(hosts, height) {
 function mark(h, [x, y], size, split) {
   const r = h.role ? 13 : h.seed ? size + 2 : size;
   const common = { class: [h.role && "centre", h.seed && "seed"].filter(Boolean).join(" ") || null, "data-host": h.pseudonym };
-  const title = svg("title", {}, [h.role, h.seed && "listed host", h.pseudonym].filter(Boolean).join(" "));
+  const title = svg("title", {}, [h.role === "caller" ? "client" : h.role, h.seed && "listed host", h.pseudonym].filter(Boolean).join(" "));
   return split && !h.customer
     ? svg("rect", { x: x - 0.9 * r, y: y - 0.9 * r, width: 1.8 * r, height: 1.8 * r, ...common }, title)
     : svg("circle", { cx: x, cy: y, r, ...common }, title);

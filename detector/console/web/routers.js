@@ -36,7 +36,7 @@ const coverage = (e) => (measured(e) ? percent(e.subscriber_coverage) : "");
 
 // exporters has a column for the known subscribers only where they are measured.
 function exporters(all) {
-  const caption = "Exporters. Any with problems are listed first.";
+  const caption = "Exporters. Any with problems come first.";
   if (!all.some(measured)) return table(caption, columns, all.map(row));
   return table(caption, [...columns, subscribersColumn], all.map((e) => [...row(e), coverage(e)]));
 }

@@ -36,7 +36,7 @@ const direction = (p) => (p.out && p.in ? "both" : p.out ? "outbound" : "inbound
 
 // peers lists single peers, for whoever asks.
 export const peers = (h) => h.peers.length ? el("details", { id: "peers" }, el("summary", {}, "Individual peers"),
-  table(`${count(h.peers.length)} of ${count(h.peers_total)}. Members of the same case are listed first.`,
+  table(`${count(h.peers.length)} of ${count(h.peers_total)}. Members of the same case come first.`,
     [["Peer", "name wide"], ["Note", ""], ["Direction", ""], ["Service", ""], ["Flows", "n"], ["Bytes", "n"], ["Last seen", ""]],
     h.peers.map((p) => [host(p.pseudonym), what(p), direction(p), service(p.proto, p.port), count(p.flows), bytes(p.bytes), minute(p.last_seen)]))) : null;
 

@@ -69,7 +69,7 @@ export const help = (word, text = word) => el("button", {
 export const about = (c) => byId(`help-${c.kind}`)?.dataset ?? { is: "a kind of case from a newer release" };
 
 // kind explains why the hosts of a case belong together; those on a clock have its pace.
-export const kind = (c) => [help(c.kind), `: ${about(c).is}${c.period_seconds ? `, ${span(c.period_seconds)}` : ""}`];
+export const kind = (c) => [help(c.kind, about(c).title), `: ${about(c).is}${c.period_seconds ? `, ${span(c.period_seconds)}` : ""}`];
 
 // listed says which lists have known bots.
 export const listed = (feeds) => feeds ? `, listed by ${feeds.join(", ")}` : "";

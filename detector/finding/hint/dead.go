@@ -8,7 +8,7 @@ import (
 )
 
 // DeadServer finds retries to servers that answer nobody, as after the takedown of a C2 server.
-var DeadServer = finding.Rule{Name: "dead-server", Target: finding.Server, Check: checkDead}
+var DeadServer = finding.Rule{Name: "dead-server", Title: "Dead server", Target: finding.Server, Check: checkDead}
 
 // A browser gives up after a few tries. A bot goes on, often through a list of servers.
 const (

@@ -10,7 +10,7 @@ import (
 
 // OddPort finds repeated connections with little data to a rare server, on a port that no widely used
 // program has.
-var OddPort = finding.Rule{Name: "odd-port", Target: finding.Server, Check: checkOdd}
+var OddPort = finding.Rule{Name: "odd-port", Title: "Unusual port", Target: finding.Server, Check: checkOdd}
 
 const (
 	leastConnections = 8
