@@ -32,6 +32,8 @@ func (d *Detector) Scores() *score.Lists {
 
 // collectScores shows the lengths of the lists, and the highest bot scores.
 func (m *metrics) collectScores(out emitter, e *epoch.Epoch, lists *score.Lists) {
+	out.gauge(descInfected, float64(len(lists.Infected)))
+	out.gauge(descWatchList, float64(len(lists.Watch)))
 	out.gauge(descListed, float64(len(lists.Infected)), score.Infected)
 	out.gauge(descListed, float64(len(lists.Watch)), score.Watch)
 	for _, kind := range score.Kinds() {

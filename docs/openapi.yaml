@@ -1512,7 +1512,7 @@ components:
       allOf:
         - {$ref: "#/components/schemas/Standing"}
         - type: object
-          required: [pseudonym, slice, case, score, bot_score, list, findings, client_rank, server_rank, client_share, server_share, seeded_client_rank, seeded_server_rank, seed, out, in, suspect, beats, peers_total, peers]
+          required: [pseudonym, slice, case, gain, score, bot_score, list, findings, client_rank, server_rank, client_share, server_share, seeded_client_rank, seeded_server_rank, seed, out, in, suspect, beats, peers_total, peers]
           properties:
             pseudonym:
               description: The pseudonym of the host.
@@ -1532,8 +1532,12 @@ components:
             victim:
               description: True if the other members of that case attack this host.
               type: boolean
+            gain:
+              description: The significance of the host's most significant group, or 0.
+              type: number
             score:
-              description: The significance (`gain`) of the host's most significant group, or 0.
+              description: The same as `gain`. It is not the bot score.
+              deprecated: true
               type: number
             bot_score:
               description: The bot score. A host with 50 or more is infected.
@@ -1604,14 +1608,14 @@ components:
               allOf: [{$ref: "#/components/schemas/SuspectHost"}]
               nullable: true
             beats:
-              description: Up to 10 beacons from or to this host, highest score first.
+              description: Up to 10 beacons from or to this host, the strongest first.
               type: array
               items: {$ref: "#/components/schemas/Beacon"}
             peers_total:
               description: The total number of peers.
               type: integer
             peers:
-              description: The peers. Members of the host's group come first, then the highest scores.
+              description: The peers. Members of the host's group come first, then those with the highest `gain`.
               type: array
               items: {$ref: "#/components/schemas/Peer"}
             services:
@@ -1774,7 +1778,7 @@ components:
     Beacon:
       description: Connections between two hosts at a regular interval. Many benign programs beacon too.
       type: object
-      required: [peer, calls, port, proto, period_seconds, jitter, score, says]
+      required: [peer, calls, port, proto, period_seconds, jitter, strength, score, says]
       properties:
         peer:
           description: The pseudonym of the other host.
@@ -1798,8 +1802,12 @@ components:
         jitter:
           description: The standard deviation of the interval, divided by its mean.
           type: number
+        strength:
+          description: How clearly this is a beacon, from 0 to 1.
+          type: number
         score:
-          description: The confidence that this is a beacon, from 0 to 1.
+          description: The same as `strength`.
+          deprecated: true
           type: number
         says:
           description: The interval and jitter, as text.
@@ -1808,13 +1816,20 @@ components:
     Peer:
       description: A host that has a link with the requested host.
       type: object
-      required: [pseudonym, score, suspect, same_cluster, seed, out, in, answered, last_seen, flows, bytes, port, proto]
+      required: [pseudonym, bot_score, gain, score, suspect, same_cluster, seed, out, in, answered, last_seen, flows, bytes, port, proto]
       properties:
         pseudonym:
           description: The pseudonym of the peer.
           type: string
+        bot_score:
+          description: The peer's bot score.
+          type: integer
+        gain:
+          description: The significance of the peer's most significant group, or 0.
+          type: number
         score:
-          description: The significance (`gain`) of the peer's most significant group, or 0.
+          description: The same as `gain`. It is not the bot score.
+          deprecated: true
           type: number
         suspect:
           description: True if the peer is a suspect.
@@ -2716,7 +2731,7 @@ components:
           description: The number of suspects that were omitted because of `detector.max_suspects`.
           type: integer
         suspects:
-          description: The suspects, highest `score` first.
+          description: The suspects, highest `gain` first.
           type: array
           items: {$ref: "#/components/schemas/Suspect"}
         clusters:
@@ -2727,13 +2742,17 @@ components:
     Suspect:
       description: A host that is a member of a group, or a listed host.
       type: object
-      required: [pseudonym, score, bot_score, client_rank, server_rank, cluster, case, partners, seed, evidence]
+      required: [pseudonym, gain, score, bot_score, client_rank, server_rank, cluster, case, partners, seed, evidence]
       properties:
         pseudonym:
           description: The pseudonym of the host.
           type: string
+        gain:
+          description: The significance of the host's most significant group, or 0.
+          type: number
         score:
-          description: The significance (`gain`) of the host's most significant group, or 0.
+          description: The same as `gain`. It is not the bot score.
+          deprecated: true
           type: number
         bot_score:
           description: The bot score.
@@ -2783,7 +2802,7 @@ components:
     ScoreLine:
       description: The scores of one host.
       type: object
-      required: [pseudonym, client_rank, server_rank, score, bot_score]
+      required: [pseudonym, client_rank, server_rank, gain, score, bot_score]
       properties:
         pseudonym:
           description: The pseudonym of the host.
@@ -2794,8 +2813,12 @@ components:
         server_rank:
           description: The PageRank as a server, as a multiple of the average.
           type: number
+        gain:
+          description: The significance of the host's most significant group, or 0.
+          type: number
         score:
-          description: The significance (`gain`) of the host's most significant group, or 0.
+          description: The same as `gain`. It is not the bot score.
+          deprecated: true
           type: number
         bot_score:
           description: The bot score.

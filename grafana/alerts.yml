@@ -385,7 +385,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} suspects at {{ $labels.instance }} are not listed because they exceed detector.max_suspects."
+          summary: "{{ $value }} suspects at {{ $labels.instance }} are left out because they exceed detector.max_suspects."
           runbook: >-
             Run `flowhound cases` to see whether the cause is a large botnet or a legitimate
             service with many peers. Add legitimate services to collector.ignore, or raise

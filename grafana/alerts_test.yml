@@ -272,7 +272,7 @@ tests:
   - name: a case of findings alerts at once, and a watch list never
     interval: 1m
     input_series:
-      - {series: 'flowhound_detector_listed_hosts{job="flowhound", instance="a:8470", list="watch"}', values: '900x20'}
+      - {series: 'flowhound_detector_watch_list_hosts{job="flowhound", instance="a:8470"}', values: '900x20'}
       - {series: 'flowhound_detector_case_alarm_hosts{job="flowhound", instance="a:8470", case="2", severity="critical"}', values: '_x5 1x4 212x9'}
       - {series: 'flowhound_detector_case_hosts{job="flowhound", instance="a:8470", case="2", kind="flood"}', values: '_x5 2x4 213x9'}
       - {series: 'flowhound_detector_case_customers{job="flowhound", instance="a:8470", case="2", kind="flood"}', values: '_x5 1x4 212x9'}

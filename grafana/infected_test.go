@@ -18,8 +18,8 @@ func TestInfectedByPOP(t *testing.T) {
 	type object = map[string]any
 	var series, queries []object
 	for target, n := range map[string]string{`instance="a",pop="ams"`: "30", `instance="b",pop="ams"`: "30", `instance="c",pop="fra"`: "12", `instance="d"`: "1"} {
-		for _, name := range []string{`listed_hosts{`, `finding_hosts{kind="scan",`} {
-			series = append(series, object{"series": "flowhound_detector_" + name + `list="infected",` + target + "}", "values": n})
+		for _, name := range []string{`infected_hosts{`, `finding_hosts{kind="scan",list="infected",`} {
+			series = append(series, object{"series": "flowhound_detector_" + name + target + "}", "values": n})
 		}
 	}
 	dashboard := dashboardQueries(t)

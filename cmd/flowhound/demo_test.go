@@ -56,7 +56,7 @@ func TestDemoTeaches(t *testing.T) {
 	}
 	var out, said peer.Said
 	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000", "--probes", "20", "--web", "5"}, nil, &out, &said)
-	want := regexp.MustCompile(`(?s)^SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
+	want := regexp.MustCompile(`(?s)^BOT_SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
 		`names the subscribers:\n\n(  p1\S+  \S+ [a-z]+\d+@example\.net\n){3}.*This is the ground truth.*` +
 		`overlay: a P2P group.*Significance \(gain\) measures.*the botnet was found.*3 of 3 scanners\n +2 of 2 spammers\n +3 of 3 bots that.*\s0 of \d+ benign.*` +
 		`edge sees only 1?\d(\.\d)? % of them`)

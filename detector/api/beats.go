@@ -15,9 +15,10 @@ type HostBeat struct {
 	Port          uint16  `json:"port"`
 	Proto         uint8   `json:"proto"`
 	PeriodSeconds float64 `json:"period_seconds"`
-	Jitter        float64 `json:"jitter"` // standard deviation of the pauses, as a share of their mean
-	Score         float64 `json:"score"`  // 0 to 1
-	Says          string  `json:"says"`   // "every 20 min ± 3 %"
+	Jitter        float64 `json:"jitter"`   // standard deviation of the pauses, as a share of their mean
+	Strength      float64 `json:"strength"` // how clearly it is a beacon, 0 to 1
+	Score         float64 `json:"score"`    // the former name of Strength
+	Says          string  `json:"says"`     // "every 20 min ± 3 %"
 }
 
 const (
@@ -51,7 +52,7 @@ func beats(e *epoch.Epoch, x graph.Vertex) []HostBeat {
 		}
 		found = append(found, HostBeat{
 			Peer: e.Pseudonym(peer), Calls: b.Client == x, Port: b.Port, Proto: b.Proto,
-			PeriodSeconds: b.Pause, Jitter: b.Jitter, Score: b.Score, Says: finding.Every(b.Pause, b.Jitter),
+			PeriodSeconds: b.Pause, Jitter: b.Jitter, Strength: b.Score, Score: b.Score, Says: finding.Every(b.Pause, b.Jitter),
 		})
 	}
 	return found

@@ -30,7 +30,8 @@ type Host struct {
 	Case      uint32     `json:"case"`             // that it is in, or was in last; 0 for none
 	Left      time.Time  `json:"left,omitzero"`    // when it was in that case last, if it left
 	Victim    bool       `json:"victim,omitempty"` // the others of that case attack it
-	Score     float64    `json:"score"`            // the gain of its best group
+	Gain      float64    `json:"gain"`             // of its most significant group
+	Score     float64    `json:"score"`            // the former name of Gain
 	// BotScore is from 0 to 100, and Findings are its parts, the heaviest first. List is infected,
 	// watch, or "" at a score of 0.
 	BotScore int          `json:"bot_score"`
@@ -81,7 +82,9 @@ type SuspectHost struct {
 // Peer is a host that has a link with the one that is explained.
 type Peer struct {
 	Pseudonym string    `json:"pseudonym"`
-	Score     float64   `json:"score"`
+	BotScore  int       `json:"bot_score"`
+	Gain      float64   `json:"gain"`  // of its most significant group
+	Score     float64   `json:"score"` // the former name of Gain
 	Suspect   bool      `json:"suspect"`
 	SameGroup bool      `json:"same_cluster"`
 	Seed      bool      `json:"seed"`
@@ -156,11 +159,11 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 }
 
 // explain says everything that an epoch knows of a host, with its strongest
-// peers: those of its group first, then by score.
+// peers: those of its group first, then by gain.
 func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	n := float64(e.Hosts)
 	h := Host{
-		Pseudonym: e.Pseudonym(x), Slice: e.Slice, Score: e.Score(x),
+		Pseudonym: e.Pseudonym(x), Slice: e.Slice, Gain: e.Score(x), Score: e.Score(x),
 		Seed: e.IsSeed(x), Feeds: e.Feeds(e.View.Host(x)),
 	}
 	h.findCase(a, e, e.View.Host(x).Pseudonym)
@@ -180,8 +183,11 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	all := peers(e, x)
 	h.PeersTotal = len(all)
 	h.Peers = all[:min(limit, len(all))]
+	lists := a.detector.Scores()
 	for i := range h.Peers {
-		h.Peers[i].describe(e, x)
+		p := &h.Peers[i]
+		p.describe(e, x)
+		p.BotScore = lists.Of(e.View.Host(p.vertex).Pseudonym).Score
 	}
 	return h
 }
@@ -202,12 +208,12 @@ func peers(e *epoch.Epoch, x graph.Vertex) []Peer {
 		y := p.Vertex()
 		_, suspect := e.Place(y)
 		c := groupOf(e, y)
-		peers[i] = Peer{vertex: y, Score: e.Score(y), Suspect: suspect, SameGroup: c > 0 && c == own, Seed: e.IsSeed(y)}
+		peers[i] = Peer{vertex: y, Gain: e.Score(y), Score: e.Score(y), Suspect: suspect, SameGroup: c > 0 && c == own, Seed: e.IsSeed(y)}
 	}
 	slices.SortStableFunc(peers, func(a, b Peer) int {
 		switch {
 		case a.SameGroup == b.SameGroup:
-			return cmp.Compare(b.Score, a.Score)
+			return cmp.Compare(b.Gain, a.Gain)
 		case a.SameGroup:
 			return -1
 		}

@@ -32,6 +32,8 @@ func appendScore(b []byte, e *epoch.Epoch, x graph.Vertex, botScore int) []byte 
 	number(client)
 	b = append(b, `,"server_rank":`...)
 	number(server)
+	b = append(b, `,"gain":`...)
+	number(e.Score(x))
 	b = append(b, `,"score":`...)
 	number(e.Score(x))
 	b = append(b, `,"bot_score":`...)

@@ -18,8 +18,9 @@ import (
 // are zero here, and the API sets them in its own copy.
 type Suspect struct {
 	Pseudonym string  `json:"pseudonym"`
-	Score     float64 `json:"score"` // the highest gain of its groups
 	BotScore  int     `json:"bot_score"`
+	Gain      float64 `json:"gain"`  // the highest of its groups
+	Score     float64 `json:"score"` // the former name of Gain
 	// Observed is what was observed of the host in Group.
 	Observed
 	Group    int       `json:"cluster"`        // the number of the first group that has it, from 1; 0 for none
@@ -38,7 +39,7 @@ type candidate struct {
 	score float64
 }
 
-// TopSuspects returns the first suspects, at most limit, and how many it left out. The highest score
+// TopSuspects returns the first suspects, at most limit, and how many it left out. The highest gain
 // comes first, then the highest sum of client rank and server rank.
 func (r *Result) TopSuspects(limit int) (suspects []Suspect, leftOut int) {
 	all := r.candidates()
@@ -54,7 +55,7 @@ func (r *Result) TopSuspects(limit int) (suspects []Suspect, leftOut int) {
 	for _, c := range all[:min(limit, len(all))] {
 		suspects = append(suspects, Suspect{
 			Pseudonym: c.Pseudonym.Text(c.Generation), Host: c.Host, Seed: c.Listed,
-			Score: c.score, Group: c.group, Observed: c.Observed, Evidence: r.evidence(c),
+			Gain: c.score, Score: c.score, Group: c.group, Observed: c.Observed, Evidence: r.evidence(c),
 		})
 	}
 	return suspects, len(all) - len(suspects)

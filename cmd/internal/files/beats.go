@@ -13,8 +13,9 @@ type loneBeat struct {
 	Port          uint16  `json:"port"`
 	Proto         uint8   `json:"proto"`
 	PeriodSeconds float64 `json:"period_seconds"`
-	Jitter        float64 `json:"jitter"` // standard deviation of the pauses, as a share of their mean
-	Score         float64 `json:"score"`  // 0 to 1
+	Jitter        float64 `json:"jitter"`   // standard deviation of the pauses, as a share of their mean
+	Strength      float64 `json:"strength"` // how clearly it is a beacon, 0 to 1
+	Score         float64 `json:"score"`    // the former name of Strength
 	// The names of the two hosts, if they are subscribers.
 	ClientSubscriber string `json:"client_subscriber,omitempty"`
 	ServerSubscriber string `json:"server_subscriber,omitempty"`
@@ -50,7 +51,7 @@ func loneBeats(g *loadedGraph, e *epoch.Epoch) []loneBeat {
 			found = append(found, loneBeat{
 				Client: g.name(b.Client), ClientSubscriber: g.account(b.Client).Subscriber,
 				Server: g.name(b.Server), ServerSubscriber: g.account(b.Server).Subscriber,
-				Port: b.Port, Proto: b.Proto, PeriodSeconds: b.Pause, Jitter: b.Jitter, Score: b.Score,
+				Port: b.Port, Proto: b.Proto, PeriodSeconds: b.Pause, Jitter: b.Jitter, Strength: b.Score, Score: b.Score,
 			})
 		}
 	}

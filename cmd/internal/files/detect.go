@@ -82,12 +82,12 @@ first related group.
 --output json prints the groups with all their members, the hosts, and the complete lists
 "infected", "watch" and "weaknesses". It also works with --edges.
 
---edges scores every host of an edge list. It prints these tab-separated columns, highest
-score first:
+--edges rates every host of an edge list. It prints these tab-separated columns, highest
+gain first:
 
-  id  score  client_rank  server_rank  cluster  suspect
+  id  gain  client_rank  server_rank  cluster  suspect
 
-The score is the significance of the host's strongest group. Ranks are multiples of the
+The gain is the significance of the host's strongest group. Ranks are multiples of the
 average. The cluster is the group's number in the list of groups, or 0 for none.`,
 		Example: `  flowhound detect conn.log.gz
   nfdump -R /var/cache/nfdump -o json | flowhound detect -

@@ -45,7 +45,8 @@ type detectedGroup struct {
 
 type detectedHost struct {
 	ID         any      `json:"id"`
-	Score      float64  `json:"score"` // the gain of its best group
+	Gain       float64  `json:"gain"`  // of its most significant group
+	Score      float64  `json:"score"` // the former name of Gain
 	ClientRank float64  `json:"client_rank"`
 	ServerRank float64  `json:"server_rank"`
 	Cluster    int      `json:"cluster"`
@@ -67,7 +68,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 	}
 	hosts, lists := make([]detectedHost, len(order)), score.Compute(e, g.cases)
 	for i, v := range order {
-		h := detectedHost{ID: g.name(v), Score: e.Score(v), ClientRank: e.Ranks.Client[v] * float64(n), ServerRank: e.Ranks.Server[v] * float64(n)}
+		h := detectedHost{ID: g.name(v), Gain: e.Score(v), Score: e.Score(v), ClientRank: e.Ranks.Client[v] * float64(n), ServerRank: e.Ranks.Server[v] * float64(n)}
 		h.account = g.account(v)
 		h.BotScore = lists.Of(g.view.Host(v).Pseudonym).Score
 		if place, ok := e.Place(v); ok {
@@ -88,7 +89,7 @@ func printDetected(w io.Writer, g *loadedGraph, e *epoch.Epoch, top int, output 
 		return out.Flush()
 	}
 	for _, h := range hosts {
-		if _, err := fmt.Fprintf(out, "%v\t%s\t%s\t%s\t%d\t%t\n", h.ID, exact(h.Score), exact(h.ClientRank), exact(h.ServerRank), h.Cluster, h.Suspect); err != nil {
+		if _, err := fmt.Fprintf(out, "%v\t%s\t%s\t%s\t%d\t%t\n", h.ID, exact(h.Gain), exact(h.ClientRank), exact(h.ServerRank), h.Cluster, h.Suspect); err != nil {
 			return err
 		}
 	}

@@ -16,9 +16,10 @@ import (
 // labelReport says how well the bots that labels name were found. Every other host
 // counts as harmless, also those of which no label tells.
 type labelReport struct {
-	Bots   int `json:"bots"`
-	Hosts  int `json:"hosts"`  // all but known bots
-	Listed int `json:"listed"` // bots in any group
+	Bots    int `json:"bots"`
+	Hosts   int `json:"hosts"`   // all but known bots
+	Grouped int `json:"grouped"` // bots in any group
+	Listed  int `json:"listed"`  // the former name of Grouped
 	// Infected and Watch count the bots on each list, Accused the other hosts on the infected list.
 	Infected int `json:"infected"`
 	Watch    int `json:"watch"`
@@ -62,7 +63,8 @@ func newLabelReport(g *loadedGraph, e *epoch.Epoch) *labelReport {
 	}
 	for _, x := range bots {
 		if e.Score(x) > 0 {
-			r.Listed++
+			r.Grouped++
+			r.Listed = r.Grouped
 		}
 	}
 	r.countLists(g, e, isBot)
@@ -90,7 +92,7 @@ func (r *labelReport) countLists(g *loadedGraph, e *epoch.Epoch, isBot roc.Hosts
 
 // String returns the report as people read it.
 func (r *labelReport) String() string {
-	text := fmt.Sprintf("\nThe labels mark %d of %d hosts as bots; all others count as benign.\n  groups     %d of the bots are in groups", r.Bots, r.Hosts, r.Listed)
+	text := fmt.Sprintf("\nThe labels mark %d of %d hosts as bots; all others count as benign.\n  groups     %d of the bots are in groups", r.Bots, r.Hosts, r.Grouped)
 	if r.Place > 0 {
 		text += fmt.Sprintf("; group %d has %s %% of the bots, and %s %% of its hosts are bots", r.Place, tenths(r.Found), tenths(r.Pure))
 	}

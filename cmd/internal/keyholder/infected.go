@@ -135,7 +135,7 @@ func (r *revealCall) printInfected(w io.Writer, hosts []infectedHost) error {
 		return r.reportInfected(w, hosts)
 	}
 	list := cli.Listing{Columns: slices.Concat([]string{"address", "pseudonym", "score", "last_seen", "kinds", "cases", "findings", "network"}, flowColumns, accountColumns)}
-	short := cli.Listing{Columns: []string{"score", "last_seen", "address"}, Sentences: true, Outro: "\n" + finding.Plural(len(hosts), "infected host") + "\n"}
+	short := cli.Listing{Columns: []string{"bot_score", "last_seen", "address"}, Sentences: true, Outro: "\n" + finding.Plural(len(hosts), "infected host") + "\n"}
 	for _, h := range hosts {
 		kinds, numbers := words.KindsAndCases(h.Findings)
 		row := []any{h.address(), h.Pseudonym, h.Score, h.LastSeen, kinds, numbers, words.Findings(h.Findings, "; "), h.Network}

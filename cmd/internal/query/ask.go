@@ -25,14 +25,16 @@ func NewSuspectsCommand() *cobra.Command {
 	return newListCommand("/api/v1/suspects", "top", "suspects", listSuspects, &cobra.Command{
 		Use:   "suspects",
 		Short: "list the hosts that are in a case, with their evidence",
-		Long: `Lists the suspects (the hosts in cases) of the latest analysis run, highest SCORE first.
-To list the customers to notify, use flowhound infected instead.
+		Long: `Lists the suspects (the hosts in cases) of the latest analysis run, the most significant
+group first. To list the customers to notify, use flowhound infected instead.
 
   PSEUDONYM       the host; flowhound reveal shows its IP address, given the key file
-  SCORE           the significance of the host's case
-  CLIENT, SERVER  the host's client and server rank, as multiples of the average
+  BOT_SCORE       the bot score, as in flowhound infected
   CASE            the case number, for flowhound case
-  BOT             the bot score, as in flowhound infected
+  GAIN            the significance of the host's group; none for a case of findings
+  CLIENT, SERVER  the host's client and server rank, as multiples of the average
+
+In CSV and JSON output, score is a deprecated name of gain.
 
 ` + GainText,
 		Example: "  flowhound suspects --top 20\n  flowhound suspects --output json | jq .suspects[].pseudonym",
@@ -86,11 +88,15 @@ func troubledRouters(ctx context.Context, c *Client) string {
 const NoFlows = "no flows have been analysed yet: the analysis runs at the end of each slice, every 5 minutes by default\n"
 
 func listSuspects(l *api.Suspects) cli.Listing {
-	list := cli.Listing{Columns: []string{"pseudonym", "score", "client", "server", "case", "evidence", "bot_score"}}
-	short := cli.Listing{Columns: []string{"pseudonym", "score", "client", "server", "case", "bot", "evidence"}, Sentences: true}
+	list := cli.Listing{Columns: []string{"pseudonym", "score", "client", "server", "case", "evidence", "bot_score", "gain"}}
+	short := cli.Listing{Columns: []string{"pseudonym", "bot_score", "case", "gain", "client", "server", "evidence"}, Sentences: true}
 	for _, s := range l.Suspects {
-		list.Rows = append(list.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.Evidence[0], s.BotScore})
-		short.Rows = append(short.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.BotScore, s.Evidence[0]})
+		list.Rows = append(list.Rows, []any{s.Pseudonym, s.Score, s.ClientRank, s.ServerRank, s.Case, s.Evidence[0], s.BotScore, s.Score})
+		var gain any
+		if s.Score > 0 { // an older release has the gain only by that name
+			gain = s.Score
+		}
+		short.Rows = append(short.Rows, []any{s.Pseudonym, s.BotScore, s.Case, gain, s.ClientRank, s.ServerRank, s.Evidence[0]})
 	}
 	window := finding.English.Sprintf("among %d hosts, window ending %s", l.Epoch.Hosts, cli.Minute(l.Epoch.End))
 	switch {

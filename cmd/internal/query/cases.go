@@ -152,7 +152,7 @@ indicators for (+) and against (-). The statistics, the history and the hosts fo
 
 ROLE marks the central host, such as the server of a shared beacon or the client
 ("caller") of a fan-out beacon. PEERS counts a host's peers within the case. If the
-hosts have a finding in common, the table shows each host's bot SCORE and finding.
+hosts have a finding in common, the table shows each host's BOT_SCORE and finding.
 The table omits columns that do not fit. CSV and JSON output have all columns.
 
 ` + ContactsText,
@@ -247,7 +247,7 @@ func sayEntry(b *strings.Builder, c *api.CaseDetails) {
 
 // shortFindings lists the members of a rule's case, each with what it did or with its role.
 func shortFindings(c *api.CaseDetails, intro string) *cli.Listing {
-	list := &cli.Listing{Intro: intro, Columns: []string{"score", "since", "last_seen", "host"}, Sentences: true}
+	list := &cli.Listing{Intro: intro, Columns: []string{"bot_score", "since", "last_seen", "host"}, Sentences: true}
 	for _, m := range slices.Concat(c.Members, c.Former) {
 		host := m.Pseudonym
 		switch {

@@ -58,7 +58,7 @@ func listHost(h *api.Host) cli.Listing {
 	if h.Seed && h.Suspect == nil {
 		fmt.Fprintf(&b, "  - is a listed host%s\n", result.ListedBy(h.Feeds))
 	}
-	list := cli.Listing{Columns: []string{"pseudonym", "score", "links", "flows", "bytes", "service", "seen"}}
+	list := cli.Listing{Columns: []string{"pseudonym", "score", "links", "flows", "bytes", "service", "seen", "bot_score", "gain"}}
 	if h.Out+h.In == 0 {
 		list.Intro = b.String() + "no traffic in the current window\n"
 		return list
@@ -78,10 +78,13 @@ func listHost(h *api.Host) cli.Listing {
 		fmt.Fprintf(&b, "  - %s%s, %s, %s\n", call, x.Peer, words.Service(x.Proto, x.Port), x.Says)
 	}
 	finding.English.Fprintf(&b, "\n%d of %d peers:\n", len(h.Peers), h.PeersTotal)
-	list.Intro = b.String()
+	list.Short = &cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "bot_score", "links", "flows", "bytes", "service", "seen"}}
 	for _, p := range h.Peers {
 		links := map[[2]bool]string{{true, true}: "both", {true, false}: "out", {false, true}: "in"}[[2]bool{p.Out, p.In}]
-		list.Rows = append(list.Rows, []any{p.Pseudonym, p.Score, links, p.Flows, p.Bytes, words.Service(p.Proto, p.Port), p.LastSeen})
+		service := words.Service(p.Proto, p.Port)
+		// An older release has the gain only by the name Score.
+		list.Rows = append(list.Rows, []any{p.Pseudonym, p.Score, links, p.Flows, p.Bytes, service, p.LastSeen, p.BotScore, p.Score})
+		list.Short.Rows = append(list.Short.Rows, []any{p.Pseudonym, p.BotScore, links, p.Flows, p.Bytes, service, p.LastSeen})
 	}
 	return list
 }

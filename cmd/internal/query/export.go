@@ -42,6 +42,19 @@ type ExportedHost struct {
 	ServerRank float64 `json:"server_rank" parquet:"server_rank,zstd"`
 	Score      float64 `json:"score" parquet:"score,zstd"`
 	BotScore   uint8   `json:"bot_score" parquet:"bot_score,zstd"`
+	Gain       float64 `json:"gain" parquet:"gain,zstd"` // Score is its former name
+}
+
+// exportedHosts returns the rows of hosts.parquet.
+func exportedHosts(ctx context.Context, c *Client) iter.Seq2[ExportedHost, error] {
+	return func(yield func(ExportedHost, error) bool) {
+		for h, err := range Lines[ExportedHost](ctx, c, "/api/v1/scores") {
+			h.Gain = h.Score // an older release has only that name
+			if !yield(h, err) {
+				return
+			}
+		}
+	}
 }
 
 // ExportedCase is a row of cases.parquet.
@@ -67,8 +80,9 @@ similar tools. Hosts are pseudonymised in all files.
 
   links.parquet  from, to, port, proto, flows, bytes, last_slice, answered;
                  flows and bytes are the sum of both directions
-  hosts.parquet  pseudonym, client_rank, server_rank, score (the significance of the
-                 host's strongest group), bot_score (50 or more means infected)
+  hosts.parquet  pseudonym, client_rank, server_rank, bot_score (50 or more means
+                 infected), gain (the significance of the host's strongest group),
+                 score (a deprecated name of gain)
   cases.parquet  number, kind, life, state, gain, seeds, since, seen, members
 
 Each file replaces that of the previous export only when it is complete.`,
@@ -84,7 +98,7 @@ Each file replaces that of the previous export only when it is complete.`,
 		if err := export(cmd.OutOrStdout(), dir, "links", Watched(cmd, "writing links", Lines[ExportedLink](ctx, c, "/api/v1/links"))); err != nil {
 			return err
 		}
-		if err := export(cmd.OutOrStdout(), dir, "hosts", Watched(cmd, "writing hosts", Lines[ExportedHost](ctx, c, "/api/v1/scores"))); err != nil {
+		if err := export(cmd.OutOrStdout(), dir, "hosts", Watched(cmd, "writing hosts", exportedHosts(ctx, c))); err != nil {
 			return err
 		}
 		return export(cmd.OutOrStdout(), dir, "cases", Watched(cmd, "writing cases", exportedCases(ctx, c)))

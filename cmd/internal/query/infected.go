@@ -25,7 +25,7 @@ func NewInfectedCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "infected",
 		Short: "list the infected customers with their bot score and evidence",
-		Long: `Lists the infected customers, highest bot SCORE first. These customers have enough
+		Long: `Lists the infected customers, highest BOT_SCORE first. These customers have enough
 evidence to justify an abuse notice. With --watch, it shows the watch list instead:
 customers with only weak evidence (hints), which never raises an alert.
 
@@ -111,7 +111,7 @@ const NoCustomers = "No customer is known, so the list can include outside hosts
 // ListInfected lists hosts as flowhound infected prints them.
 func ListInfected(l *api.Infected) cli.Listing {
 	list := cli.Listing{Columns: []string{"pseudonym", "score", "last_seen", "kinds", "cases", "findings", "state", "new", "first_seen"}}
-	short := cli.Listing{Columns: []string{"score", "state", "first_seen", "last_seen", "case", "host"}, Sentences: true, Outro: infectedOutro(l)}
+	short := cli.Listing{Columns: []string{"bot_score", "state", "first_seen", "last_seen", "case", "host"}, Sentences: true, Outro: infectedOutro(l)}
 	for _, h := range l.Hosts {
 		kinds, numbers := words.KindsAndCases(h.Findings)
 		last, state := cmp.Or(h.LastSeen, score.Last(h.Findings)), cmp.Or(h.State, "-") // an older release has neither

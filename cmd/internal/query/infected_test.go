@@ -42,5 +42,5 @@ func TestFindingsArePrinted(t *testing.T) {
 
 	c := &api.CaseDetails{Members: []api.CaseMember{{Pseudonym: "v", Role: "victim"}, {Pseudonym: "a", BotScore: 85, Finding: "sent 9 million packets"}}}
 	c.Kind, c.Key = "flood", "one victim"
-	f(listCase(c), cli.Table, "v (the victim)\n", "85  -", "a\n       sent 9 million packets\n")
+	f(listCase(c), cli.Table, "v (the victim)\n", "85  -", "a\n           sent 9 million packets\n")
 }
