@@ -77,7 +77,7 @@ func TestConsoleOfC2Cases(t *testing.T) {
 
 	page := "case?number=" + v.botnet
 	look("c2-case", page, "Members (1 to 100 of 106)")
-	if got := text("#entry dd"); !strings.HasPrefix(got, "demo-feed|not named|not in the feed|105|") {
+	if got := text("#entry dd"); !strings.HasPrefix(got, "demo-feed|not named|unknown|105|") {
 		t.Errorf("got the entry %q, want its feed and its 105 clients", got)
 	}
 	v.Eval("document.querySelector('#members-next').click()")

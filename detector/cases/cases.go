@@ -99,9 +99,10 @@ func (c *Cases) Hourly(x *Case) []int {
 	return sizes
 }
 
-// Confirmed reports whether a person called a case a botnet, and it is not gone for a day.
+// Confirmed reports whether a person called a case a botnet, and it is not gone for a day. One that
+// has ended with its feed entry, or merged into the case of its server, is confirmed no more.
 func (c *Cases) Confirmed(x *Case) bool {
-	return x.Verdict.Is == Botnet && c.At-x.Seen < c.day && !c.isAbsorbed(x)
+	return x.Verdict.Is == Botnet && c.At-x.Seen < c.day && !x.Delisted && !c.isAbsorbed(x)
 }
 
 // WasConfirmed reports whether a person ever called a case a botnet, and it was seen in the

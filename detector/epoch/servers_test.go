@@ -147,6 +147,9 @@ func TestOneCasePerServer(t *testing.T) {
 		d.judge(1, cases.Botnet)
 		d.step()
 		d.want("1 c2 botnet, 2 star open", "star 2")
+		if bots := d.known.Verdicts().Bots; len(bots) > 0 {
+			d.t.Errorf("got %d known bots, want none", len(bots))
+		}
 	})
 	f("the feed lists another port", func(d *desk) {
 		d.step(qakbot(c2Server, 443))

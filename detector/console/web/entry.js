@@ -6,7 +6,7 @@ const fact = (title, value) => el("div", {}, el("dt", {}, title), el("dd", {}, v
 
 // date says when the entry was made, and how long before the case was seen last.
 function date(c) {
-  if (!c.entry.since) return "not in the feed";
+  if (!c.entry.since) return "unknown";
   const days = Math.floor((Date.parse(c.seen) - Date.parse(c.entry.since)) / 86_400_000);
   return days < 2 ? c.entry.since : `${c.entry.since}, ${count(days)} days old`;
 }
