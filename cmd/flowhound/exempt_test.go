@@ -41,12 +41,17 @@ type scanningISP struct {
 func startScanningISP(t *testing.T) *scanningISP {
 	x := &scanningISP{dir: t.TempDir(), rng: rand.New(rand.NewPCG(1, 2))}
 	x.bng = exporter.Accounting{Server: peer.FreeUDP(t).String(), Secret: "a secret of the test"}
+	x.startIn(t)
+	return x
+}
+
+// startIn starts the appliance in its state directory.
+func (x *scanningISP) startIn(t *testing.T) {
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte(x.bng.Secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	x.appliance = startConfigured(t, x.dir, func(config string) string { return config + fmt.Sprintf(exemptSettings, x.bng.Server, secret) })
-	return x
 }
 
 // reconnect ends all sessions at a time, and starts new ones. Their subscribers scan a minute later.

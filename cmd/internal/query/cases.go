@@ -221,9 +221,9 @@ func listCase(c *api.CaseDetails) cli.Listing {
 		fmt.Fprintf(&b, ", and %d that left in the last week", len(c.Former))
 	}
 	fmt.Fprintln(&b, ":")
-	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role", "partners", "first_contact", "last_contact", "customer", "bot_score", "finding"}}
+	list := cli.Listing{Intro: b.String(), Columns: []string{"pseudonym", "since", "until", "role", "partners", "first_contact", "last_contact", "customer", "bot_score", "finding", "dismissed"}}
 	for _, m := range slices.Concat(c.Members, c.Former) {
-		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role, UnlessZero(m.Partners), m.FirstContact, m.LastContact, customerCell(c, m), m.BotScore, m.Finding})
+		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, m.Role, UnlessZero(m.Partners), m.FirstContact, m.LastContact, customerCell(c, m), m.BotScore, m.Finding, m.Dismissed})
 	}
 	if list.Short = shortMembers(c, list.Intro); c.Key != "" {
 		list.Short = shortFindings(c, list.Intro)
@@ -253,6 +253,8 @@ func shortFindings(c *api.CaseDetails, intro string) *cli.Listing {
 		switch {
 		case m.Role != "":
 			host += " (the " + m.Role + ")"
+		case m.Dismissed:
+			host += " (dismissed)"
 		case !m.Until.IsZero():
 			host += "\nleft the case " + cli.Minute(m.Until)
 		case m.Finding != "":
@@ -273,6 +275,12 @@ func shortMembers(c *api.CaseDetails, intro string) *cli.Listing {
 	list := &cli.Listing{Intro: intro, Columns: []string{"pseudonym", "since", "until", column, "last_contact"}}
 	for _, m := range slices.Concat(c.Members, c.Former) {
 		list.Rows = append(list.Rows, []any{m.Pseudonym, m.Since, m.Until, cell(m), m.LastContact})
+		if m.Dismissed {
+			list.Outro += "\n" + m.Pseudonym + " (dismissed)"
+		}
+	}
+	if list.Outro != "" {
+		list.Outro += "\n"
 	}
 	if c.Customers != nil {
 		ever, kept := slices.Concat(c.Members, c.Former), len(list.Columns)

@@ -32,7 +32,7 @@ func TestCaseMembers(t *testing.T) {
 			t.Errorf("%s: got %q, %v, want %q", kind, table.String(), err, want)
 		}
 	}
-	const want = "pseudonym,since,until,role,partners,first_contact,last_contact,customer,bot_score,finding\r\na,,,server,30,1970-01-01T00:00:00Z,1970-01-01T00:05:00Z,,0,\r\nb,,,,,,,,0,\r\n"
+	const want = "pseudonym,since,until,role,partners,first_contact,last_contact,customer,bot_score,finding,dismissed\r\na,,,server,30,1970-01-01T00:00:00Z,1970-01-01T00:05:00Z,,0,,false\r\nb,,,,,,,,0,,false\r\n"
 	var got strings.Builder
 	if err := listCase(&c).Print(&got, cli.CSV); err != nil || got.String() != want {
 		t.Errorf("got %q, %v, want %q", got.String(), err, want)
@@ -63,13 +63,13 @@ func TestCaseCustomers(t *testing.T) {
 		}
 		return b.String()
 	}
-	if got := f("573 hosts, 0 of them in a threat feed", "group 1: unclear", "05:00Z,,0,\r\n"); strings.Contains(got, "outside host") || strings.Contains(got, "CUSTOMER") {
+	if got := f("573 hosts, 0 of them in a threat feed", "group 1: unclear", "05:00Z,,0,,false\r\n"); strings.Contains(got, "outside host") || strings.Contains(got, "CUSTOMER") {
 		t.Errorf("without counts: got\n%s", got)
 	}
 	c.SetCustomers(62)
 	const both = "62 customers, 511 outside hosts"
 	f("  "+both+"\n", both+", 0 new since yesterday", "last_active,customers,outside_hosts\r\n", ",62,511\r\n",
-		"573 hosts ("+both+"), 0 of them in a threat feed", "confidence: unclear", "CUSTOMER\n", " yes\n", ",true,0,\r\n", ",false,0,\r\n", "group 1 ("+both+"): unclear")
+		"573 hosts ("+both+"), 0 of them in a threat feed", "confidence: unclear", "CUSTOMER\n", " yes\n", ",true,0,,false\r\n", ",false,0,,false\r\n", "group 1 ("+both+"): unclear")
 	c.Members[1].Until = at
 	var table strings.Builder
 	if err := listCase(&c).Print(&table, cli.Table); err != nil {

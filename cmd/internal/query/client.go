@@ -90,6 +90,11 @@ func (c *Client) Post(ctx context.Context, path string, body, v any) error {
 	return c.do(ctx, http.MethodPost, path, bytes.NewReader(b), v)
 }
 
+// Delete removes what is at path, and decodes the answer into v.
+func (c *Client) Delete(ctx context.Context, path string, v any) error {
+	return c.do(ctx, http.MethodDelete, path, nil, v)
+}
+
 // refusal is an appliance's error answer, with its HTTP status.
 type refusal struct {
 	status int

@@ -104,6 +104,7 @@ func sayScore(b *strings.Builder, h *api.Host) {
 		}
 		fmt.Fprintln(b, cli.Wrap(fmt.Sprintf("  %2d  %s", p.Weight, text), 6, 6))
 	}
+	words.SayCleared(b, "  ", h)
 	b.WriteByte('\n')
 }
 

@@ -29,6 +29,7 @@ func NewJudgeCommand() *cobra.Command {
 The verdict applies at once to cases, bot scores, metrics and alerts, and it survives
 restarts. A harmless or postponed case reopens automatically when it gains listed hosts
 or doubles in size. Open cases that behave like a named family are marked as such.
+To clear one customer instead of a whole case, use flowhound dismiss.
 
 ` + reasonsText(),
 		Example: "  flowhound judge 7 harmless --reason file-sharing\n  flowhound judge 3 5 8-11 harmless --reason file-sharing\n  flowhound judge 8 later --days 14\n  flowhound judge 9 botnet --family pushdo",
