@@ -68,5 +68,6 @@ Start here:
 	add("files", files.NewDecodeCommand(), files.NewRankCommand(), files.NewDetectCommand())
 	add("keys", keyholder.NewKeysCommand(), keyholder.NewLookupCommand(), keyholder.NewRevealCommand(), keyholder.NewRoutesCommand(), admin.NewReportCommand(newLogger), keyholder.NewAuditCommand(), keyholder.NewCustomersCommand(), league.NewCommand(newInfoLogger))
 	root.AddCommand(newVersionCommand(), newManCommand(), newTestbenchCommand())
+	admin.OfferConfig(root)
 	return root
 }

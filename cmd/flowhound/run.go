@@ -124,9 +124,13 @@ line and column. Without FILE, it prints the defaults, which you can use as a te
 		Args:    cobra.MaximumNArgs(1),
 	}
 	output := cli.AddOutputFlag(cmd)
+	file := cmd.Flags().StringP("config", "c", "", "the configuration `file`, in place of FILE")
 	reload := cmd.Flags().Bool("reload", false, "also read the feeds and certificates, as a reload does, and print only problems and the state of each feed")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path := ""
+		path := *file
+		if len(args) == 1 && path != "" {
+			return errors.New("check: want either FILE or --config")
+		}
 		if len(args) == 1 {
 			path = args[0]
 		}

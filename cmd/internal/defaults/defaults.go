@@ -12,6 +12,9 @@ import (
 // HTTPAddress is where the appliance serves HTTP unless told otherwise.
 const HTTPAddress = "127.0.0.1:8470"
 
+// HTTPVariable is the environment variable that names another address.
+const HTTPVariable = "FLOWHOUND_HTTP_LISTEN"
+
 // keyFileName is the key file's name within the state directory.
 const keyFileName = "keys"
 

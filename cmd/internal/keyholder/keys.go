@@ -23,14 +23,16 @@ import (
 
 // AddKeyFlag gives cmd the flag that names the key file.
 func AddKeyFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("key", defaults.KeyFile(), "the key `file`")
+	key := cmd.Flags().String("key", defaults.KeyFile(), "the key `file`")
+	cli.Bind(cmd, "key", cli.KeyFile)
+	return key
 }
 
 // OpenKeys reads the key file. Where there is none, the error says how to name it.
 func OpenKeys(path string) (*pseudonym.KeyFile, error) {
 	keys, err := pseudonym.ReadKeyFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w; the key file is in the collector's state directory: pass --key DIR/keys, or set FLOWHOUND_STATE_DIR=DIR (reading the service's directory needs root)", err)
+		return nil, fmt.Errorf("%w; the key file is in the collector's state directory: pass -c with its configuration or --key DIR/keys, or set FLOWHOUND_STATE_DIR=DIR (reading the service's directory needs root)", err)
 	}
 	return keys, err
 }

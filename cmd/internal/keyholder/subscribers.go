@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -21,7 +22,9 @@ type tableFile struct{ flag, key *string }
 // addTableFlag gives cmd the flag that names the table of subscribers.
 func addTableFlag(cmd *cobra.Command, key *string) tableFile {
 	const usage = "the collector's table of subscribers, the `file` of collector.subscribers.file (default: subscribers beside the key file)"
-	return tableFile{cmd.Flags().String("subscribers", "", usage), key}
+	flag := cmd.Flags().String("subscribers", "", usage)
+	cli.Bind(cmd, "subscribers", cli.SubscribersFile)
+	return tableFile{flag, key}
 }
 
 func (f tableFile) path() string {

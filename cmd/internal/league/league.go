@@ -61,7 +61,9 @@ next round would share, and sends nothing.`,
 
 // addLeagueFlag gives cmd the flag that names the league's directory.
 func addLeagueFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("dir", filepath.Join(filepath.Dir(defaults.KeyFile()), "league"), "`directory` with this node's league key and the peer records")
+	dir := cmd.Flags().String("dir", filepath.Join(filepath.Dir(defaults.KeyFile()), "league"), "`directory` with this node's league key and the peer records")
+	cli.Bind(cmd, "dir", cli.LeagueDir)
+	return dir
 }
 
 // leagueStatus is what --output json prints.

@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/common/config"
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/internal/smallfile"
 	"github.com/flowhound/flowhound/internal/textfile"
@@ -37,8 +38,9 @@ type Client struct {
 
 // AddServerFlag gives cmd the flags that say which appliance to ask, and how to come in.
 func AddServerFlag(cmd *cobra.Command) func() *Client {
-	address := cmd.Flags().String("server", cmp.Or(os.Getenv("FLOWHOUND_HTTP_LISTEN"), defaults.HTTPAddress), "`address` of the appliance's HTTP port, host:port or URL")
+	address := cmd.Flags().String("server", cmp.Or(os.Getenv(defaults.HTTPVariable), defaults.HTTPAddress), "`address` of the appliance's HTTP port, host:port or URL")
 	login := cmd.Flags().String("http-config", os.Getenv("FLOWHOUND_HTTP_CONFIG"), "`file` with the login and TLS settings for --server, in promtool's format")
+	cli.Bind(cmd, "server", cli.Server)
 	return func() *Client { return NewClient(*address, *login) }
 }
 

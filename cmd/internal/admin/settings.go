@@ -1,0 +1,95 @@
+package admin
+
+import (
+	"cmp"
+	"errors"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
+	"github.com/flowhound/flowhound/internal/config"
+)
+
+// OfferConfig gives --config to each command below parent that has no such flag of its own. The
+// configuration then sets the flags that [cli.Bind] has marked, unless they are given.
+func OfferConfig(parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		OfferConfig(cmd)
+		if cmd.Flags().Lookup("config") != nil || cmd.DisableFlagParsing {
+			continue
+		}
+		usage := "the appliance's configuration `file`, which tells its HTTP address and where its files are"
+		if len(cli.Bound(cmd)) == 0 {
+			usage = "the appliance's configuration `file`; it is checked, but this command needs none of its settings"
+		}
+		file := cmd.Flags().StringP("config", "c", "", usage)
+		cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("config") {
+				return nil
+			}
+			return applySettings(cmd, *file)
+		}
+	}
+}
+
+func applySettings(cmd *cobra.Command, path string) error {
+	if path == "" {
+		return errors.New("--config: want a file")
+	}
+	cfg := app.DefaultConfig()
+	if err := config.Load(path, &cfg, environmentOfCommands); err != nil {
+		return err
+	}
+	values := settingsOf(cfg)
+	for setting, flag := range cli.Bound(cmd) {
+		if cmd.Flags().Changed(flag) || values[setting] == "" {
+			continue
+		}
+		if err := cmd.Flags().Set(flag, values[setting]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// environmentOfCommands hides the variable of the server. Commands take a URL there, which http.listen does not.
+func environmentOfCommands(name string) (string, bool) {
+	if name == defaults.HTTPVariable {
+		return "", false
+	}
+	return os.LookupEnv(name)
+}
+
+// settingsOf returns the settings of a configuration. Where one is missing, the flag's default holds.
+func settingsOf(cfg app.Config) map[cli.Setting]string {
+	values := map[cli.Setting]string{
+		cli.Server:  cmp.Or(os.Getenv(defaults.HTTPVariable), reachable(cfg.HTTP.Listen)),
+		cli.KeyFile: cfg.Collector.Keys.File,
+	}
+	if cfg.StateDir != "" {
+		values[cli.KeyFile] = cmp.Or(cfg.Collector.Keys.File, app.KeyFileIn(cfg.StateDir))
+		values[cli.LeagueDir] = filepath.Join(cfg.StateDir, "league")
+	}
+	// The collector makes this file with its first subscriber, and the flag wants one that exists.
+	table := cmp.Or(cfg.Collector.Subscribers.File, filepath.Join(cmp.Or(cfg.StateDir, app.DefaultStateDir()), "subscribers"))
+	if _, err := os.Stat(table); !errors.Is(err, os.ErrNotExist) {
+		values[cli.SubscribersFile] = table
+	}
+	return values
+}
+
+// reachable returns where this machine reaches a server that listens on host:port.
+func reachable(listen string) string {
+	host, port, _ := net.SplitHostPort(listen) // the configuration is valid
+	address, _ := netip.ParseAddr(host)
+	if host == "" || address.IsUnspecified() {
+		return net.JoinHostPort("127.0.0.1", port)
+	}
+	return listen
+}

@@ -1,0 +1,33 @@
+package cli
+
+import "github.com/spf13/cobra"
+
+// Setting is something that a configuration tells the commands beside the appliance.
+type Setting string
+
+// The settings.
+const (
+	Server          Setting = "server"      // where the appliance serves HTTP
+	KeyFile         Setting = "key"         // the key file
+	SubscribersFile Setting = "subscribers" // the table of subscribers
+	LeagueDir       Setting = "league"      // the directory of a league's member
+)
+
+// Bind says that a flag of cmd has the value of a setting, if the command is given --config and not the flag.
+func Bind(cmd *cobra.Command, flag string, s Setting) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[string(s)] = flag
+}
+
+// Bound returns the names of the flags of cmd that have a setting.
+func Bound(cmd *cobra.Command) map[Setting]string {
+	bound := map[Setting]string{}
+	for _, s := range []Setting{Server, KeyFile, SubscribersFile, LeagueDir} {
+		if flag, ok := cmd.Annotations[string(s)]; ok {
+			bound[s] = flag
+		}
+	}
+	return bound
+}
