@@ -16,7 +16,6 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/holder"
 	"github.com/flowhound/flowhound/cmd/internal/query"
-	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/cmd/internal/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
@@ -26,29 +25,33 @@ import (
 
 // lookedUp is what the appliance knows of a host under one of its pseudonyms.
 type lookedUp struct {
-	Host       string `json:"host"`                 // its address, or its IPv6 prefix; "" for a subscriber that was asked for by name
-	Subscriber string `json:"subscriber,omitempty"` // its name, if the pseudonym is a subscriber's
-	Pseudonym  string `json:"pseudonym"`
-	Suspect    bool   `json:"suspect"`
-	Case       uint32 `json:"case"` // that it is in, or was in last; 0 for none
-	// BotScore, List and Findings are as in [api.Host].
+	Host       string   `json:"host"`                 // its address, or its IPv6 prefix; "" for a subscriber that was asked for by name
+	Subscriber string   `json:"subscriber,omitempty"` // its name, if the pseudonym is a subscriber's
+	Pseudonym  string   `json:"pseudonym"`
+	Suspect    bool     `json:"suspect"`
+	Case       uint32   `json:"case"`            // that it is in, or was in last; 0 for none
+	Cases      []uint32 `json:"cases,omitempty"` // all that it is in now
+	// BotScore, List, Findings, Standing and Withdrawn are as in [api.Host].
 	BotScore int          `json:"bot_score"`
 	List     string       `json:"list"`
 	Findings []score.Part `json:"findings,omitempty"`
+	api.Standing
+	Withdrawn []api.WithdrawnFinding `json:"withdrawn,omitempty"`
 
 	Revealed []disclosure `json:"revealed,omitempty"` // who was told its address
 
-	known bool   // to the appliance
-	in    string // the case in words
+	known *api.Host // nil if the appliance does not know it
+	in    string    // the case in words
 }
 
 // NewLookupCommand returns flowhound lookup.
 func NewLookupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lookup ADDRESS|PREFIX|NAME",
-		Short: "look up an IP address or a subscriber: infection status, case and past disclosures",
-		Long: `Shows whether the host with an IP address is infected, and which case it is in. The command
-computes one pseudonym per key generation and queries the running appliance for each.
+		Short: "look up an IP address or a subscriber: findings, cases and past disclosures",
+		Long: `Shows whether the host with an IP address is infected, its findings with their times, and
+all its cases. The command computes one pseudonym per key generation and queries the
+running appliance for each.
 The address itself is not sent. After a key rotation, a host can have two pseudonyms in
 the graph, and is then shown twice.
 
@@ -153,23 +156,42 @@ func printFound(w io.Writer, found []lookedUp, several bool) {
 	}
 }
 
-// String tells the case in one line.
+// String tells the cases in one line.
 func (h lookedUp) String() string {
-	if h.Case == 0 {
+	number := h.Case
+	if len(h.Cases) > 0 {
+		number = h.Cases[0]
+	}
+	if number == 0 {
 		return h.Pseudonym + ": " + h.in
 	}
-	return fmt.Sprintf("%s: %s (see flowhound case %d)", h.Pseudonym, h.in, h.Case)
+	return fmt.Sprintf("%s: %s (see flowhound case %d)", h.Pseudonym, h.in, number)
 }
 
-// sayScore says which list the host is on and why, "" if it is on none.
+// sayScore says which list the host is on, why and since when. It is "" if the appliance does not know it.
 func (h lookedUp) sayScore() string {
-	if h.BotScore == 0 {
+	if h.known == nil {
 		return ""
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "  %s\n", query.ListOf(&api.Host{List: h.List, BotScore: h.BotScore}))
-	words.SayFindings(&b, "    ", h.Findings)
-	return b.String()
+	query.SayScore(&b, h.known)
+	lines := strings.Split(strings.TrimSpace(b.String()), "\n")
+	if h.State != "" {
+		lines = slices.Insert(lines, 1, sayStanding(h.Standing))
+	}
+	return "  " + strings.Join(lines, "\n  ") + "\n"
+}
+
+// sayStanding says a state with its times: "active, first seen 2026-12-17 10:03 UTC".
+func sayStanding(s api.Standing) string {
+	text := s.State
+	if !s.FirstSeen.IsZero() {
+		text += ", first seen " + cli.Minute(s.FirstSeen)
+	}
+	if !s.LastSeen.IsZero() {
+		text += ", last seen " + cli.Minute(s.LastSeen)
+	}
+	return text
 }
 
 // lookupWorkers is how many requests wait for the appliance at once.
@@ -198,7 +220,7 @@ func lookUp(ctx context.Context, c *query.Client, names []lookedUp, told map[str
 	for i := range names {
 		names[i].Revealed = told[names[i].Pseudonym]
 	}
-	return slices.DeleteFunc(names, func(h lookedUp) bool { return !h.known && len(h.Revealed) == 0 }), context.Cause(ctx)
+	return slices.DeleteFunc(names, func(h lookedUp) bool { return h.known == nil && len(h.Revealed) == 0 }), context.Cause(ctx)
 }
 
 // ask fills in what the appliance knows of the pseudonym. That it knows nothing is no error.
@@ -214,7 +236,9 @@ func (h *lookedUp) ask(ctx context.Context, c *query.Client) error {
 	} else if err != nil {
 		return err
 	}
-	h.known, h.in, h.Suspect, h.Case = true, query.CaseOf(&answer), answer.Suspect != nil, answer.Case
+	h.known, h.in = &answer, query.CaseOf(&answer)
+	h.Suspect, h.Case, h.Cases = answer.Suspect != nil, answer.Case, query.CasesOf(&answer)
+	h.Standing, h.Withdrawn = answer.Standing, answer.Withdrawn
 	h.BotScore, h.List, h.Findings = answer.BotScore, answer.List, answer.Findings
 	return nil
 }

@@ -9,10 +9,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -63,7 +65,7 @@ func TestLookUpPrefix(t *testing.T) {
 	d := newDesk(t)
 	known := map[string]api.Host{}
 	for address, number := range map[string]uint32{"2001:db8:10::1": 7, "2001:db8:10:ff::1": 7, "2001:db8:10:3::1": 0, "2001:db8:10:100::1": 7, "192.0.2.7": 7} {
-		known[d.name(address)] = api.Host{Case: number}
+		known[d.name(address)] = api.Host{Case: number, Suspect: new(api.SuspectHost)}
 	}
 	appliance := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := path.Base(r.URL.Path)
@@ -92,4 +94,40 @@ func TestLookUpPrefix(t *testing.T) {
 	f("2001:db8::/47", "want a /48 or longer")
 	f("0.0.0.0/0", "want a /16 or longer")
 	f("192.0.2.0/33", "want an IP address or a prefix")
+}
+
+// One command tells a host's findings with their times, and all its cases. A case that only remembers
+// the host is none of them.
+func TestLookUpFindings(t *testing.T) {
+	d := newDesk(t)
+	at := time.Date(2026, 12, 17, 10, 3, 21, 0, time.UTC)
+	known := map[string]api.Host{
+		d.name("192.0.2.1"): {
+			Case: 3, Suspect: new(api.SuspectHost), BotScore: 97, List: score.Infected,
+			Standing: api.Standing{State: api.Active, FirstSeen: at.Add(-time.Hour), LastSeen: at},
+			Findings: []score.Part{
+				{Kind: "c2", Text: "called", Weight: 90, Case: 7, Flow: &flow.Evidence{Time: at, Proto: 6, DstPort: 443}},
+				{Kind: "scan", Text: "tried", Weight: 85, Case: 1, Time: at}, {Kind: "spam", Text: "mailed", Weight: 80, Case: 3},
+			},
+		},
+		d.name("192.0.2.2"): {Case: 7, Standing: api.Standing{State: api.Quiet, LastSeen: at}},
+		d.name("192.0.2.3"): {Case: 7, Left: at},
+		d.name("192.0.2.4"): {Case: 7, Victim: true},
+	}
+	appliance := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_ = json.NewEncoder(w).Encode(known[path.Base(r.URL.Path)])
+	}))
+	defer appliance.Close()
+	f := func(asked, output string, want ...string) {
+		t.Helper()
+		out, _, _ := d.run("lookup", asked, "--output", output, "--server", appliance.URL)
+		wantAll(t, []string{asked, output}, strings.Join(strings.Fields(out), " "), want...)
+	}
+	f("192.0.2.1", "table", ": in cases 1, 3, 7 ", "infected, bot score 97 active, first seen 2026-12-1",
+		"c2: called; last flow 2026-12-17 10:03:21 UTC, TCP port 443; case 7", "scan: tried; last seen 2026-12-1", "spam: mailed; case 3")
+	f("192.0.2.1", "json", `"suspect": true, "case": 3, "cases": [ 1, 3, 7 ], "bot_score": 97`, `"first_seen": "2026-12-17T09:03:21Z"`)
+	f("192.0.2.2", "table", ": was in case 7, and has no finding there now", "on no list, bot score 0 quiet, last seen 2026-12-1")
+	f("192.0.2.2", "json", `"case": 7`, "!cases")
+	f("192.0.2.3", "table", ": was in case 7 until 2026-12-1")
+	f("192.0.2.4", "table", ": the victim of case 7")
 }

@@ -223,7 +223,7 @@ func TestLookUpSubscriber(t *testing.T) {
 			http.Error(w, `{"error": "not in the window"}`, http.StatusNotFound)
 			return
 		}
-		_ = json.NewEncoder(w).Encode(api.Host{Case: 7})
+		_ = json.NewEncoder(w).Encode(api.Host{Case: 7, Suspect: new(api.SuspectHost)})
 	}))
 	defer appliance.Close()
 	f := func(asked string, want ...string) {

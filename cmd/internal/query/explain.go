@@ -3,6 +3,7 @@ package query
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -42,7 +43,7 @@ func NoAddress(cmd *cobra.Command, text string) error {
 func listHost(h *api.Host) cli.Listing {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n\n", h.Pseudonym)
-	sayScore(&b, h)
+	SayScore(&b, h)
 	fmt.Fprintln(&b, CaseOf(h))
 	if s := h.Suspect; s != nil {
 		if !s.Since.IsZero() {
@@ -89,8 +90,8 @@ func listHost(h *api.Host) cli.Listing {
 	return list
 }
 
-// sayScore writes the bot score, and its parts with their weights.
-func sayScore(b *strings.Builder, h *api.Host) {
+// SayScore writes the bot score, and its parts with their weights.
+func SayScore(b *strings.Builder, h *api.Host) {
 	fmt.Fprintln(b, ListOf(h))
 	for _, p := range h.Findings {
 		text := words.Finding(p)
@@ -114,13 +115,40 @@ func ListOf(h *api.Host) string {
 	return fmt.Sprintf("%s, bot score %d", where, h.BotScore)
 }
 
-// CaseOf says which case a host is in, or was in last.
-func CaseOf(h *api.Host) string {
-	if h.Victim {
-		return "the victim of " + caseName(h.Case)
+// CasesOf returns the numbers of the cases that a host is in now, ascending.
+func CasesOf(h *api.Host) (numbers []uint32) {
+	for _, p := range h.Findings {
+		if p.Case > 0 {
+			numbers = append(numbers, p.Case)
+		}
 	}
-	if h.Left.IsZero() {
-		return "in " + caseName(h.Case)
+	// A case keeps its members for a while after their evidence is gone.
+	hasEvidence := h.Suspect != nil || h.Victim
+	if h.Case > 0 && h.Left.IsZero() && hasEvidence {
+		numbers = append(numbers, h.Case)
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// CaseOf says which cases a host is in, or which it was in last.
+func CaseOf(h *api.Host) string {
+	numbers := CasesOf(h)
+	switch {
+	case len(numbers) > 1:
+		texts := make([]string, len(numbers))
+		for i, n := range numbers {
+			texts[i] = strconv.Itoa(int(n))
+		}
+		return "in cases " + strings.Join(texts, ", ")
+	case h.Victim && (numbers == nil || numbers[0] == h.Case):
+		return "the victim of " + caseName(h.Case)
+	case len(numbers) == 1:
+		return "in " + caseName(numbers[0])
+	case h.Case == 0:
+		return "in no case"
+	case h.Left.IsZero():
+		return "was in " + caseName(h.Case) + ", and has no finding there now"
 	}
 	return "was in " + caseName(h.Case) + " until " + cli.Minute(h.Left)
 }
