@@ -74,6 +74,7 @@ type Collector struct {
 	sessions  *tcp.Server      // nil without
 	kafka     *kafka.Consumer  // nil without
 	templates *templateKeeper
+	heard     *heardFile
 	holders   *holders
 	running   atomic.Bool // from the end of Start on
 
@@ -113,7 +114,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	c.metrics = newMetrics(c)
 	c.publisher = publish.New(deps.Log, deps.Logger, publish.Config{
 		Collector: cfg.Name, Queue: cfg.Queue,
-		Ending:  c.tellSeen,
+		Ending:  c.endSlice,
 		Written: func(took time.Duration) { c.metrics.published.Observe(took.Seconds()) },
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
@@ -125,6 +126,12 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 		return nil, fmt.Errorf("collector: register metrics: %w", err)
 	}
 	return c, nil
+}
+
+// endSlice writes what must be durable before a commit ends a slice.
+func (c *Collector) endSlice(ctx context.Context) {
+	c.tellSeen(ctx)
+	c.heard.save()
 }
 
 func orEnded(err error) error {

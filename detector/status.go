@@ -74,7 +74,7 @@ func (d *Detector) refresh() {
 		_, fits := m.Ended(src)
 		s.Collectors = append(s.Collectors, api.Collector{
 			Name: name, Ended: src.Commit.Ended, LeftOut: m.LeftOut(src), WrongClock: !fits,
-			Incarnation: src.Commit.StartedMS, Flush: src.Commit.Flush,
+			Incarnation: src.Commit.StartedMS, Flush: src.Commit.Flush, SilentSince: silentSince(src.Commit),
 		})
 		if !fits {
 			s.WrongClocks = append(s.WrongClocks, name)
@@ -84,6 +84,13 @@ func (d *Detector) refresh() {
 	if len(old.Rules)+len(s.Rules) > 0 && !reflect.DeepEqual(old.Rules, s.Rules) { // quick: the same map unless some came
 		d.noteRules()
 	}
+}
+
+func silentSince(c wire.Commit) time.Time {
+	if c.SilentSinceMS == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(c.SilentSinceMS).UTC()
 }
 
 // noteRules tells what new rules do, and warns if they leave nothing to look at.

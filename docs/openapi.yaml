@@ -3082,6 +3082,10 @@ components:
         wrong_clock:
           description: True if the collector's clock disagrees with the contact log. Its contacts are still used.
           type: boolean
+        silent_since:
+          description: Present while an exporter of this collector is silent. The time of the last flow records from the exporter that stopped most recently.
+          type: string
+          format: date-time
 
     Spool:
       description: The local queue of a collector that forwards contacts to a remote contact log.

@@ -426,9 +426,8 @@ groups:
           summary: flowhound report at {{ $labels.instance }} cannot read the infected list, or flow data is missing.
           runbook: >-
             `journalctl -u flowhound-report` shows the cause. Without the infected list, no
-            events are created. While a collector or a configured exporter is silent, no
-            customer is reported as quiet. Repair the silent source, or remove it from the
-            configuration.
+            events are created. While no flows arrive or a collector is silent, no customer
+            is reported as quiet. Repair the silent source.
 
       - alert: FlowHoundNewBotnet
         # The alert lasts until the case gets a verdict or has been gone for a day.

@@ -61,6 +61,7 @@ type Registry struct {
 	refused  refusedSources
 	reverse  *reverse
 	profiles profiles
+	silences silences
 	coverage atomic.Pointer[coverage] // nil without subscribers
 	// ratesGiven is set before the registry is used, see [Registry.TrustRates].
 	ratesGiven bool
@@ -81,6 +82,7 @@ type sample struct {
 // New returns a registry of the exporters in list.
 func New(list *List) *Registry {
 	r := &Registry{reverse: newReverse(), window: day}
+	r.silences.heard = map[netip.Addr]*Heard{}
 	r.list.Store(list)
 	return r
 }

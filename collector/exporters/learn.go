@@ -79,6 +79,7 @@ func (all *profiles) find(from netip.Addr, nowMS int64) *profile {
 func (r *Registry) Learn(records []flow.Record, from netip.Addr, isCustomer func(*flow.Addr) bool, nowMS int64) {
 	r.reverse.add(records, from, isCustomer, nowMS)
 	r.profiles.learn(records, from, isCustomer, nowMS)
+	r.silences.learn(records, from, isCustomer, nowMS)
 	if c := r.coverage.Load(); c != nil {
 		c.add(records, from, isCustomer, nowMS)
 	}

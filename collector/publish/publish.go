@@ -115,6 +115,7 @@ func (p *Publisher) Begin(ctx context.Context, keys string, nowMS int64) (flow.S
 				return 0, fmt.Errorf("last commit of %q: %w", p.cfg.Collector, err)
 			}
 			c.Ended = before.(wire.Commit).Ended
+			c.SilentSinceMS = before.(wire.Commit).SilentSinceMS
 		}
 		if p.last, lastErr = p.log.Append(ctx, last.Seq, c.Message()); lastErr == nil {
 			p.mu.Lock()
@@ -228,6 +229,7 @@ func (p *Publisher) transact(ctx context.Context, f *Flush) error {
 	c.Flush++
 	c.Generation, c.Ended, c.AtMS = f.Generation, f.Ended, f.AtMS
 	c.Records, c.Late, c.Contacts = f.Records, f.Late, 2*uint64(len(f.Contacts))
+	c.SilentSinceMS = f.SilentSinceMS
 	messages := p.batches(f.Contacts)
 	c.Batches = len(messages)
 	messages, err := p.forReaders(ctx, append(messages, c.Message()))

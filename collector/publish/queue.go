@@ -18,6 +18,8 @@ type Flush struct {
 	Late       uint64       // of those, moved out of an ended slice
 	AtMS       int64        // when it was taken, Unix milliseconds
 	Last       bool         // the collector stops: nothing is dropped for it
+	// SilentSinceMS is that of [wire.Commit].
+	SilentSinceMS int64
 	// Waiting are called once each, with whether the flush is in the log or was dropped.
 	Waiting []func(written bool)
 }

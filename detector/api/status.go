@@ -1,6 +1,8 @@
 package api
 
 import (
+	"time"
+
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -46,6 +48,8 @@ type Collector struct {
 	// WrongClock says that it is left out because its clock does not fit the log, as after a long pause.
 	// Its contacts count all the same.
 	WrongClock bool `json:"wrong_clock"`
+	// SilentSince is when the exporter that has most recently fallen silent sent its last records, zero for none.
+	SilentSince time.Time `json:"silent_since,omitzero"`
 }
 
 // Seed is a known bot.

@@ -42,6 +42,17 @@ type Commit struct {
 	Contacts uint64 `json:"contacts"`
 	Late     uint64 `json:"late"`
 	AtMS     int64  `json:"at_ms"` // the collector's clock, Unix milliseconds
+	// SilentSinceMS is, by that clock, when the exporter that has most recently fallen silent sent its
+	// last records. It is 0 if all exporters of customers' flows are sending.
+	SilentSinceMS int64 `json:"silent_since_ms,omitempty"`
+}
+
+// maxTimeMS is the beginning of the year 9000. JSON has no times after the year 9999.
+const maxTimeMS = 221_845_392_000_000
+
+func (c Commit) valid() bool {
+	isTime := c.SilentSinceMS >= 0 && c.SilentSinceMS < maxTimeMS
+	return c.Batches >= 0 && CheckName(c.Collector) == nil && isTime
 }
 
 // Before returns how many of the n batches right before the commit, from the first on, are to be
@@ -146,7 +157,7 @@ func encode(key string, v any) Message {
 func ReadControl(m Message) (Control, error) {
 	if name, ok := strings.CutPrefix(m.Key, commitKey); ok {
 		c := Commit{Collector: name}
-		return read(m, &c, func() bool { return c.Batches >= 0 && CheckName(name) == nil })
+		return read(m, &c, func() bool { return c.valid() })
 	}
 	if name, ok := strings.CutPrefix(m.Key, seedsKey); ok {
 		s := Seeds{Source: name}

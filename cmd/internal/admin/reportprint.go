@@ -54,6 +54,10 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 	if s.Blind != "" && s.Service.State != api.ReportBlind {
 		fmt.Fprintf(&b, "no customer can be reported as quiet: %s\n", escape.Line(s.Blind))
 	}
+	if o := s.Outage; !o.Since.IsZero() {
+		fmt.Fprintf(&b, "an exporter of collector %s is silent since %s: customers without later activity cannot be reported as quiet\n",
+			escape.Line(o.Collector), cli.Minute(o.Since))
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.Pending)) {
 		fmt.Fprintf(&b, "output %s: %s pending\n", name, finding.Plural(s.Pending[name], "event"))
 		b.WriteString(describeFailure(s.Service.Outputs, name))

@@ -40,7 +40,7 @@ const (
 )
 
 // settled are the patterns of the files that are valid whenever they are copied.
-var settled = []string{"layout.json", "templates", "templates.ports", "*.pem", "league", reportDir, "events.jsonl*"}
+var settled = []string{"layout.json", "templates", "templates.ports", "templates.exporters", "*.pem", "league", reportDir, "events.jsonl*"}
 
 // Machine says where the state of a machine is.
 type Machine struct {

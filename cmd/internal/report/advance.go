@@ -47,6 +47,7 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	}
 	skipped[noFlow], skipped[unconfirmed] = v.WithoutFlow()
 	v.Watched = st.Clock.advance(r, cfg.Interval)
+	v.Outage = r.outage.lastActivity(r.slice)
 	running := st.Stopped.IsZero()
 	p.events = st.Step(v, cfg.rules())
 	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()

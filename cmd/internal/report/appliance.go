@@ -25,6 +25,7 @@ type reading struct {
 	window   time.Duration
 	contacts uint64 // that the detector has received
 	blind    string // why some flows may be missing, "" if nothing says so
+	outage   Outage
 }
 
 // status is the part of /api/v1/status that matters here.
@@ -58,6 +59,7 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	if !r.list.CustomersKnown && len(r.list.Hosts) > 0 {
 		return nil, errors.New("the appliance cannot tell customers from outside hosts: set collector.customers on every collector")
 	}
+	r.outage = newestOutage(d.Collectors)
 	r.blind, err = whyBlind(ctx, a, &s)
 	return r, err
 }

@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/exporters"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
-// silentAfter is when an exporter counts as silent, as for the alert FlowHoundExporterSilent.
-const silentAfter = 5 * time.Minute
+// clockError is how far a flow's corrected time may be ahead of its arrival.
+const clockError = 2 * time.Second
 
-// whyBlind names a part of the network that is out of sight. Only a collector in the detector's
-// process tells of its exporters.
+// whyBlind names what makes the activity of any customer unknown. Only a collector in the detector's
+// process tells whether its exporters' times are trusted.
 func whyBlind(ctx context.Context, a Appliance, s *status) (string, error) {
 	if !s.Ready {
 		return s.Reason, nil
@@ -29,9 +30,6 @@ func whyBlind(ctx context.Context, a Appliance, s *status) (string, error) {
 		return "", err
 	}
 	for _, e := range all {
-		if e.Configured && (e.LastSeenSeconds == nil || *e.LastSeenSeconds > silentAfter.Seconds()) {
-			return "exporter " + e.Name + " is silent", nil
-		}
 		if e.Configured && e.HoldsNotices() {
 			return "the flow times of exporter " + e.Name + " cannot be trusted", nil
 		}
@@ -39,11 +37,38 @@ func whyBlind(ctx context.Context, a Appliance, s *status) (string, error) {
 	return "", nil
 }
 
+// Outage is the silence of an exporter. Findings do not know their exporter, so it may hide every
+// customer who has not been active since.
+type Outage struct {
+	Collector string    `json:"collector"`
+	Since     time.Time `json:"since"`
+}
+
+// newestOutage returns the one that hides the most customers, the zero Outage if there is none.
+func newestOutage(collectors []api.Collector) (o Outage) {
+	for _, c := range collectors {
+		if c.SilentSince.After(o.Since) {
+			o = Outage{c.Name, c.SilentSince}
+		}
+	}
+	return o
+}
+
+// lastActivity returns the latest time that a finding can have from the exporter, as [notice.View.Outage].
+// A finding without an evidence flow is dated at the end of its slice.
+func (o Outage) lastActivity(slice time.Duration) time.Time {
+	if o.Since.IsZero() {
+		return time.Time{}
+	}
+	return o.Since.Add(slice + clockError)
+}
+
 // clock measures the time in which the appliance received flows: only in that is a customer quiet.
 type clock struct {
 	End      time.Time `json:"end"` // of the last epoch that was read
 	Contacts uint64    `json:"contacts"`
 	Blind    string    `json:"blind,omitempty"` // why that epoch did not count
+	Outage   Outage    `json:"outage,omitzero"` // at that epoch
 }
 
 // advance returns the watched time since the last reading. Of a longer gap than that between two
@@ -53,7 +78,7 @@ func (c *clock) advance(r *reading, interval time.Duration) time.Duration {
 	if end.Equal(last.End) {
 		return 0
 	}
-	*c = clock{End: end, Contacts: r.contacts, Blind: r.blind}
+	*c = clock{End: end, Contacts: r.contacts, Blind: r.blind, Outage: r.outage}
 	if c.Blind == "" && (c.Contacts == last.Contacts || c.Contacts == 0) {
 		c.Blind = "no flows arrive"
 	}

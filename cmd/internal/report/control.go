@@ -16,6 +16,7 @@ type Status struct {
 	Stopped  time.Time         `json:"stopped,omitzero"` // when the limit was exceeded
 	Epoch    time.Time         `json:"epoch,omitzero"`   // the end of the last one that was read
 	Blind    string            `json:"blind,omitempty"`  // why no customer becomes quiet
+	Outage   Outage            `json:"outage,omitzero"`  // which keeps some customers from becoming quiet
 	Infected int               `json:"infected"`         // customers with an open incident
 	Quiet    int               `json:"quiet"`            // customers who are remembered as quiet
 	Pending  map[string]int    `json:"pending"`          // events that each output lacks
@@ -27,6 +28,7 @@ type Status struct {
 func statusOf(st *state) Status {
 	s := Status{Stopped: st.Stopped, Epoch: st.Clock.End, Blind: st.Clock.Blind, Pending: map[string]int{}, Held: append([]notice.Event{}, st.Held()...)}
 	s.Review = reviewQueue(st)
+	s.Outage = st.Clock.Outage
 	for _, c := range st.Customers {
 		if c.State().Accuses() {
 			s.Infected++

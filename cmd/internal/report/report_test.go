@@ -199,9 +199,9 @@ func TestQuietNeedsFlows(t *testing.T) {
 	b.must(b.poll(-5, 1)) // a restore
 	b.status.Collectors = []api.Collector{{Name: "pop", LeftOut: true}}
 	b.must(b.poll(1, 1))
-	b.status.Collectors, b.exporters = nil, []exporters.Status{{Name: "edge", Configured: true}}
+	b.status.Collectors = []api.Collector{{Name: "pop", SilentSince: b.list.Epoch.End.Add(time.Hour)}}
 	b.must(b.poll(1, 1))
-	b.exporters, b.status.Ready = nil, false
+	b.status.Collectors, b.status.Ready = nil, false
 	if err := b.poll(1, 1); err == nil {
 		t.Error("a detector that is not ready is no error")
 	}
