@@ -46,6 +46,7 @@ func stage(t *testing.T, units ...string) string {
 	}
 	put("usr/bin", "flowhound", 0o755, []byte("#!/bin/true\n"))
 	put("usr/lib/flowhound/kernel", "ebpf_exporter", 0o755, []byte("#!/bin/true\n"))
+	put("usr/bin", "python3", 0o755, []byte("#!/bin/true\n"))
 	put("bin", "systemctl", 0o755, []byte("#!/bin/true\n"))
 	put("bin", "kill", 0o755, []byte("#!/bin/true\n"))
 	return root
@@ -54,7 +55,7 @@ func stage(t *testing.T, units ...string) string {
 func units(t *testing.T) []string {
 	t.Helper()
 	var list []string
-	for _, pattern := range []string{"*.service", "*.socket", "*.timer", "kernel/*.service", "kernel/*.socket"} {
+	for _, pattern := range []string{"*.service", "*.socket", "*.timer", "kernel/*.service", "kernel/*.socket", "garden/*.service"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no %s: %v", pattern, err)

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"layeh.com/radius"
+	"layeh.com/radius/rfc2865"
+
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+// radiusSecret is that of testdata/garden.
+const radiusSecret = "radius-secret"
+
+// garden is the recipe of docs/manual/garden.md on loopback: the receiver, a RADIUS server and two BNGs.
+type garden struct {
+	t        *testing.T
+	dir      string
+	listen   string
+	paths    *strings.Replacer // from those of the manual
+	receiver *appliance
+	login    netip.AddrPort
+	bngs     [2]*bng
+}
+
+// bng is a FreeRADIUS that plays a BNG.
+type bng struct {
+	appliance
+	dir  string
+	addr netip.AddrPort
+}
+
+func writeText(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func startGarden(t *testing.T) *garden {
+	peer.Need(t, "radclient")
+	g := &garden{t: t, dir: t.TempDir(), listen: peer.FreeTCP(t), receiver: &appliance{t: t}}
+	for i := range g.bngs {
+		g.bngs[i] = &bng{appliance{t: t}, t.TempDir(), peer.FreeUDP(t)}
+		g.bngs[i].hold("", "", false)
+	}
+	g.paths = strings.NewReplacer(
+		"127.0.0.1:8479", g.listen, "192.0.2.1:3799", g.bngs[0].addr.String(), "192.0.2.2:3799", g.bngs[1].addr.String(),
+		"/var/lib/flowhound-garden", g.dir, "/run/credentials/flowhound-garden.service", g.dir, "/run/credentials/flowhound-report.service", g.dir,
+	)
+	writeText(t, filepath.Join(g.dir, "webhook"), "whsec_"+strings.Repeat("Zmxvd2hvdW5k", 4)+"\n")
+	writeText(t, filepath.Join(g.dir, "coa"), radiusSecret+"\n")
+	writeText(t, filepath.Join(g.dir, "garden.ini"), g.fromManual("[garden]"))
+	writeText(t, filepath.Join(g.dir, "module"), g.fromManual("sql garden"))
+	writeText(t, filepath.Join(g.dir, "post-auth"), g.fromManual("if ("))
+	g.startReceiver()
+	g.startLogin()
+	return g
+}
+
+// fromManual returns the code block that begins with some text.
+func (g *garden) fromManual(begin string) string {
+	g.t.Helper()
+	block := regexp.MustCompile("(?s)```[a-z]*\n(" + regexp.QuoteMeta(begin) + ".*?)```").FindStringSubmatch(textOf("../../docs/manual/garden.md"))
+	if block == nil {
+		g.t.Fatalf("the manual has no block that begins with %q", begin)
+	}
+	return g.paths.Replace(block[1])
+}
+
+func (g *garden) startReceiver() {
+	g.receiver.start(exec.Command(peer.Need(g.t, "python3"), "../../systemd/garden/garden.py", filepath.Join(g.dir, "garden.ini")))
+	g.receiver.awaitLog("listening on")
+}
+
+// startLogin starts a RADIUS server, which wantLogin asks from then on.
+func (g *garden) startLogin() {
+	g.login = peer.FreeUDP(g.t)
+	startFreeRADIUS(&appliance{t: g.t}, g.dir, "login.conf", g.login)
+}
+
+func (a *appliance) awaitLog(text string) {
+	a.t.Helper()
+	a.await(fmt.Sprintf("%q in the log", text), hangTimeout, func() bool { return strings.Contains(a.log.String(), text) })
+}
+
+func startFreeRADIUS(server *appliance, dir, settings string, addr netip.AddrPort, env ...string) {
+	writeText(server.t, filepath.Join(dir, "radiusd.conf"), textOf("testdata/garden/common.conf")+textOf("testdata/garden/"+settings))
+	cmd := exec.Command(peer.Need(server.t, "freeradius"), "-f", "-l", "stdout", "-d", dir, "-n", "radiusd")
+	cmd.Env = append(env, fmt.Sprint("PORT=", addr.Port()))
+	said := new(peer.Said)
+	cmd.Stdout = said
+	server.start(cmd)
+	server.t.Cleanup(func() {
+		if server.t.Failed() {
+			server.t.Log(said)
+		}
+	})
+	server.await("FreeRADIUS", hangTimeout, func() bool { return strings.Contains(said.String(), "Ready to process requests") })
+}
+
+// hold restarts the BNG with one session, or with none.
+func (b *bng) hold(name, session string, needsSession bool) {
+	if b.cmd != nil && b.cmd.ProcessState == nil {
+		b.kill()
+	}
+	startFreeRADIUS(&b.appliance, b.dir, "bng.conf", b.addr, fmt.Sprintf("USER_HEX=%x", name), "SESSION="+session, fmt.Sprint("NEEDS_SESSION=", needsSession))
+}
+
+// applied returns the changes of the BNG's sessions as "filter session". A CoA may be repeated.
+func (b *bng) applied() []string {
+	lines := strings.FieldsFunc(textOf(filepath.Join(b.dir, "applied")), func(r rune) bool { return r == '\n' })
+	return slices.Compact(lines)
+}
+
+func (b *bng) want(applied ...string) {
+	b.t.Helper()
+	if got := b.applied(); !slices.Equal(got, applied) {
+		b.t.Fatalf("the BNG has applied %q, want %q", got, applied)
+	}
+}
+
+// wantLogin checks which filter the RADIUS server gives to a new session.
+func (g *garden) wantLogin(name, filter string) {
+	g.t.Helper()
+	ctx, cancel := context.WithTimeout(g.t.Context(), hangTimeout)
+	defer cancel()
+	request := radius.New(radius.CodeAccessRequest, []byte(radiusSecret))
+	request.Add(rfc2865.UserName_Type, []byte(name))
+	reply, err := radius.Exchange(ctx, request, g.login.String())
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	if got := rfc2865.FilterID_GetString(reply); reply.Code != radius.CodeAccessAccept || got != filter {
+		g.t.Fatalf("login of %q: got %v with the filter %q, want %q", name, reply.Code, got, filter)
+	}
+}
