@@ -137,6 +137,10 @@ func TestRestoreEndsTicketsAndRoutes(t *testing.T) {
 	if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	t.Setenv("FLOWHOUND_STATE_DIR", r.dir)
+	if said := r.must("judge", number, "harmless", "--reason", "measurement", "--server", r.http); !strings.Contains(said, "still has 3 blackhole routes") {
+		t.Errorf("judge: got %q, want a reminder of the routes", said)
+	}
 	withdrawn := r.must("routes", "withdraw", "--all", "--output", "gobgp", "--key", keys)
 	if strings.Count(announced, "rib add") != len(bots) || strings.Count(withdrawn, "rib del") != len(bots) {
 		t.Errorf("announced\n%swithdrew\n%swant %d routes", announced, withdrawn, len(bots))

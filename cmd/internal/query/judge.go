@@ -62,7 +62,7 @@ To clear one customer instead of a whole case, use flowhound dismiss.
 		if v.Is == cases.Later || cmd.Flags().Changed("days") {
 			v.Days = *days
 		}
-		numbers, err := parseRanges(args[:len(args)-1])
+		numbers, err := ParseRanges(args[:len(args)-1])
 		if err != nil {
 			return fmt.Errorf("judge: %w", err)
 		}

@@ -21,7 +21,7 @@ func TestRanges(t *testing.T) {
 		if got := ranges(numbers); got != text {
 			t.Errorf("%v: got %q, want %q", numbers, got, text)
 		}
-		if got, err := parseRanges(strings.Fields(text)); err != nil || !slices.Equal(got, numbers) {
+		if got, err := ParseRanges(strings.Fields(text)); err != nil || !slices.Equal(got, numbers) {
 			t.Errorf("%q: got %v, %v, want %v", text, got, err, numbers)
 		}
 	}
@@ -29,7 +29,7 @@ func TestRanges(t *testing.T) {
 	f("3", 3)
 	f("3-4 6 8-11", 3, 4, 6, 8, 9, 10, 11)
 	for _, bad := range []string{"0", "x", "", "-3", "3-", "5-3", "1-99999", "4294967296", "3-4-5", "1-4294967295"} {
-		if got, err := parseRanges([]string{bad}); err == nil {
+		if got, err := ParseRanges([]string{bad}); err == nil {
 			t.Errorf("%q: got %v, want an error", bad, got)
 		}
 	}

@@ -27,8 +27,8 @@ func ranges(numbers []uint32) string {
 // mostJudged bounds how many cases one command judges, as many as there can be.
 const mostJudged = 1 << 12
 
-// parseRanges reads what ranges writes.
-func parseRanges(texts []string) (numbers []uint32, err error) {
+// ParseRanges reads what ranges writes.
+func ParseRanges(texts []string) (numbers []uint32, err error) {
 	for _, text := range texts {
 		first, last, isRange := strings.Cut(text, "-")
 		if !isRange {
