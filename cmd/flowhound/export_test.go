@@ -38,7 +38,7 @@ func (a *appliance) checkExport(ask func(args ...string) string) {
 		links.Write(append(line, '\n'))
 	}
 	for _, h := range readRows[query.ExportedHost](a.t, dir, "hosts") {
-		fmt.Fprintf(&hosts, `{"pseudonym":"%s","client_rank":%g,"server_rank":%g,"score":%g,"bot_score":%d}`+"\n", h.Pseudonym, h.ClientRank, h.ServerRank, h.Score, h.BotScore)
+		fmt.Fprintf(&hosts, `{"pseudonym":"%s","client_rank":%g,"server_rank":%g,"gain":%g,"score":%g,"bot_score":%d}`+"\n", h.Pseudonym, h.ClientRank, h.ServerRank, h.Gain, h.Score, h.BotScore)
 	}
 	for path, got := range map[string]string{"/api/v1/links": links.String(), "/api/v1/scores": hosts.String()} {
 		if want := string(a.get(path)); got != want || want == "" {

@@ -18,6 +18,7 @@ func (x *Case) Judge() finding.Judgement {
 	j.Level = finding.Unclear
 	j.Confidence = "no longer listed"
 	j.Looks = finding.Unknown
+	j.Signs = []finding.Sign{}
 	j.Says += " (closed: " + EntryGone + ")"
 	return j
 }
