@@ -42,7 +42,10 @@ var (
 		{"routers", "Routers", "routers", nil}, {"feeds", "Feeds", "feeds", newFeeds}, {"health", "Health", "health", nil},
 	}
 	// others are reached by a link: case?number=7, host?pseudonym=p1.1.…
-	others = []page{{"case", "Case", "case", nil}, {"host", "Host", "host", nil}, {"lookup", "Not searched", "lookup", newLookup}}
+	others = []page{
+		{"case", "Case", "case", nil}, {"host", "Host", "host", nil}, {"lookup", "Not searched", "lookup", newLookup},
+		{"dismissals", "Dismissals", "dismissals", nil},
+	}
 )
 
 // verdict is what a person can choose, with its reasons.

@@ -50,7 +50,7 @@ type choice struct{ Value, Text string }
 var filters = []filter{
 	{"level", "Confidence", levels()},
 	{"kind", "Kind", kinds()},
-	{"state", "State", slices.Insert(among(cases.Open, cases.Botnet, cases.Harmless, cases.Later, string(cases.Gone)), 2, choice{closed, "triaged or gone"})},
+	{"state", "State", slices.Insert(among(cases.Open, cases.Botnet, cases.Harmless, cases.Later, cases.Dismissed, string(cases.Gone)), 2, choice{closed, "triaged or gone"})},
 	{"sort", "Sort", sorts()},
 }
 

@@ -32,6 +32,7 @@ var terms = []word{
 	{Name: "Listed hosts", Text: "Hosts that a threat feed or honeypot lists as infected or as a C2 server. A case without listed hosts can still be a botnet, because feeds do not know new botnets."},
 	{Name: "Since", Text: "When a case was first detected."},
 	{Name: "Verdict", Text: "An operator's decision on a case: botnet, harmless or later. A verdict closes the case and ends its alert."},
+	{Name: "Dismissal", Text: "An operator's decision that one kind of finding is wrong for one customer, such as spam for a mail relay. The finding does not count until the dismissal expires or is undone. Other customers of the same case are not affected."},
 	{Name: "Last active", Text: "When the hosts of a confirmed botnet last contacted each other. “Active now” means within the last hour, or within two beacon intervals if that is longer."},
 	{Name: "New hosts", Text: "Hosts that joined a case in the last 24 hours, both customers and outside hosts."},
 	{Name: "Window", Text: "The period of traffic that FlowHound analyses. By default it is the last 24 hours of collected traffic, and it advances every five minutes."},

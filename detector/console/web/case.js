@@ -11,6 +11,7 @@ import { picture } from "./picture.js";
 import { level, signs, sure } from "./signs.js";
 import { caseTickets, readTickets } from "./ticket.js";
 import { during, timeline } from "./timeline.js";
+import { adviceForOne } from "./withdrawn.js";
 
 const number = new URLSearchParams(location.search).get("number");
 const path = `api/v1/cases/${encodeURIComponent(number)}`;
@@ -29,6 +30,7 @@ const centre = (c) => c.members[0]?.role ? el("p", {}, el("strong", {}, `This is
 // breakdown counts customers and outside hosts, if customer prefixes are known.
 const breakdown = (c) => c.customers === undefined ? null
   : el("p", {}, el("strong", {}, `${plural(c.customers, "customer")}, ${plural(c.outside_hosts, "outside host")}`),
+    c.dismissed ? [" · ", el("a", { href: "dismissals", id: "dismissals" }, `${count(c.dismissed)} dismissed`)] : null,
     c.customers ? [" · ", el("a", { href: `customers?case=${c.number}`, id: "infected" }, "show infected customers")] : null);
 
 // linked says whether links are a part of a case: hosts that a rule found have some only with a centre.
@@ -72,7 +74,8 @@ function draw([c, links, page, tickets]) {
       el("div", {}, linked(c) ? picture(links, c) : null, c.key ? activity(c) : null, size(c)),
       el("div", {},
         entry(c),
-        c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`)] : null,
+        c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`), adviceForOne(c)] : null,
+        c.state === "dismissed" ? el("p", {}, "All customers of this case are dismissed, so it needs no verdict and raises no alert.") : null,
         caseTickets(c, tickets),
         el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
         sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),

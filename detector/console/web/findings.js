@@ -17,12 +17,14 @@ const confirmed = (p) => p.confirmed ? `confirmed${p.family ? `: ${p.family}` : 
 const facts = (p) => [p.case ? el("a", { href: `case?number=${p.case}` }, `case ${p.case}`) : null, confirmed(p),
   `${convicts(p) ? "" : "a hint, "}weight ${p.weight}`].filter(Boolean).map((fact) => [" · ", fact]);
 
-const finding = (p) => el("li", { class: "card" },
+const finding = (p, button) => el("li", { class: "card" },
   el("p", {}, el("strong", {}, behaviour(p)), el("span", { class: "muted" }, facts(p))),
   el("p", { class: "says" }, `This host ${p.text}.`),
-  p.flow ? el("p", { class: "muted" }, "Evidence flow: ", flow(p.flow)) : p.time ? el("p", { class: "muted" }, "Last seen ", minute(p.time)) : null);
+  p.flow ? el("p", { class: "muted" }, "Evidence flow: ", flow(p.flow)) : p.time ? el("p", { class: "muted" }, "Last seen ", minute(p.time)) : null,
+  button ? el("p", {}, "Is this a false positive? ", button) : null);
 
-const hint = (p) => el("li", { class: "hint" }, `This host ${p.text}`, el("span", { class: "muted" }, facts(p), p.time ? [" · ", minute(p.time)] : null));
+const hint = (p, button) => el("li", { class: "hint" }, `This host ${p.text}`,
+  el("span", { class: "muted" }, facts(p), p.time ? [" · ", minute(p.time)] : null), " ", button);
 
-// findings lists what a host did, the heaviest part first.
-export const findings = (parts) => el("ul", { class: "findings" }, parts.map((p) => (convicts(p) ? finding(p) : hint(p))));
+// findings lists what a host did, the heaviest part first. buttonOf returns the button of a part, or null.
+export const findings = (parts, buttonOf) => el("ul", { class: "findings" }, parts.map((p) => (convicts(p) ? finding : hint)(p, buttonOf(p))));

@@ -1,11 +1,13 @@
 // One host: what it did and when, its traffic, and what would clear it.
 import { hostAddress } from "./address.js";
+import { dismissButton } from "./dismiss.js";
 import { byId, el, show } from "./dom.js";
 import { behaviour, convicts, findings } from "./findings.js";
 import { get, watch } from "./server.js";
 import { signs } from "./signs.js";
 import { hostTicket, readTickets } from "./ticket.js";
 import { beacons, history, peers, services } from "./traffic.js";
+import { offerForQuiet, withdrawn } from "./withdrawn.js";
 import { caseLink, count, help, listed, minute, percent, plural, span } from "./words.js";
 
 const pseudonym = new URLSearchParams(location.search).get("pseudonym");
@@ -14,6 +16,7 @@ const most = 100; // peers that are listed
 function title(h) {
   if (h.list === "infected") return [el("span", { class: "hot" }, "Infected"), `: ${[...new Set(h.findings.filter(convicts).map(behaviour))].join(", ")}`];
   if (h.state === "quiet") return "Quiet: previously infected";
+  if (!h.list && h.dismissals) return "Not on the infected list: dismissed";
   return h.list ? "On the watch list: weak evidence only" : "Not on the infected list";
 }
 
@@ -51,7 +54,9 @@ function draw([h, c, window, now, tickets]) {
     el("h1", {}, title(h)),
     standing(h),
     hostAddress(h, c),
-    h.findings.length ? findings(h.findings) : c ? membership(h, c) : null,
+    h.findings.length ? findings(h.findings, (p) => dismissButton(h, p)) : c ? membership(h, c) : null,
+    offerForQuiet(h, c),
+    withdrawn(h),
     hostTicket(h, tickets, now),
     history(h, now),
     services(h),

@@ -1,5 +1,6 @@
 // Takes a person's verdict on a case, or on several.
 import { byId, el, show } from "./dom.js";
+import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
 import { get, post, refresh, Refusal } from "./server.js";
 import { minute, plural } from "./words.js";
@@ -63,18 +64,10 @@ function ask(cases) {
   form.family.value = c?.family ?? "";
   fault.textContent = "";
   offerFamilies().catch((error) => console.info(error.message)); // a name can be written without
-  signIn().catch((error) => console.info(error.message));
+  signIn(form.by).catch((error) => console.info(error.message));
   form.querySelector("[value=open]").hidden = !c || c.state === "open";
   choose();
   dialog.showModal();
-}
-
-// signIn fills in the name: that of the login, else the one given last in this browser.
-async function signIn() {
-  form.by.value = localStorage.getItem("name") ?? "";
-  const { name } = await get("api/v1/login");
-  if (name) form.by.value = name;
-  form.by.readOnly = Boolean(name);
 }
 
 // offerFamilies lists those that other cases have, so that one family keeps one name.

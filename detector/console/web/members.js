@@ -10,7 +10,9 @@ const known = (value, say) => value ? say(value) : "unknown";
 // role names the part of a case's central host. The API calls the client of a fan-out beacon its caller.
 const role = (m) => m.role === "caller" ? "client" : m.role;
 
-const hostColumn = { heading: ["Host", "name wide"], cell: (m) => host(m.pseudonym) };
+const dismissed = (m) => m.dismissed ? [" ", el("span", { class: "state" }, "dismissed")] : null;
+
+const hostColumn = { heading: ["Host", "name wide"], cell: (m) => [host(m.pseudonym), dismissed(m)] };
 const customerColumn = { heading: ["Customer", "wide"], cell: (m) => m.customer ? el("strong", {}, "yes") : "no" };
 const scoreColumn = { heading: ["Bot score", "n wide", () => help("Bot score")], cell: (m) => String(m.bot_score) };
 

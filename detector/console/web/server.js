@@ -24,6 +24,8 @@ export const unless = (answer) => answer.catch(refused);
 export const post = (path, body) =>
   ask(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
 
+export const remove = (path) => ask(path, { method: "DELETE" });
+
 let heard = new Date(); // when the appliance answered last
 let look = async () => {};
 
