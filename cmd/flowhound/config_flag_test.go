@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 )
 
 // commandPaths returns the words of each command below parent that takes flags.
@@ -29,7 +31,8 @@ func flagsOf(t *testing.T, words []string, args ...string) (*cobra.Command, erro
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd.Args, cmd.Run = cobra.ArbitraryArgs, nil
+	cmd.Args = cobra.ArbitraryArgs
+	cmd.Run, cmd.PostRun = nil, nil
 	cmd.RunE = func(*cobra.Command, []string) error { return nil }
 	root.SetArgs(append(words, args...))
 	return cmd, root.Execute()
@@ -61,6 +64,9 @@ func TestEveryCommandTakesConfig(t *testing.T) {
 		}
 		if readsItself := cmd.PreRunE == nil; readsItself {
 			continue
+		}
+		if got := cli.Configured(cmd, cli.KeyFile); got != configured["key"] {
+			t.Errorf("%s: the configured key file is %q", words, got)
 		}
 		for name, want := range configured {
 			if f := cmd.Flags().Lookup(name); f != nil {

@@ -46,16 +46,7 @@ func applySettings(cmd *cobra.Command, path string) error {
 	if err := config.Load(path, &cfg, environmentOfCommands); err != nil {
 		return err
 	}
-	values := settingsOf(cfg)
-	for setting, flag := range cli.Bound(cmd) {
-		if cmd.Flags().Changed(flag) || values[setting] == "" {
-			continue
-		}
-		if err := cmd.Flags().Set(flag, values[setting]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return cli.Configure(cmd, settingsOf(cfg))
 }
 
 // environmentOfCommands hides the variable of the server. Commands take a URL there, which http.listen does not.

@@ -1,6 +1,10 @@
 package cli
 
-import "github.com/spf13/cobra"
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+)
 
 // Setting is something that a configuration tells the commands beside the appliance.
 type Setting string
@@ -30,4 +34,27 @@ func Bound(cmd *cobra.Command) map[Setting]string {
 		}
 	}
 	return bound
+}
+
+type settingsKey struct{}
+
+// Configure gives a running command the settings of its --config. They become the values of the bound
+// flags that it was not given. An empty setting leaves the flag's default.
+func Configure(cmd *cobra.Command, values map[Setting]string) error {
+	cmd.SetContext(context.WithValue(cmd.Context(), settingsKey{}, values))
+	for setting, flag := range Bound(cmd) {
+		if values[setting] == "" || cmd.Flags().Changed(flag) {
+			continue
+		}
+		if err := cmd.Flags().Set(flag, values[setting]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Configured returns a setting for which a running command has no flag, "" without --config.
+func Configured(cmd *cobra.Command, s Setting) string {
+	values, _ := cmd.Context().Value(settingsKey{}).(map[Setting]string)
+	return values[s]
 }

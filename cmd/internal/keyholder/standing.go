@@ -1,11 +1,13 @@
 package keyholder
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/detector/cases"
@@ -34,7 +36,7 @@ func StandingRoutes(keyFile string) map[string]int {
 }
 
 // RemindOfRoutes makes flowhound judge name the harmless cases that still have routes, if its user can
-// read the default key file.
+// read the key file of --config, or else the default one.
 func RemindOfRoutes(judge *cobra.Command) *cobra.Command {
 	judge.PostRun = func(cmd *cobra.Command, args []string) {
 		last := len(args) - 1
@@ -42,7 +44,7 @@ func RemindOfRoutes(judge *cobra.Command) *cobra.Command {
 			return
 		}
 		numbers, _ := query.ParseRanges(args[:last]) // the command has accepted them
-		standing := StandingRoutes(defaults.KeyFile())
+		standing := StandingRoutes(cmp.Or(cli.Configured(cmd, cli.KeyFile), defaults.KeyFile()))
 		for _, number := range numbers {
 			if n := standing[fmt.Sprint(number)]; n > 0 {
 				fmt.Fprintf(cmd.ErrOrStderr(), "warning: case %d still has %s: see flowhound routes withdraw --case %[1]d\n", number, finding.Plural(n, "blackhole route"))
