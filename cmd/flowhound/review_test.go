@@ -119,8 +119,14 @@ func (v reviewer) run(args []string, texts ...string) {
 func (v reviewer) open(path string, texts ...string) {
 	v.t.Helper()
 	v.Open(v.base + path)
+	v.reads(texts...)
+}
+
+// reads waits until the page has some texts.
+func (v reviewer) reads(texts ...string) {
+	v.t.Helper()
 	for _, text := range texts {
-		v.Await(fmt.Sprintf("document.querySelector('main').innerText.includes(%q)", text))
+		v.Await(fmt.Sprintf("document.querySelector('main')?.innerText.includes(%q)", text))
 	}
 }
 
