@@ -20,7 +20,7 @@ const (
 	// retiredAfter is the silence after which an exporter is not expected back: a long weekend.
 	retiredAfter = 3 * day
 	// strangerFactor bounds that time for an exporter that is not configured, as a multiple of the time
-	// for which it exported. A router reaches retiredAfter within an hour, and a lab test never does.
+	// for which it exported. A router reaches retiredAfter within an hour, and one packet is missed for minutes.
 	strangerFactor = 100
 	// leastKept is how long an exporter is remembered in any case, so that its next burst counts with the first.
 	leastKept = time.Hour
@@ -31,13 +31,13 @@ const (
 // Heard is what is remembered of an exporter in order to miss it. It encodes as JSON.
 type Heard struct {
 	Address netip.Addr `json:"address"`
-	// FirstMS and LastMS are when it was first and last found to have sent records, Unix milliseconds.
-	FirstMS    int64 `json:"first_ms"`
-	LastMS     int64 `json:"last_ms"`
-	PatienceMS int64 `json:"patience_ms"`
-	// Customers counts its flows that customers sent, until there are enough.
-	Customers int  `json:"customers"`
-	Silent    bool `json:"silent"`
+	// LastMS is when it was last found to have sent records, Unix milliseconds.
+	LastMS int64 `json:"last_ms"`
+	// ExportedMS is for how long it has exported, without its silences.
+	ExportedMS   int64 `json:"exported_ms"`
+	PatienceMS   int64 `json:"patience_ms"`
+	HasCustomers bool  `json:"has_customers"` // it has had a flow that a customer sent
+	Silent       bool  `json:"silent"`
 
 	records  uint64 // the decoders' count at LastMS
 	packetMS int64  // when it last sent anything
@@ -53,12 +53,12 @@ type silences struct {
 // holds the lock.
 func (s *silences) find(from netip.Addr, nowMS int64) *Heard {
 	if s.heard[from] == nil && len(s.heard) < mostHeard {
-		s.heard[from] = &Heard{Address: from, FirstMS: nowMS, LastMS: nowMS, PatienceMS: leastPatienceMS}
+		s.heard[from] = &Heard{Address: from, LastMS: nowMS, ExportedMS: leastPatienceMS, PatienceMS: leastPatienceMS}
 	}
 	return s.heard[from]
 }
 
-// learn counts the flows of customers among an exporter's records.
+// learn looks for a customer's flow among an exporter's records.
 func (s *silences) learn(records []flow.Record, from netip.Addr, isCustomer func(*flow.Addr) bool, nowMS int64) {
 	if len(records) == 0 {
 		return
@@ -66,10 +66,11 @@ func (s *silences) learn(records []flow.Record, from netip.Addr, isCustomer func
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.find(from, nowMS)
-	for i := 0; h != nil && h.Customers < leastFlows && i < len(records); i++ {
-		if isCustomer(&records[i].Src) {
-			h.Customers++
-		}
+	if h == nil {
+		return
+	}
+	for i := 0; i < len(records) && !h.HasCustomers; i++ {
+		h.HasCustomers = isCustomer(&records[i].Src)
 	}
 }
 
@@ -80,8 +81,9 @@ func (h *Heard) note(records uint64, nowMS int64) {
 	}
 	pauseMS := max(nowMS-h.LastMS, 0)
 	// One outage must not teach that pauses of its length are usual.
-	learntMS := pauseFactor * min(pauseMS, h.PatienceMS)
-	h.PatienceMS = max(leastPatienceMS, learntMS, h.PatienceMS-pauseMS/patienceDecay)
+	usualMS := min(pauseMS, h.PatienceMS)
+	h.ExportedMS += usualMS
+	h.PatienceMS = max(leastPatienceMS, pauseFactor*usualMS, h.PatienceMS-pauseMS/patienceDecay)
 	h.LastMS = nowMS
 	h.records = records
 }
@@ -91,10 +93,10 @@ func (h *Heard) missedFor(list *List) int64 {
 	switch {
 	case list.Find(h.Address) != nil:
 		return retiredAfter.Milliseconds()
-	case !list.Open(), h.Customers < leastFlows:
+	case !list.Open(), !h.HasCustomers:
 		return 0
 	}
-	return min(retiredAfter.Milliseconds(), strangerFactor*(h.LastMS-h.FirstMS))
+	return min(retiredAfter.Milliseconds(), strangerFactor*h.ExportedMS)
 }
 
 // SilentSince returns when the last records came of the exporter that has most recently fallen silent,
@@ -150,7 +152,6 @@ func (r *Registry) Recall(all []Heard, nowMS int64) {
 	defer s.mu.Unlock()
 	for _, h := range all[:min(len(all), mostHeard)] {
 		if !h.Silent {
-			h.FirstMS += nowMS - h.LastMS
 			h.LastMS = nowMS
 		}
 		s.heard[h.Address] = &h

@@ -111,7 +111,7 @@ func TestStrangersAreNotMissedForLong(t *testing.T) {
 		records    int
 		sends, max time.Duration
 	}{
-		"a few records":  {true, 3, 5 * time.Minute, 0},
+		"one record":     {true, 1, flushEvery, 10 * time.Minute},
 		"no customers":   {false, 1000, time.Hour, 0},
 		"one burst":      {true, 1000, flushEvery, 10 * time.Minute},
 		"a minute's lab": {true, 1000, time.Minute, 100 * time.Minute},
@@ -123,6 +123,23 @@ func TestStrangersAreNotMissedForLong(t *testing.T) {
 			t.Errorf("%s: missed for %v, want at most %v", name, missed, c.max)
 		}
 	}
+}
+
+func TestRarePacketsAreNoExport(t *testing.T) {
+	s := newSource(t)
+	for range 3 {
+		s.export(30, flushEvery)
+		s.export(0, 50*time.Minute)
+	}
+	s.wantAfter(0, 0)
+}
+
+// A few flows can make a finding, which must not become quiet at once.
+func TestFewFlowsAreMissed(t *testing.T) {
+	s := newSource(t)
+	s.export(40, flushEvery)
+	last := s.nowMS
+	s.wantAfter(2*time.Minute, last)
 }
 
 func TestConfiguredExporterIsMissedUntilRemoved(t *testing.T) {
