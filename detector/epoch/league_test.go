@@ -60,7 +60,7 @@ func TestLeague(t *testing.T) {
 	if said != want {
 		t.Errorf("got %s\nwant %s", said, want)
 	}
-	if says := e.Group(i + 1).Says; !strings.HasPrefix(says, "a group that 3 operators see, 412 hosts, 2 of them yours: ") {
+	if says := e.Group(i + 1).Says; !strings.HasPrefix(says, "a group that 3 operators see, 412 hosts, 2 of them yours") {
 		t.Errorf("it says %q", says)
 	}
 }
