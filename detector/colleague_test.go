@@ -33,7 +33,7 @@ func TestColleagues(t *testing.T) {
 	f(`{"is": "botnet", "by": "anna", "note": "ticket 2026-117", "after": 0}`, "", http.StatusOK, `"by":"anna","note":"ticket 2026-117"`, `"what":"botnet"`)
 	f(`{"is": "harmless", "reason": "mistake", "after": 0}`, "", http.StatusConflict, "case 1 got a new verdict after you loaded it: botnet, by anna: ticket 2026-117")
 	f(`{"is": "later", "days": 2, "by": "anna"}`, "ben", http.StatusOK, `"is":"later","by":"ben"`) // without "after", as commands ask
-	if code, body := ask(d, "GET", "/api/v1/login", ""); code != http.StatusOK || strings.TrimSpace(body) != `{"name":"","role":"admin"}` {
+	if code, body := ask(d, "GET", "/api/v1/login", ""); code != http.StatusOK || !strings.HasPrefix(body, `{"name":"","role":"admin","reveal":false,`) {
 		t.Errorf("without a login: got %d %s", code, body)
 	}
 }
