@@ -29,6 +29,14 @@ func c2Clients(server string, first, clients int) (records []flow.Record) {
 	return records
 }
 
+// browsing gives each connection the bytes of a web page.
+func browsing(records []flow.Record) []flow.Record {
+	for i := range records {
+		records[i].Packets, records[i].Bytes = 300, 400_000
+	}
+	return records
+}
+
 // Three servers with one port and one feed have three titles. The page of the largest case shows its
 // feed entry, and leads to all its members.
 func TestConsoleOfC2Cases(t *testing.T) {
@@ -41,7 +49,7 @@ func TestConsoleOfC2Cases(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = a.Stop() })
-	records := slices.Concat(c2Clients("203.0.113.1", 1, 105), c2Clients("203.0.113.2", 200, 1), c2Clients("203.0.113.3", 201, 1))
+	records := slices.Concat(c2Clients("203.0.113.1", 1, 105), c2Clients("203.0.113.2", 200, 1), browsing(c2Clients("203.0.113.3", 201, 1)))
 	if _, err := deliver(t.Context(), a, endingNow(slices.Values(records)), 1, io.Discard); err != nil {
 		t.Fatal(err)
 	}
@@ -73,6 +81,17 @@ func TestConsoleOfC2Cases(t *testing.T) {
 	if levels := text("td .level"); len(titles) != 3 || strings.Count(levels, "likely infected") != 2 {
 		t.Errorf("got the titles %v with %q, want three, and two single hosts that are no botnets", titles, levels)
 	}
+	if got := text("td .blind"); strings.Count(got, "The feed entry may be wrong") != 1 {
+		t.Errorf("got the doubts %q, want one for the server that is browsed", got)
+	}
+	doubted := v.Eval("document.querySelector('tr:has(.blind) a').getAttribute('href')").(string)
+	look("c2-doubted", doubted, "set the verdict harmless: mistake")
+	v.Eval("document.querySelector('.title button').click()")
+	v.Eval(`{ const f = document.querySelector("#judge form"); f.verdict.value = "harmless mistake"; f.verdict.dispatchEvent(new Event("change")); f.by.value = "anna" }`)
+	v.awaitText("#judge-effect", "their notices are retracted")
+	v.check("the effect of a verdict")
+	v.Eval("document.querySelector('#judge .main').click()")
+	v.awaitText("h1", ": harmless")
 	look("c2-overview", "", found[largest].Says)
 
 	page := "case?number=" + v.botnet

@@ -60,3 +60,9 @@ func (e *Entry) Source() string {
 	}
 	return source
 }
+
+// IsBrowsed reports whether most clients of a group's listed server use it like a web site.
+func (g Group) IsBrowsed() bool {
+	clients := g.Hosts - 1
+	return g.Entry != nil && 2*g.Entry.Browsing > clients
+}

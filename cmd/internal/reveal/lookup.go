@@ -145,7 +145,7 @@ func (h *Handler) conclude(c *call, found holder.Found, seen sighting) (Result, 
 	case seen.traffic:
 		return Found, "These hosts match the search."
 	case isCustomer:
-		return NoTraffic, "This is a customer. " + noTraffic
+		return NoTraffic, "This address or name is in your network. " + noTraffic
 	}
 	return NoTraffic, noTraffic + " Without collector.customers, it is not known whether it is a customer."
 }

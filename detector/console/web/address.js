@@ -59,9 +59,10 @@ function wrongEntry(server) {
   const address = server.address?.split("/")[0] ?? "ADDRESS";
   return [
     el("p", {}, el("strong", {}, "Is the feed's entry wrong? "), "Find the owner with ", el("code", {}, `whois ${address}`),
-      ". The entry is probably wrong if the address belongs to a CDN or a well-known service, the entry is old, or many clients exchange much data with it."),
+      ". The entry is probably wrong if the address belongs to a CDN or a well-known service, the entry is months old, or many clients exchange much data with it."),
     el("p", {}, "If so, do not block the server. Set the verdict ", el("strong", {}, "harmless: mistake"), ", which withdraws this finding from all customers of the case. ",
-      "Then add the address to a feed with the role ", el("code", {}, "shared"), ", so that no feed can flag it again, and tell the feed's publisher."),
+      "The verdict also covers new clients, but the case reopens if their number doubles. For a lasting fix, tell the feed's publisher, ",
+      "and ask your administrator to list the address as a shared server (a feed with ", el("code", {}, "role: shared"), ")."),
   ];
 }
 
@@ -116,7 +117,7 @@ export function caseAddresses(c) {
     return [title, el("p", {}, "This login sees only ", help("Pseudonym", "pseudonyms"),
       ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."), requestButton(c)];
   }
-  const members = el("p", { class: "muted" }, "The page of each member shows its address. ",
+  const members = el("p", { class: "muted" }, "The page of each member has a button for its address. ",
     el("code", {}, `flowhound reveal --case ${c.number} --reason TEXT`), " lists them all.");
   return [title, hasServer ? place("Show address of the server", { case: c.number }, drawServers) : null, members];
 }

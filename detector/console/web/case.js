@@ -4,7 +4,7 @@ import { byId, el, show } from "./dom.js";
 import { get, watch } from "./server.js";
 import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
 import { curve } from "./curve.js";
-import { entry } from "./entry.js";
+import { doubt, entry } from "./entry.js";
 import { judgeButton, told } from "./judge.js";
 import { former, members, perPage } from "./members.js";
 import { picture } from "./picture.js";
@@ -60,12 +60,16 @@ function mergedInto(c) {
   return el("p", { class: "blind" }, "This case has merged into ", el("a", { href: `case?number=${merge.case}` }, `case ${merge.case}`), ". Set a verdict there.");
 }
 
+// headline is the confidence of a case, unless a person or a rule has cleared it.
+const headline = (c) => ["harmless", "dismissed"].includes(c.state) ? el("strong", { class: "level harmless" }, c.state) : level(c);
+
 function draw([c, links, page, tickets]) {
   document.title = `Case ${c.number}: ${c.says} · FlowHound`;
   show(byId("main"),
-    el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, level(c)), judgeButton(c)),
+    el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, headline(c)), judgeButton(c)),
     el("p", { class: "says" }, c.says),
     mergedInto(c),
+    doubt(c),
     breakdown(c),
     c.verdict && c.state !== "open" ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
     centre(c),

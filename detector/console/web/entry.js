@@ -11,10 +11,20 @@ function date(c) {
   return days < 2 ? c.entry.since : `${c.entry.since}, ${count(days)} days old`;
 }
 
+// isBrowsed decides as Group.IsBrowsed in package finding does.
+const isBrowsed = (c) => 2 * (c.entry?.browsing ?? 0) > c.hosts - 1;
+
+// doubt warns at the top of a case whose feed entry may be wrong, until the case has a verdict.
+export function doubt(c) {
+  if (c.state !== "open" || !isBrowsed(c)) return null;
+  return el("p", { class: "blind", id: "doubt" }, "⚠ The feed entry may be wrong: most clients use the server like a web site. ",
+    "If the server is legitimate, set the verdict ", el("strong", {}, "harmless: mistake"), ".");
+}
+
 // reading says what the clients' traffic means for the entry.
-function reading(clients, beaconing, browsing) {
+function reading(c, clients, beaconing) {
   if (2 * beaconing > clients) return "Most clients beacon, as bots do. Update and telemetry services get beacons too.";
-  if (2 * browsing > clients) return "Most clients use the server like a web site. The entry may be wrong, or the address may be shared.";
+  if (isBrowsed(c)) return "Most clients use the server like a web site. The entry may be wrong, or the address may be shared.";
   return "The traffic neither supports the entry nor speaks against it.";
 }
 
@@ -35,5 +45,5 @@ export function entry(c) {
       fact(["Clients that ", help("Beacon", "beacon")], count(beaconing) + interval),
       fact("Clients that browse", count(browsing)),
       fact("Data per client (median)", c.pair_bytes ? bytes(c.pair_bytes) : "unknown")),
-    el("p", {}, reading(clients, beaconing, browsing)));
+    el("p", {}, reading(c, clients, beaconing)));
 }

@@ -77,8 +77,18 @@ async function offerFamilies() {
   show(byId("families"), [...names].sort().map((value) => el("option", { value })));
 }
 
-// choose asks for days only where a case is put off, and for the family of a botnet only.
+// effects say what each verdict does to the customers of a case.
+const effects = {
+  botnet: "Its customers count as infected, and notices that wait for review are sent.",
+  harmless: "Its findings stop counting, and their notices are retracted. The reason is only a record: choose mistake for a wrong feed entry.",
+  later: "Its customers and their notices stay as they are.",
+  open: "Its findings count as they did before the verdict.",
+};
+
+// choose says what a verdict does. It asks for days only where a case is put off, and for the family of a botnet only.
 function choose() {
+  const [chosen] = form.verdict.value.split(" ");
+  byId("judge-effect").textContent = effects[chosen] ?? "";
   for (const [field, is] of [[form.days, "later"], [form.family, "botnet"]]) {
     field.disabled = !form.verdict.value.startsWith(is);
     field.parentElement.hidden = field.disabled;

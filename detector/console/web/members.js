@@ -57,13 +57,14 @@ function pages(c, offset) {
 export function members(c, hosts, offset) {
   const isWhole = hosts.length >= c.hosts;
   const range = `${count(offset + 1)} to ${count(offset + hosts.length)} of `;
-  const order = knowsCustomers(c) ? "Customers first, then the hosts that joined most recently" : "Hosts that joined most recently come first";
+  const order = knowsCustomers(c) ? "Customers before outside hosts, and the newest first" : "Hosts that joined most recently come first";
+  const centre = hosts[0]?.role ? `. The ${role(hosts[0])} is at the top` : "";
   const explanation = el("p", {}, "The table shows how many ", help("Peers", "peers"), " each host has in this case, and its ",
     help("First contact", "first"), " and ", help("Last contact", "last contact"), " with them.");
   return [
     el("h2", { id: "members" }, `Members (${isWhole || !hosts.length ? "" : range}${count(c.hosts)})`),
     c.key ? null : explanation,
-    hosts.length ? hostTable(c, hosts, order, joinedColumn) : el("p", {}, "This page is empty."),
+    hosts.length ? hostTable(c, hosts, order + centre, joinedColumn) : el("p", {}, "This page is empty."),
     pages(c, offset),
   ];
 }

@@ -70,10 +70,17 @@ function describe(t) {
   return [el("p", {}, badge(t.state), " ", states[t.state][1], waiting), facts(t), sendButton(t)];
 }
 
+// pendingRetraction explains an open ticket whose findings have all stopped counting.
+function pendingRetraction(h, t) {
+  const isWithdrawn = (p) => h.withdrawn?.some((finding) => finding.kind === p.kind);
+  if (t.state !== "notified" || !t.findings.every(isWithdrawn)) return null;
+  return el("p", { class: "muted" }, "Its findings no longer count. The next poll of flowhound report decides on the retraction, usually within a minute.");
+}
+
 // ticketOf says what became of a host, null if nothing was due. TicketOf in notices.go decides likewise.
 function ticketOf(h, { service, tickets }, epochEnd) {
   const own = tickets.find((t) => t.matches);
-  if (own) return describe(own);
+  if (own) return [describe(own), pendingRetraction(h, own)];
   if (h.list !== "infected") return null;
   const hasEvidence = h.findings.some((p) => convicts(p) && p.flow);
   if (!hasEvidence) return el("p", {}, "No notice: no finding has an evidence flow that would identify the subscriber.");

@@ -25,7 +25,7 @@ export function services(h) {
   const summed = h.services.reduce((n, s) => n + s.peers, 0);
   const thinned = h.customer && h.services.some((s) => s.unanswered >= 50);
   return [el("h2", {}, "Traffic by service"),
-    table(`${summed < h.peers_total ? `${count(summed)} of ` : ""}${plural(h.peers_total, "peer")} in the window.${h.customer ? " Ordinary web visits are left out by default." : ""}${thinned ? " FlowHound keeps only a sample of scan targets, so a finding may report a higher number." : ""}`,
+    table(`${summed < h.peers_total ? `${count(summed)} of ` : ""}${plural(h.peers_total, "peer")} in the window.${h.customer ? " By default, most web visits are only counted, and are missing here." : ""}${thinned ? " FlowHound keeps only a sample of scan targets, so a finding may report a higher number." : ""}`,
       [["Service", "name wide"], ["Peers", "n"], ["No reply", "n"], ["Flows", "n"], ["Bytes", "n"], ["Last contact", "n wide"]],
       h.services.map((s) => [name(s), count(s.peers), count(s.unanswered), count(s.flows), bytes(s.bytes), minute(newest(s))]))];
 }

@@ -17,7 +17,7 @@ import (
 // Rule finds the clients of listed C2 servers.
 var Rule = finding.Rule{
 	Title: "C2 connection",
-	Advice: "Check the feed entry first: it may be wrong if it is old, or if the clients browse the server and do not beacon. " +
+	Advice: "Check the feed entry first: it may be wrong if the clients browse the server and do not beacon, or if it is months old. " +
 		"Reveal the server's address, and look it up at the feed and in WHOIS. Block the server only if the entry holds.",
 	Name: "c2", Is: "hosts that connect to a server which a threat feed lists as C2", Does: "connecting to",
 	Level: finding.Likely, Target: finding.Server, Prepare: prepare,
