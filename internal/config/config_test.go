@@ -99,6 +99,12 @@ func TestMerge(t *testing.T) {
 	f("collector:\n  flush: 0\n", func(r *root) { r.Collector.Flush = 0 })
 	f("collector:\n  ratio: 1\n", func(r *root) { r.Collector.Ratio = 1 })
 	f("collector:\n  on: true\n", func(r *root) { r.Collector.On = true })
+	f("collector:\n  on: True\n", func(r *root) { r.Collector.On = true }) // YAML 1.2 §10.3.2
+	f("collector:\n  on: TRUE\n", func(r *root) { r.Collector.On = true })
+	f("collector:\n  on: False\n", func(r *root) { r.Collector.On = false })
+	f("collector:\n  on: FALSE\n", func(r *root) { r.Collector.On = false })
+	f("state: TRUE", func(r *root) { r.State = "TRUE" })
+	f("state: False", func(r *root) { r.State = "False" })
 	f("collector:\n  listen: []\n", func(r *root) { r.Collector.Listen = []netip.AddrPort{} })
 	f("collector:\n  listen: [127.0.0.1:1, '[::1]:2']\n", func(r *root) {
 		r.Collector.Listen = []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:1"), netip.MustParseAddrPort("[::1]:2")}
@@ -152,6 +158,7 @@ func TestMistakes(t *testing.T) {
 	f("collector:\n  flush: 300\n", 2, 10, `want a duration with its unit such as 30s`)
 	f("collector:\n  flush: 5 minutes\n", 2, 10, `want a duration`)
 	f("collector:\n  on: yes\n", 2, 7, `want true or false, got "yes"`)
+	f("collector:\n  on: tRUE\n", 2, 7, `want true or false, got "tRUE"`)
 	f("collector:\n  ratio: .inf\n", 2, 10, `want a number`)
 	f("collector:\n  ratio: .nan\n", 2, 10, `want a number`)
 	f("collector:\n  listen: 127.0.0.1:1\n", 2, 11, `want a list`)
