@@ -1,6 +1,7 @@
 package atomicfile
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -69,4 +70,33 @@ func TestOwner(t *testing.T) {
 			t.Errorf("%s: got owner %d:%d and mode %v", path, owner.Uid, owner.Gid, info.Mode())
 		}
 	}
+}
+
+// Approval is asked after all that needs space, and before anybody sees the new content.
+func TestWriteIf(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	read := func(path string) string {
+		text, _ := os.ReadFile(path)
+		return string(text)
+	}
+	f := func(text string, failure, refusal error, want string) {
+		t.Helper()
+		before := read(path)
+		write := func(w io.Writer) error {
+			_, err := io.WriteString(w, text)
+			return errors.Join(err, failure)
+		}
+		err := WriteIf(path, write, func() error {
+			if failure != nil || read(path) != before || read(path+TempSuffix) != text {
+				t.Errorf("write %q with failure %v: asked with %q in place and %q staged", text, failure, read(path), read(path+TempSuffix))
+			}
+			return refusal
+		})
+		if !errors.Is(err, cmp.Or(failure, refusal)) || read(path) != want || read(path+TempSuffix) != "" {
+			t.Errorf("write %q: got %v and %q, want %q and nothing staged", text, err, read(path), want)
+		}
+	}
+	f("one", nil, nil, "one")
+	f("two", syscall.ENOSPC, nil, "one")
+	f("three", nil, os.ErrPermission, "one")
 }

@@ -100,7 +100,9 @@ func decide(deps Deps, command string, apply func(*state) (int, error)) (n int, 
 			return err
 		}
 		r := pseudonym.Request{Time: time.Now(), User: deps.User, Case: auditCase, Reason: command}
-		return pseudonym.Note(deps.AuditFile, r, fmt.Sprintf("held notices: %d", n))
+		outcome := fmt.Sprintf("held notices: %d", n)
+		st.audit = func() error { return pseudonym.Note(deps.AuditFile, r, outcome) }
+		return nil
 	})
 	return n, err
 }

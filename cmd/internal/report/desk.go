@@ -197,7 +197,9 @@ func (d *Desk) Send(ctx context.Context, name string, kinds []string, user strin
 		st.Release(name, released)
 		t = ticketOf(name, st.Customers[name])
 		r := pseudonym.Request{Time: time.Now(), User: user, Case: auditCase, Reason: "send notice"}
-		return pseudonym.Note(audit, r, fmt.Sprintf("released from review: %s (%s)", name, strings.Join(released, ", ")))
+		outcome := fmt.Sprintf("released from review: %s (%s)", name, strings.Join(released, ", "))
+		st.audit = func() error { return pseudonym.Note(audit, r, outcome) }
+		return nil
 	})
 	return t, err
 }

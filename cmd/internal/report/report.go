@@ -172,7 +172,10 @@ func (s *Service) poll(ctx context.Context) error {
 			return err
 		}
 		s.enqueue(st, p.events)
-		return s.audit(keys, p.events)
+		if len(p.events) > 0 {
+			st.audit = func() error { return s.audit(keys, p.events) }
+		}
+		return nil
 	})
 	if err != nil {
 		// The queue must outlive a key rotation, also while the appliance is down.

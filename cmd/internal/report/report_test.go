@@ -23,6 +23,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -186,6 +187,28 @@ func TestNothingWithoutAuditLine(t *testing.T) {
 	b.must(os.Remove(b.deps.AuditFile))
 	b.must(b.poll(0, 0))
 	b.want("prompt", "infected 198.51.100.7")
+}
+
+// While the state cannot be saved, as on a full disk, nothing is sent and so nothing is audited.
+func TestNoAuditLineWithoutEvent(t *testing.T) {
+	b := newBench(t)
+	b.must(b.poll(0, 1))
+	obstacle := b.deps.Store.path(stateName) + atomicfile.TempSuffix
+	b.must(os.MkdirAll(filepath.Join(obstacle, "in the way"), 0o700))
+	b.infect("198.51.100.7")
+	for range 3 {
+		if err := b.poll(1, 1); err == nil {
+			t.Error("a state that is not saved is no error")
+		}
+	}
+	b.want("prompt")
+	b.must(os.RemoveAll(obstacle))
+	b.must(b.poll(0, 0))
+	b.want("prompt", "infected 198.51.100.7")
+	audit, err := os.ReadFile(b.deps.AuditFile)
+	if err != nil || bytes.Count(audit, []byte(`"revealed"`)) != 1 {
+		t.Errorf("got %v and the audit file\n%swant one line for the one event", err, audit)
+	}
 }
 
 func TestQuietNeedsFlows(t *testing.T) {

@@ -46,6 +46,11 @@ type state struct {
 	Clock clock    `json:"clock"`
 	Seq   uint64   `json:"seq"`   // of the newest event
 	Queue []queued `json:"queue"` // events that some output lacks, by Seq
+
+	// audit writes the audit lines of the change in hand, if it has any. The store calls it when the
+	// changed state is on disk but not yet in place: a full disk leaves no line about what did not
+	// happen, and nothing happens without its line.
+	audit func() error
 }
 
 type queued struct {
@@ -159,18 +164,27 @@ func (s Store) updateAfter(lock func(dir *os.File) error, change func(*state) er
 	if err := change(st); err != nil {
 		return nil, err
 	}
+	audit := st.audit
+	st.audit = nil
 	text, err := json.Marshal(st)
-	if err != nil || bytes.Equal(text, before) {
-		return st, err
+	if err != nil {
+		return nil, err
 	}
-	return st, s.write(stateName, text)
+	if audit == nil && bytes.Equal(text, before) {
+		return st, nil
+	}
+	return st, atomicfile.WriteIf(s.path(stateName), content(text), audit)
 }
 
 func (s Store) write(name string, text []byte) error {
-	return atomicfile.Write(s.path(name), func(w io.Writer) error {
+	return atomicfile.Write(s.path(name), content(text))
+}
+
+func content(text []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
 		_, err := w.Write(text)
 		return err
-	})
+	}
 }
 
 // claim creates the store, and keeps a second service out until the result is closed.
