@@ -722,7 +722,7 @@ paths:
       operationId: drainMember
       tags: [Nodes]
       summary: Drain a detector
-      description: "Moves the shards of a detector to the other detectors of the ring. The response does not wait for the move: poll `/api/v1/members` until `shards` is 0. The request needs no body, but it needs the header `Content-Type: application/json`. Requires the role `admin`."
+      description: "Moves the shards of a detector to the other detectors of the ring. The response does not wait for the move: poll `/api/v1/members` until `shards` is 0. Requires the role `admin`."
       x-role: admin
       parameters:
         - name: name
@@ -730,6 +730,13 @@ paths:
           required: true
           description: The name of the detector.
           schema: {type: string}
+      requestBody:
+        description: "An empty object, so that a generated client sends `Content-Type: application/json`. The server needs only that header."
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+            example: {}
       responses:
         "200":
           description: The detector as it was before the request.

@@ -2,6 +2,7 @@ package app
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
@@ -48,6 +49,45 @@ func TestOpenAPIRoutes(t *testing.T) {
 	for _, pattern := range documented {
 		if !strings.HasPrefix(pattern, "/") && !slices.Contains(registered, pattern) {
 			t.Errorf("%s is in docs/openapi.yaml, but not registered", pattern)
+		}
+	}
+}
+
+// A generated client sends a Content-Type only with a body, and may omit a body that is not required.
+// Every operation gets past the guard that way. No POST does as a form or script of another site sends it.
+func TestOpenAPIContentTypes(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromFile("../../../docs/openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	guard := DefaultConfig().HTTP.guard(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	f := func(method, path, kind, body string, want int) {
+		t.Helper()
+		r, w := httptest.NewRequest(method, "http://localhost"+path, strings.NewReader(body)), httptest.NewRecorder()
+		if kind != "" {
+			r.Header.Set("Content-Type", kind)
+		}
+		guard.ServeHTTP(w, r)
+		if w.Code != want {
+			t.Errorf("%s %s with Content-Type %q and the body %q: got %d, want %d", method, path, kind, body, w.Code, want)
+		}
+	}
+	for path, item := range doc.Paths.Map() {
+		for method, operation := range item.Operations() {
+			body := operation.RequestBody
+			if body == nil || !body.Value.Required {
+				f(method, path, "", "", http.StatusOK)
+				continue
+			}
+			for kind := range body.Value.Content {
+				f(method, path, kind, "{}", http.StatusOK)
+			}
+		}
+		if item.Post == nil {
+			continue
+		}
+		for _, kind := range []string{"", "text/plain", "application/x-www-form-urlencoded", "multipart/form-data"} {
+			f(http.MethodPost, path, kind, "", http.StatusUnsupportedMediaType)
 		}
 	}
 }
