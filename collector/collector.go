@@ -28,6 +28,7 @@ import (
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
 // Deps are what a collector needs from its process.
@@ -152,8 +153,8 @@ func (c *Collector) fail(err error) {
 func (c *Collector) Failed() <-chan error { return c.failed }
 
 // Reload takes over exporters, customers, static lines, feeds, what is harmless and the certificates
-// of sessions from cfg; everything else needs a restart. After an error the old
-// exporters stay in force.
+// of sessions from cfg; everything else needs a restart. An invalid cfg changes nothing. If the
+// log fails, the error says that lines, certificates, feeds and what is harmless may be new.
 func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("collector: %w", err)
@@ -166,19 +167,19 @@ func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("collector: %w", err)
 	}
-	c.holders.SetLines(static, c.deps.Now())
 	if c.sessions != nil {
 		if err := c.sessions.Reload(cfg.Sessions.TLS); err != nil {
 			return err
 		}
 	}
+	c.holders.SetLines(static, c.deps.Now())
 	if err := c.useFeeds(ctx, cfg); err != nil {
-		return err
+		return fmt.Errorf("%w: %w", lifecycle.ErrPartlyReloaded, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, seedsTime)
 	defer cancel()
 	if err := c.known.UseRules(ctx, cfg.Harmless, c.permuter.Clone(), c.formerPermuters()...); err != nil {
-		return err
+		return fmt.Errorf("%w: %w", lifecycle.ErrPartlyReloaded, err)
 	}
 	c.exporters.Use(list)
 	c.useCustomers(cfg)

@@ -12,8 +12,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -136,6 +138,26 @@ func TestStaticLinesAreReloaded(t *testing.T) {
 		visitLater(40003)
 		wantFlows(t, r.visitors(), map[flow.Host]uint64{r.subscriber("anna"): 2, r.subscriber("ben"): 1})
 	})
+}
+
+func TestRefusedReloadKeepsLines(t *testing.T) {
+	r := startRig(t, setup{config: func(c *Config) {
+		c.Sessions.Listen = []string{"127.0.0.1:0"}
+		c.Exporters = []exporters.Config{{Name: "edge", From: []config.Prefix{{Prefix: netip.MustParsePrefix("127.0.0.1/32")}}}}
+	}})
+	defer r.stop()
+	cfg := r.cfg
+	cfg.Subscribers.Lines = filepath.Join(t.TempDir(), "lines.csv")
+	if err := os.WriteFile(cfg.Subscribers.Lines, []byte("203.0.113.0/29,anna\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cfg.Sessions.TLS, _ = certify(t)
+	if err := r.Reload(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "needs a restart") {
+		t.Errorf("TLS switched on: got %v, want a refusal", err)
+	}
+	if r.holders.InUse() {
+		t.Error("the lines of the refused configuration are in use")
+	}
 }
 
 // testdata/30b91a3 has the key file and the port blocks that this release saved after cgnat.pcap.

@@ -197,6 +197,9 @@ func orUnexpected(err error) error {
 	return err
 }
 
+// ErrPartlyReloaded occurs when a reload fails after it has changed something.
+var ErrPartlyReloaded = errors.New("a part of the new configuration may be in force")
+
 func (p *Process) reload(ctx context.Context) {
 	if p.Reload == nil {
 		p.Logger.Info("signal ignored: nothing to reload", "signal", syscall.SIGHUP.String())
@@ -204,6 +207,11 @@ func (p *Process) reload(ctx context.Context) {
 	}
 	p.Notifier.Notify("RELOADING=1", monotonic(), "STATUS=reloading")
 	err := p.Reload(ctx)
+	if errors.Is(err, ErrPartlyReloaded) {
+		p.Logger.Error("reload failed half way, repeat it", "err", err)
+		p.Notifier.Notify("READY=1", "STATUS=running; the last reload failed half way, repeat it")
+		return
+	}
 	if err != nil {
 		p.Logger.Error("reload failed, the old configuration stays in force", "err", err)
 		p.Notifier.Notify("READY=1", "STATUS=running; the last reload failed, the old configuration is in force")

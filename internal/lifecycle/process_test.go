@@ -184,6 +184,22 @@ func TestReload(t *testing.T) {
 	}
 }
 
+// The log says that the old configuration stays only if it does.
+func TestFailedReloadIsTold(t *testing.T) {
+	f := func(err error, want string) {
+		t.Helper()
+		var log bytes.Buffer
+		p := &Process{Notifier: &recorder{}, Logger: slog.New(slog.NewTextHandler(&log, nil))}
+		p.Reload = func(context.Context) error { return err }
+		p.reload(t.Context())
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("after %q: got %s, want %q", err, &log, want)
+		}
+	}
+	f(errors.New("bad file"), "the old configuration stays in force")
+	f(errors.Join(ErrPartlyReloaded, errors.New("no log")), "failed half way")
+}
+
 // The watchdog hears a living process at least twice per interval, and a
 // hanging one not at all.
 func TestWatchdog(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
+	"github.com/flowhound/flowhound/cmd/internal/report"
 	"github.com/flowhound/flowhound/cmd/internal/reveal"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
@@ -59,6 +61,7 @@ type App struct {
 
 	routes    *route.Mux
 	reveals   *reveal.Handler
+	desk      *report.Desk
 	http      *httpServer
 	backups   *backup.Server                    // nil if its socket is taken
 	profiler  *pyroscope.Profiler               // nil without profiling.server
@@ -153,12 +156,16 @@ func (a *App) reload(ctx context.Context) error {
 	if err := cfg.HTTP.Roles.check(a.cfg.HTTP.webConfigFile()); err != nil { // another file needs a restart
 		return err
 	}
+	if c := a.collector.Load(); c != nil {
+		if err := c.Reload(ctx, cfg.Collector); err != nil {
+			return err
+		}
+	}
+	// Nothing fails from here on.
 	a.http.logins.roles.Store(&cfg.HTTP.Roles)
+	a.desk.Reload(cfg.Report)
 	if paths := needRestart(a.cfg, cfg); len(paths) > 0 {
 		a.deps.Logger.Warn("some changed settings need a restart", "keys", paths)
-	}
-	if c := a.collector.Load(); c != nil {
-		return c.Reload(ctx, cfg.Collector)
 	}
 	return nil
 }
@@ -178,13 +185,14 @@ func needRestart(before, after Config) (paths []string) {
 	return paths
 }
 
-// isReloaded reports whether a reload takes over a key.
+// isReloaded reports whether a reload takes over all that the appliance uses of a key.
 func isReloaded(path string) bool {
 	switch path {
 	case "collector.feeds", "collector.seeds", "collector.customers", "collector.subscribers.lines":
 		return true
 	}
-	return strings.HasPrefix(path, "http.roles") || strings.HasPrefix(path, "collector.harmless.") || strings.HasPrefix(path, "collector.exporters")
+	sections := []string{"http.roles", "collector.harmless.", "collector.exporters", "report."}
+	return slices.ContainsFunc(sections, func(section string) bool { return strings.HasPrefix(path, section) })
 }
 
 // NewLogger returns the program's logger as the configuration wants it.

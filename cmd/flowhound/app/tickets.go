@@ -36,7 +36,8 @@ func (a *App) addTicketRoutes() {
 	if a.role == DetectorOnly {
 		keyFile = ""
 	}
-	t := ticketRoutes{report.NewDesk(a.cfg.Report, report.StoreIn(a.cfg.StateDir), keyFile)}
+	a.desk = report.NewDesk(a.cfg.Report, report.StoreIn(a.cfg.StateDir), keyFile)
+	t := ticketRoutes{a.desk}
 	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
 	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
 	a.routes.Handle("/api/v1/tickets", api.Handle(api.Read, refuseMethod))

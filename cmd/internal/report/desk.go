@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -24,7 +25,7 @@ var ErrNotWaiting = errors.New("no such finding of this customer waits for revie
 type Desk struct {
 	store        Store
 	keyFile      string
-	isConfigured bool
+	isConfigured atomic.Bool
 
 	mu    sync.Mutex // guards index
 	index *index
@@ -33,8 +34,13 @@ type Desk struct {
 // NewDesk returns the desk of a store, which need not exist. keyFile is "" in a process that must
 // not read the key. It then finds a ticket only by the pseudonym that the service has.
 func NewDesk(cfg Config, store Store, keyFile string) *Desk {
-	return &Desk{store: store, keyFile: keyFile, isConfigured: len(cfg.Outputs) > 0}
+	d := &Desk{store: store, keyFile: keyFile}
+	d.Reload(cfg)
+	return d
 }
+
+// Reload takes over whether the service has outputs, which is all that a desk needs of cfg.
+func (d *Desk) Reload(cfg Config) { d.isConfigured.Store(len(cfg.Outputs) > 0) }
 
 // Selection says which tickets are wanted. An empty filter selects all.
 type Selection struct {
@@ -98,7 +104,7 @@ func (d *Desk) withoutState() api.ReportService {
 	s := api.ReportService{Outputs: []api.ReportOutput{}}
 	s.State = api.ReportNotSetUp
 	s.Says = "flowhound report is not set up on this node. If it runs on another node, that node's console has the tickets."
-	if d.isConfigured {
+	if d.isConfigured.Load() {
 		s.State = api.ReportNotRunning
 		s.Says = "flowhound report has outputs, but has never run on this node, so no notices are sent."
 	}
