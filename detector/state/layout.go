@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
@@ -21,10 +22,22 @@ type layout struct {
 // layoutVersion is the version of the state directory.
 const layoutVersion = 1
 
+const layoutName = "layout.json"
+
+// SliceIn returns the slice length with which a state directory was made, 0 if it does not tell.
+func SliceIn(dir string) time.Duration {
+	var have layout
+	b, err := os.ReadFile(filepath.Join(dir, layoutName))
+	if err != nil || json.Unmarshal(b, &have) != nil {
+		return 0
+	}
+	return time.Duration(have.SliceMS) * time.Millisecond
+}
+
 // checkLayout compares the state directory with the configuration, or marks a
 // new one.
 func (c Config) checkLayout() error {
-	path := filepath.Join(c.Dir, "layout.json")
+	path := filepath.Join(c.Dir, layoutName)
 	want := layout{layoutVersion, c.Slice.Milliseconds()}
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

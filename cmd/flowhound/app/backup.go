@@ -2,15 +2,56 @@ package app
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
 	"path/filepath"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/detector/state"
+	"github.com/flowhound/flowhound/federation/identity"
 )
 
 // Machine returns where this configuration has its state, for a backup or a restore.
 func (c Config) Machine() backup.Machine {
 	c.settle()
-	return backup.Machine{Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log(), Subscribers: c.Collector.Subscribers.File}
+	events := c.Detector.Events
+	if events != "" && !filepath.IsAbs(events) {
+		events = filepath.Join(c.StateDir, events)
+	}
+	return backup.Machine{
+		Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log(), Subscribers: c.Collector.Subscribers.File,
+		Others: []string{c.Collector.Templates.File, events}, Fits: c.fits,
+	}
+}
+
+// fits reports the settings for which a start would refuse the files of a backup in dir. A file that
+// is missing or damaged is no fault of the configuration.
+func (c Config) fits(dir string) error {
+	var misfits []error
+	if slice := state.SliceIn(dir); slice != 0 && slice.Milliseconds() != c.Slice.Milliseconds() {
+		misfits = append(misfits, fmt.Errorf("slice is %v, but the backup has %v", c.Slice, slice))
+	}
+	if keys, err := pseudonym.ReadKeyFile(KeyFileIn(dir)); err == nil {
+		defer keys.Wipe()
+		if want := c.Collector.Keys; keys.Realm() != want.Realm || keys.IPv6Prefix() != want.IPv6Prefix {
+			misfits = append(misfits, fmt.Errorf("collector.keys has realm %q and IPv6 prefix %d, but the backup has %q and %d",
+				want.Realm, want.IPv6Prefix, keys.Realm(), keys.IPv6Prefix()))
+		}
+	}
+	if own, err := identity.Open(dir, slog.New(slog.DiscardHandler)); err == nil {
+		misfits = append(misfits, c.followName(own))
+	}
+	_, err := os.Stat(filepath.Join(dir, "cluster"))
+	if isReplica := err == nil; isReplica && len(c.Log.Cluster) == 0 && c.Log.URL == "" {
+		misfits = append(misfits, errors.New("log.cluster is empty, but the backup is of a node of a cluster"))
+	}
+	if err := errors.Join(misfits...); err != nil {
+		return fmt.Errorf("the configuration does not fit the backup: %w", err)
+	}
+	return nil
 }
 
 // offerBackups lets flowhound backup read the log, unless this machine is a collector or was

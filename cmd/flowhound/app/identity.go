@@ -59,14 +59,9 @@ func (c *Config) follow(own *identity.Identity) error {
 	if own == nil {
 		return nil
 	}
-	name, unset := &c.Detector.Name, ""
-	if own.Role == identity.Collector {
-		name, unset = &c.Collector.Name, collector.DefaultConfig().Name
+	if err := c.followName(own); err != nil {
+		return err
 	}
-	if *name != unset && *name != own.Name {
-		return fmt.Errorf("%s.name is %q, but this node's certificate is for %s: change the name back, or invite the node under the new name", own.Role, *name, own)
-	}
-	*name = own.Name
 	if own.Log == "" || c.Log.URL != "" || c.Log.Listen != "" {
 		return nil
 	}
@@ -78,6 +73,19 @@ func (c *Config) follow(own *identity.Identity) error {
 		}
 		c.Detector.Listen = net.JoinHostPort(host, exchangePort)
 	}
+	return nil
+}
+
+// followName takes over the name in a certificate, and refuses another one.
+func (c *Config) followName(own *identity.Identity) error {
+	name, unset := &c.Detector.Name, ""
+	if own.Role == identity.Collector {
+		name, unset = &c.Collector.Name, collector.DefaultConfig().Name
+	}
+	if *name != unset && *name != own.Name {
+		return fmt.Errorf("%s.name is %q, but this node's certificate is for %s: change the name back, or invite the node under the new name", own.Role, *name, own)
+	}
+	*name = own.Name
 	return nil
 }
 

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
+	"github.com/flowhound/flowhound/internal/escape"
 )
 
 // NewBackupCommand returns flowhound backup.
@@ -64,6 +66,7 @@ func NewRestoreCommand() *cobra.Command {
 		Long: `Verifies a backup and restores the state directory from it. Stop the appliance first.
 Nothing is deleted: --replace moves the existing state to a directory replaced-TIME.
 It keeps the newer records of tickets and blackhole routes, which a restore does not undo.
+Your own files stay in place. A configuration that does not fit the backup is refused.
 If log.url is set, the contact log is restored to that server, which must not have one yet.`,
 		Example: "  flowhound restore --check flowhound.tar\n  flowhound restore --replace flowhound.tar",
 		Args:    cli.WantOne("the file that flowhound backup wrote"),
@@ -92,21 +95,39 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if err != nil {
 			return err
 		}
-		done, err := backup.Restore(cmd.Context(), f, cfg.Machine(), *replace, recordReaders, keyholder.CommandRequest(cmd))
+		machine := cfg.Machine()
+		if !cmd.Flags().Changed("config") {
+			machine.Fits = onlyWarn(cmd.ErrOrStderr(), machine.Fits)
+		}
+		done, err := backup.Restore(cmd.Context(), f, machine, *replace, recordReaders, keyholder.CommandRequest(cmd))
 		if errors.Is(err, backup.ErrNotEmpty) {
 			err = fmt.Errorf("%w; --replace moves its contents aside", err)
 		}
 		if err != nil {
 			return fmt.Errorf("restore %s: %w", args[0], err)
 		}
-		tellBackup(cmd.OutOrStdout(), "restored to "+cfg.Machine().Dir, done.Manifest)
+		tellBackup(cmd.OutOrStdout(), "restored to "+machine.Dir, done.Manifest)
 		if done.Replaced != "" {
 			fmt.Fprintf(cmd.OutOrStdout(), "the previous state, with its keys and audit file, is in %s\n", done.Replaced)
+		}
+		if len(done.Left) > 0 {
+			fmt.Fprintln(cmd.OutOrStdout(), "left your own files in place:", escape.Line(strings.Join(done.Left, ", ")))
 		}
 		tellRecords(cmd.OutOrStdout(), done)
 		return nil
 	}
 	return cmd
+}
+
+// onlyWarn makes a warning of what fits refuses: the appliance may have a configuration that the
+// command was not given.
+func onlyWarn(w io.Writer, fits func(dir string) error) func(dir string) error {
+	return func(dir string) error {
+		if err := fits(dir); err != nil {
+			fmt.Fprintln(w, "warning: without --config the defaults apply, and", err)
+		}
+		return nil
+	}
 }
 
 func tellBackup(w io.Writer, did string, m *backup.Manifest) {

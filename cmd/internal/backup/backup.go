@@ -49,6 +49,10 @@ type Machine struct {
 	Log  log.Config // as the appliance opens it
 	// Subscribers is the file of the table of subscribers. Empty means that of the state directory.
 	Subscribers string
+	// Others are further files of the state whose place the configuration chooses.
+	Others []string
+	// Fits, unless it is nil, says why the appliance would not start on the files of a backup in dir.
+	Fits func(dir string) error
 }
 
 func (m Machine) audit() string { return filepath.Join(filepath.Dir(m.Keys), auditName) }

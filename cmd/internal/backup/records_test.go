@@ -166,11 +166,11 @@ func TestInterruptedRestoreKeepsRecords(t *testing.T) {
 	root, err := os.OpenRoot(m.Dir)
 	must(t, err)
 	defer root.Close()
-	old, errOld := stateIn(root, ".")
-	manifest, errCheck := Check(t.Context(), strings.NewReader(string(archive)))
-	must(t, errOld, errCheck)
+	manifest, err := Check(t.Context(), strings.NewReader(string(archive)))
+	must(t, err)
 	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: strings.NewReader(string(archive)), readers: readers}
-	must(t, s.stage(t.Context()), s.emptyStaging(), s.swap(old, request.Time))
+	old, err := s.sortEntries()
+	must(t, err, s.stage(t.Context()), s.emptyStaging(), s.swap(old, request.Time))
 
 	done, err := restoreTo(t, m, archive, true)
 	must(t, err)

@@ -14,7 +14,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -46,6 +45,8 @@ func CheckFinished(dir string) error {
 type Restored struct {
 	*Manifest
 	Replaced string // the directory with the state from before, "" if there was none
+	// Left names the operator's own entries of the state directory, which stay as they are.
+	Left []string
 	// Tickets and Routes say what became of the records of what was sent.
 	Tickets, Routes Record
 	// Rotated says that the key file has kept generations from after the backup.
@@ -53,8 +54,9 @@ type Restored struct {
 }
 
 // Restore makes the state of a machine from an archive, which it reads more than once. It checks
-// all of it first, and deletes nothing: with replace, a state that is there is moved aside, except
-// for the records of what was sent. The request says who asks, for a line of the audit file.
+// all of it first, also against the configuration, and deletes nothing: with replace, a state that is
+// there is moved aside, except for the records of what was sent. The operator's own files stay. The
+// request says who asks, for a line of the audit file.
 func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, readers Readers, r pseudonym.Request) (*Restored, error) {
 	manifest, err := Check(ctx, bufio.NewReader(in))
 	if err != nil {
@@ -78,14 +80,14 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, rea
 		return nil, err
 	}
 	defer unlockReport()
-	old, err := stateIn(root, ".")
+	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: in, readers: readers}
+	old, err := s.sortEntries()
 	if err == nil && len(old) > 0 && !replace {
 		err = ErrNotEmpty
 	}
 	if err != nil {
 		return nil, fmt.Errorf("state directory %s: %w", m.Dir, err)
 	}
-	s := restore{Restored: Restored{Manifest: manifest}, Machine: m, root: root, in: in, readers: readers}
 	s.interrupted = CheckFinished(m.Dir) != nil
 	if err := s.stage(ctx); err != nil {
 		return nil, s.abandon(err)
@@ -146,17 +148,6 @@ func claim(ctx context.Context, root *os.Root) (release func(), err error) {
 	return func() { unlock(); _ = dir.Close() }, nil
 }
 
-// stateIn lists the entries of a directory that belong to an appliance.
-func stateIn(root *os.Root, dir string) (names []string, err error) {
-	entries, err := fs.ReadDir(root.FS(), dir)
-	for _, e := range entries {
-		if name := e.Name(); !slices.Contains([]string{lockName, stagingName, "lost+found"}, name) && !strings.HasPrefix(name, replacedPrefix) {
-			names = append(names, name)
-		}
-	}
-	return names, err
-}
-
 // restore is one call of Restore.
 type restore struct {
 	Restored
@@ -198,6 +189,12 @@ func (s *restore) stage(ctx context.Context) error {
 		_, err = io.Copy(f, content)
 		return errors.Join(err, f.Close())
 	})
+	if err == nil {
+		err = s.yieldToOperator()
+	}
+	if err == nil && s.Fits != nil { // before a server elsewhere is written to
+		err = s.Fits(filepath.Join(s.Dir, stagingName))
+	}
 	if err == nil && s.Manifest.Log != nil {
 		err = s.importLog(ctx)
 	}
@@ -288,7 +285,7 @@ func (s *restore) messages(ctx context.Context, yield func(wire.Entry, error) bo
 // swap moves the old entries of the state directory aside, and the staged ones in. No appliance
 // starts until the staging directory is gone.
 func (s *restore) swap(old []string, now time.Time) error {
-	staged, err := stateIn(s.root, stagingName)
+	staged, err := s.entries(stagingName)
 	if err != nil {
 		return err
 	}
