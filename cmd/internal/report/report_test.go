@@ -334,6 +334,8 @@ func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"held":true}},"seq":1,"queue":[{"seq":1,` + findings + `}]}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"held":true,"last":{"type":"quiet",` + findings + `}}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":null}}`))
+	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"claims":[{"kind":"scan","withdrawn":"feed"}],"released":["scan"]}}}`))
+	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"last":{"type":"infected",` + findings + `},"claims":[{"case":1,"server":"b"}],"review":[{}]}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"last":{"type":"infected",` + findings + `},"joined":[{"last":null}]}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{"held":true}},"moved":{"b":"2026-12-17T10:03:21Z"}}`))
 	f.Fuzz(func(t *testing.T, text []byte) {

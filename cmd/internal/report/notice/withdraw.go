@@ -171,7 +171,8 @@ func (c *Customer) retract(name string, v *View) (events []Event) {
 		}
 	}
 	c.Joined = open
-	if c.State() == Retracted || retraction(c.Claims) == "" {
+	wasAccused := c.Last != nil && c.Last.Type != Retracted
+	if !wasAccused || retraction(c.Claims) == "" {
 		return events
 	}
 	e := v.sealed(c.event(name, Retracted, v.Now), c.Last)
