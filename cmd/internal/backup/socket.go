@@ -13,7 +13,6 @@ import (
 	"net"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/flowhound/flowhound/federation/log"
@@ -39,36 +38,6 @@ const outcomeName = "outcome"
 // offerTimeout bounds the wait for an appliance's first line.
 const offerTimeout = 30 * time.Second
 
-// address returns the socket of a state directory, and who owns that. The socket is an abstract
-// one, unix(7): a crash leaves nothing behind, and the directory has nothing that copying trips over.
-// It has no permissions either, so both ends check the other's user.
-func address(dir string) (name string, owner uint32, err error) {
-	var st syscall.Stat_t
-	if err := syscall.Stat(dir, &st); err != nil {
-		return "", 0, fmt.Errorf("state directory %s: %w", dir, err)
-	}
-	return fmt.Sprintf("@flowhound/backup/%d/%d", st.Dev, st.Ino), st.Uid, nil
-}
-
-// checkPeer refuses a connection unless its other end is a process of root or of the owner.
-func checkPeer(conn net.Conn, owner uint32) error {
-	raw, err := conn.(*net.UnixConn).SyscallConn()
-	if err != nil {
-		return err
-	}
-	var peer *syscall.Ucred
-	var failed error
-	err = raw.Control(func(fd uintptr) {
-		peer, failed = syscall.GetsockoptUcred(int(fd), syscall.SOL_SOCKET, syscall.SO_PEERCRED)
-	})
-	if err = errors.Join(err, failed); err == nil && !admits(peer.Uid, owner) {
-		err = fmt.Errorf("user %d is neither root nor the owner of the state directory", peer.Uid)
-	}
-	return err
-}
-
-func admits(user, owner uint32) bool { return user == 0 || user == owner }
-
 // Server exports an appliance's log to [Write].
 type Server struct {
 	offer  offer
@@ -81,11 +50,11 @@ type Server struct {
 // Listen offers backups of the appliance in a state directory until Close. keys is its key file,
 // "" if it has none, and l its log, nil if another machine's backup has that.
 func Listen(dir, keys string, l *log.Log, logger *slog.Logger) (*Server, error) {
-	name, owner, err := address(dir)
+	state, err := statDirectory(dir)
 	if err != nil {
 		return nil, err
 	}
-	listener, err := net.Listen("unix", name)
+	listener, err := net.Listen("unix", state.socket())
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +64,7 @@ func Listen(dir, keys string, l *log.Log, logger *slog.Logger) (*Server, error) 
 		<-ctx.Done()
 		_ = listener.Close()
 	})
-	s.tasks.Go(func() { s.accept(ctx, listener, owner) })
+	s.tasks.Go(func() { s.accept(ctx, listener, state) })
 	return s, nil
 }
 
@@ -105,14 +74,14 @@ func (s *Server) Close() {
 	s.tasks.Wait()
 }
 
-func (s *Server) accept(ctx context.Context, listener net.Listener, owner uint32) {
+func (s *Server) accept(ctx context.Context, listener net.Listener, state directory) {
 	for warning := again.Every(time.Minute); ctx.Err() == nil; {
 		conn, err := listener.Accept()
 		if err != nil {
 			_ = again.Sleep(ctx, time.Second) // out of file descriptors, or closed
 			continue
 		}
-		if err := checkPeer(conn, owner); err != nil {
+		if err := state.checkClient(conn); err != nil {
 			_ = conn.Close()
 			if warning.Due() {
 				s.logger.Warn("backup refused", "err", err)
@@ -197,25 +166,25 @@ type source struct {
 // dial reaches the appliance of a state directory, until ctx ends. The error is ECONNREFUSED if
 // none listens.
 func dial(ctx context.Context, dir string) (*source, error) {
-	name, owner, err := address(dir)
+	state, err := statDirectory(dir)
 	if err != nil {
 		return nil, err
 	}
-	conn, err := net.Dial("unix", name)
+	conn, err := net.Dial("unix", state.socket())
 	if err != nil {
 		return nil, err
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
 	s := &source{Conn: conn, in: bufio.NewReader(conn)}
-	if err := s.greet(owner); err != nil {
+	if err := s.greet(state); err != nil {
 		_ = conn.Close()
-		return nil, fmt.Errorf("socket %s of the appliance: %w", name, err)
+		return nil, fmt.Errorf("socket %s of the appliance: %w", state.socket(), err)
 	}
 	return s, nil
 }
 
-func (s *source) greet(owner uint32) error {
-	if err := errors.Join(checkPeer(s.Conn, owner), s.SetDeadline(time.Now().Add(offerTimeout))); err != nil {
+func (s *source) greet(state directory) error {
+	if err := errors.Join(state.checkAppliance(s.Conn), s.SetDeadline(time.Now().Add(offerTimeout))); err != nil {
 		return err
 	}
 	line, err := s.in.ReadSlice('\n')
