@@ -26,7 +26,7 @@ func main() {
 		}
 		return
 	}
-	os.Exit(cli.Run(context.Background(), newRoot(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	crash.Exit(cli.Run(context.Background(), newRoot(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // newRoot returns the tree of all commands.

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"io"
 	"net/netip"
+	"os"
 	"os/signal"
 	"regexp"
 	"strings"
@@ -36,9 +37,11 @@ var (
 )
 
 // Run is the filter's process. What ends the program must not end it before it has
-// told why, so it ignores signals and ends with the pipe.
+// told why, so it ignores signals and ends with the pipe. An empty line on standard
+// error tells [Guard] that it does.
 func Run(out io.Writer, in io.Reader) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGABRT)
+	_, _ = os.Stderr.WriteString("\n")
 	return Filter(out, in)
 }
 

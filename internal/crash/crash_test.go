@@ -35,6 +35,8 @@ func die(how string, addr uint32, pair [2]uint64, text string) {
 	switch how {
 	case "panic":
 		panic("no route to " + text + ", 2001:db8::77 and [2001:db8::77]:443")
+	case "exit":
+		Exit(1)
 	case "value":
 		panic(addr)
 	case "nil":
