@@ -51,14 +51,17 @@ func (s Subscribers) Validate() error {
 }
 
 // CheckFiles returns what is wrong with the files without which the collector does not start.
+// The secret comes last, so that a caller who may not read it still learns about the rest.
 func (s Subscribers) CheckFiles() error {
+	if _, err := s.readLines(); err != nil {
+		return err
+	}
 	if s.RADIUS.Listen != "" {
 		if _, err := s.RADIUS.Secret(); err != nil {
 			return fmt.Errorf("subscribers.radius.%w", err)
 		}
 	}
-	_, err := s.readLines()
-	return err
+	return nil
 }
 
 func (s Subscribers) readLines() ([]subscribers.Line, error) {

@@ -92,14 +92,3 @@ func (c HTTPConfig) readWebConfig() (w web.Config, err error) {
 	}
 	return w, nil
 }
-
-// CheckFiles reads the logins, certificates and files of subscribers that a start would read, and says what is wrong.
-func (c Config) CheckFiles() error {
-	if _, err := c.HTTP.readWebConfig(); err != nil {
-		return err
-	}
-	if err := c.Collector.Subscribers.CheckFiles(); err != nil {
-		return err
-	}
-	return c.Collector.Sessions.TLS.Check()
-}
