@@ -37,6 +37,13 @@ func TestFeedsUnit(t *testing.T) {
 	o.run(o.printed("systemctl start flowhound-feeds"))
 	o.await("curl -s 127.0.0.1:8470/api/v1/seeds", `"role":"c2"`)
 
+	// The appliance reads what root downloads by hand, and the unit replaces it.
+	o.run(`echo 203.0.113.6:443 >>/run/www/s3cr3t/c2 && umask 077 &&
+		sed 's,/run/credentials/[^}]*,/etc/flowhound/abuse-ch.key,' /etc/flowhound/flowhound.yaml >/tmp/root.yaml &&
+		flowhound feeds update --config /tmp/root.yaml && grep 203.0.113.6 /var/cache/flowhound/own`)
+	o.run("systemctl reload flowhound")
+	o.run("echo 203.0.113.7:443 >>/run/www/s3cr3t/c2 && systemctl start flowhound-feeds && grep 203.0.113.7 /var/cache/flowhound/own")
+
 	o.run("systemctl stop www")
 	if _, err := o.try("systemctl start flowhound-feeds"); err == nil {
 		o.t.Error("a failed download does not fail the unit")

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -19,8 +20,8 @@ report:
     tickets: {format: flowhound, url: "http://127.0.0.1:8480/", secret_file: /run/credentials/flowhound-report.service/webhook}
 `
 
-// queuedEvent is a state with an event that waits for delivery.
-const queuedEvent = `{"version":1,"seq":1,"queue":[{"seq":1,"id":"1","type":"infected","pseudonym":%q,
+// queuedEvent is a state with an event that waits for delivery, and with further notices stopped.
+const queuedEvent = `{"version":1,"seq":1,"stopped":"2026-12-17T10:05:00Z","queue":[{"seq":1,"id":"1","type":"infected","pseudonym":%q,
 "findings":[{"kind":"scan","flow":{"time":"2026-12-17T10:03:21Z","proto":6}}]}]}`
 
 // The unit is off until it is enabled. In its sandbox, with the manual's drop-ins, it reads the
@@ -62,4 +63,11 @@ func TestReportUnit(t *testing.T) {
 	o.await("curl -s 127.0.0.1:8470/api/v1/tickets", `"name":"tickets","pending":1`) // the appliance's sandbox has the store
 	o.run("systemctl reload flowhound")
 	o.await("journalctl --no-pager -o cat -u flowhound-report", "reloaded")
+
+	// The service starts from the state and the audit file that root's command wrote.
+	o.run("flowhound report resume --max 0 -c /etc/flowhound/flowhound.yaml")
+	o.run("systemctl restart flowhound-report")
+	if owners := o.run("find /var/lib/flowhound/ -printf '%U\\n' | sort -u"); strings.Count(owners, "\n") != 1 {
+		t.Errorf("the files of the state directory have the owners\n%s", owners)
+	}
 }

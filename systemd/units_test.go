@@ -48,7 +48,6 @@ func stage(t *testing.T, units ...string) string {
 	put("usr/lib/flowhound/kernel", "ebpf_exporter", 0o755, []byte("#!/bin/true\n"))
 	put("usr/bin", "python3", 0o755, []byte("#!/bin/true\n"))
 	put("bin", "systemctl", 0o755, []byte("#!/bin/true\n"))
-	put("bin", "kill", 0o755, []byte("#!/bin/true\n"))
 	return root
 }
 
@@ -161,7 +160,7 @@ func TestSockets(t *testing.T) {
 }
 
 // Whatever the unit starts is in ExecPaths=: NoExecPaths=/ keeps everything else
-// from running, the kill(1) of a reload too.
+// from running. A command with the prefix + runs outside the sandbox.
 func TestExecPaths(t *testing.T) {
 	data, err := os.ReadFile("flowhound.service")
 	if err != nil {
@@ -171,7 +170,7 @@ func TestExecPaths(t *testing.T) {
 	if paths == nil {
 		t.Fatal("no ExecPaths=")
 	}
-	for _, m := range regexp.MustCompile(`(?m)^Exec(?:Start|Reload)=(\S+)`).FindAllSubmatch(data, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^Exec(?:Start|Reload)=([^+\s]\S*)`).FindAllSubmatch(data, -1) {
 		allowed := false
 		for _, p := range strings.Fields(string(paths[1])) {
 			allowed = allowed || strings.TrimPrefix(p, "-") == string(m[1])

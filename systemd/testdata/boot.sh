@@ -6,7 +6,8 @@
 #   boot.sh DIR SOURCE GROUP
 #
 # DIR is an empty folder to build it in, SOURCE a folder that it sees as /mnt,
-# GROUP the name of its control group.
+# GROUP the name of its control group. FLOWHOUND_ROOTFS names the root file system
+# of another distribution, to use in place of this machine's.
 set -eu
 dir=$1 source=$2 group=$3
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -14,7 +15,7 @@ export PATH=/usr/sbin:/usr/bin:/sbin:/bin
 mount --make-rprivate /
 mount -t tmpfs tmpfs "$dir"
 mkdir "$dir/changes" "$dir/work" "$dir/root"
-mount -t overlay overlay -o "lowerdir=/,upperdir=$dir/changes,workdir=$dir/work" "$dir/root"
+mount -t overlay overlay -o "lowerdir=${FLOWHOUND_ROOTFS:-/},upperdir=$dir/changes,workdir=$dir/work" "$dir/root"
 cd "$dir/root"
 
 mount --bind "$source" mnt
@@ -36,6 +37,12 @@ ln -s pts/ptmx dev/ptmx
 
 rm -rf etc/systemd/system etc/flowhound var/lib/flowhound var/lib/private var/log/journal
 mkdir etc/systemd/system
+# systemd 257 ID-maps the directories of dynamic users where it can: on ext4 and
+# tmpfs, but not on overlayfs.
+for private in var/lib/private var/cache/private var/log/private; do
+  mkdir -p $private
+  mount -t tmpfs -o mode=700 tmpfs $private
+done
 : >etc/machine-id
 ip link set lo up
 mkdir "sys/fs/cgroup/$group"
