@@ -40,7 +40,7 @@ export FLOWHOUND_REQUIRE_TOOLS := 1
 UNCACHED := -count=1
 endif
 
-.PHONY: help build run demo test race fuzz hostile bench lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages install clean
+.PHONY: help build run demo test race fuzz hostile bench lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages check-debian13 install clean
 
 help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -83,11 +83,11 @@ api: bin/apidiff ## compare the packages that others import with the releases
 	@.ci/api
 
 # The tools have a module of their own: their dependencies are not ours.
+# Each is built when a target needs it. Its package is in the tool block of that module.
 TOOLS := bin/staticcheck bin/revive bin/depguard bin/forbidigo bin/govulncheck bin/nfpm bin/image bin/sbom bin/apidiff
-$(TOOLS) &: $(wildcard internal/tools/go.* internal/tools/*/*.go)
-	@mkdir -p bin
-	$(GO) -C internal/tools build $(COMPILE) -o $(CURDIR)/bin/ tool
-	@touch $(TOOLS)
+$(TOOLS): bin/%: $(wildcard internal/tools/go.* internal/tools/*/*.go)
+	$(GO) -C internal/tools build $(COMPILE) -o $(CURDIR)/$@ $$(sed -n '/^tool (/,/^)/p' internal/tools/go.mod | grep -E '/$*(/v[0-9]+)?$$')
+	@touch $@
 
 generate: ## write docs/configuration.md, docs/metrics.md, docs/glossary.md and the kinds in docs/openapi.yaml from the source
 	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words|OpenAPI)Document$$' ./cmd/flowhound/app ./detector/console -update
@@ -142,12 +142,27 @@ kernel-test: kernel ## load these programs, and compare what they say with /proc
 
 check: test race lint api check-generated ## everything before a commit
 
-packages: build bin/nfpm ## make deb, rpm, container image and SBOM in bin/packages
+packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages
 	@VERSION='$(VERSION)' systemd/packages/build
 
 check-packages: deps ## install, upgrade and remove the packages in a container; compare two builds
 	@.ci/deps packages
 	@.ci/packages
+
+# What the tests of the units run inside their container, and what the deb depends on.
+DEBIAN13       := $(CURDIR)/bin/_debian13
+DEBIAN13_PEERS := systemd,ca-certificates,curl,openssl,iproute2,python3,nfdump,softflowd,freeradius-utils,kea-dhcp4-server,rpm
+
+check-debian13: $(DEBIAN13) ## test the units and packages under Debian 13's systemd 257 (root, 500 MB in bin)
+	FLOWHOUND_ROOTFS=$(DEBIAN13) $(GO) test -count=1 -timeout 20m -run '^Test(Manual|FeedsUnit|ReportUnit|Distribution)$$' -v ./systemd
+	FLOWHOUND_ROOTFS=$(DEBIAN13) $(MAKE) check-packages
+
+$(DEBIAN13):
+	@.ci/deps debootstrap
+	rm -rf $@.new
+	mkdir -p $@.new
+	unshare --mount debootstrap --variant=minbase --include=$(DEBIAN13_PEERS) trixie $@.new
+	mv $@.new $@
 
 install: build ## install binary, units and example configuration below DESTDIR
 	install -D -m 755 bin/flowhound $(DESTDIR)/usr/bin/flowhound

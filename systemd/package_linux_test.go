@@ -31,6 +31,7 @@ func TestPackage(t *testing.T) {
 	begun := time.Now()
 	install := o.printed("apt install ./flowhound_*.deb")
 	o.run("cd before && " + install)
+	o.run("dpkg-query -W -f '${Depends}' flowhound | grep ca-certificates")
 	o.hear()
 	o.run(o.printed("flowhound exporters"))
 	t.Logf("from the package to the first router heard: %.1f s", time.Since(begun).Seconds())
@@ -144,7 +145,11 @@ func (o operator) remove() {
 // that nothing else is installed.
 func (o operator) rpm() {
 	o.t.Helper()
-	const rpm = "rpm --force-debian --nodeps --dbpath /var/tmp/rpm "
+	rpm := "rpm --nodeps --dbpath /var/tmp/rpm "
+	if _, err := o.try("rpm --force-debian --version"); err == nil { // Debian 12's installs nothing without it
+		rpm += "--force-debian "
+	}
+	o.run("rpm -qp --requires before/*.rpm | grep -x ca-certificates")
 	o.run(rpm + "-i before/*.rpm")
 	o.run("systemctl is-enabled flowhound.service flowhound-netflow.socket")
 	o.run("systemctl start flowhound")

@@ -21,10 +21,14 @@ contents:
   - {src: bin/packages/root/etc/flowhound/flowhound.yaml, dst: /etc/flowhound/flowhound.yaml, type: config|noreplace}
   - {src: bin/packages/_flowhound, dst: /usr/share/zsh/vendor-completions/_flowhound, packager: deb}
   - {src: bin/packages/_flowhound, dst: /usr/share/zsh/site-functions/_flowhound, packager: rpm}
+# The root certificates are for HTTPS feeds and webhooks. The commands also work without systemd.
+recommends: [systemd]
 overrides:
   deb:
+    depends: [ca-certificates, init-system-helpers (>= 1.54~)]
     scripts: {postinstall: systemd/packages/deb/postinst, preremove: systemd/packages/deb/prerm, postremove: systemd/packages/deb/postrm}
   rpm:
+    depends: [ca-certificates, /bin/sh]
     scripts: {postinstall: systemd/packages/rpm/post, preremove: systemd/packages/rpm/preun, postremove: systemd/packages/rpm/postun}
 rpm:
   summary: finds infected customers and botnets in NetFlow, IPFIX and sFlow

@@ -1,6 +1,6 @@
-// Command image packs the program into an OCI image that holds nothing else,
-// as an archive that `docker load` and `podman load` read. The same program,
-// name and time make the same bytes.
+// Command image packs the program into an OCI image that holds nothing else but
+// Mozilla's root certificates, as an archive that `docker load` and `podman load`
+// read. The same program, name and time make the same bytes.
 //
 //	image PROGRAM NAME:TAG ARCHIVE
 package main
@@ -8,6 +8,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -21,11 +22,15 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
 const (
 	user     = 65532 // as in other images without a user database
 	stateDir = "/var/lib/flowhound"
+
+	programFile = "usr/bin/flowhound"
+	rootsFile   = "etc/ssl/certs/ca-certificates.crt" // where crypto/x509 looks first
 )
 
 func main() {
@@ -58,7 +63,7 @@ func run(args []string) error {
 	return tarball.WriteToFile(args[2], ref, image)
 }
 
-// build returns an image with one layer: the program and its state directory.
+// build returns an image with one layer: the program, the root certificates and the state directory.
 func build(program []byte, date time.Time) (v1.Image, error) {
 	base, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{
 		OS:           "linux",
@@ -91,26 +96,47 @@ func build(program []byte, date time.Time) (v1.Image, error) {
 
 // archive returns the files of the layer as tar(5) has them.
 func archive(program []byte, date time.Time) ([]byte, error) {
+	contents := map[string][]byte{programFile: program, rootsFile: rootCertificates()}
 	var files bytes.Buffer
 	w := tar.NewWriter(&files)
 	for _, h := range []tar.Header{
 		// Engines make directories that are missing here readable for root only.
+		{Name: "etc/", Typeflag: tar.TypeDir, Mode: 0o755},
+		{Name: "etc/ssl/", Typeflag: tar.TypeDir, Mode: 0o755},
+		{Name: "etc/ssl/certs/", Typeflag: tar.TypeDir, Mode: 0o755},
 		{Name: "usr/", Typeflag: tar.TypeDir, Mode: 0o755},
 		{Name: "usr/bin/", Typeflag: tar.TypeDir, Mode: 0o755},
 		{Name: "var/", Typeflag: tar.TypeDir, Mode: 0o755},
 		{Name: "var/lib/", Typeflag: tar.TypeDir, Mode: 0o755},
-		{Name: "usr/bin/flowhound", Mode: 0o755, Size: int64(len(program))},
+		{Name: rootsFile, Mode: 0o644},
+		{Name: programFile, Mode: 0o755},
 		{Name: stateDir[1:] + "/", Typeflag: tar.TypeDir, Mode: 0o700, Uid: user, Gid: user},
 	} {
 		h.ModTime = date
+		h.Size = int64(len(contents[h.Name]))
 		if err := w.WriteHeader(&h); err != nil {
 			return nil, err
 		}
-		if h.Size > 0 {
-			if _, err := w.Write(program); err != nil {
-				return nil, err
-			}
+		if _, err := w.Write(contents[h.Name]); err != nil {
+			return nil, err
 		}
 	}
-	return files.Bytes(), w.Close()
+	if err := w.Close(); err != nil {
+		return nil, err
+	}
+	return files.Bytes(), nil
+}
+
+// rootCertificates returns Mozilla's roots for TLS servers in PEM format. They come from a Go
+// module, so that the image does not depend on the machine that builds it.
+func rootCertificates() []byte {
+	var roots []byte
+	for root := range bundle.Roots() {
+		if root.Constraint != nil {
+			continue // distrusted after a date, which PEM cannot express
+		}
+		block := pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}
+		roots = append(roots, pem.EncodeToMemory(&block)...)
+	}
+	return roots
 }
