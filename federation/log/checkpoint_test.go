@@ -59,6 +59,9 @@ func TestCheckpoint(t *testing.T) {
 
 // A checkpoint may be larger than a transaction. A writer that loses leaves nothing behind.
 func TestCheckpointInVolumes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("96 MiB, which the race detector cannot always read within a volume's timeout")
+	}
 	l := open(t, testConfig(t.TempDir()))
 	stored := func(what string, want uint64) {
 		t.Helper()
