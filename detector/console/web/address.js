@@ -1,6 +1,6 @@
 // Shows the address of a host, or those of a case's servers, to a login with the right. They are kept
 // in this module alone, so they outlast a refresh and end with the page.
-import { byId, el, show } from "./dom.js";
+import { byId, el, fact, show } from "./dom.js";
 import { behaviour, flow } from "./findings.js";
 import { requestButton } from "./request.js";
 import { post, Refusal } from "./server.js";
@@ -10,8 +10,6 @@ const dialog = byId("reveal"); // null for a login without the right
 const form = dialog?.querySelector("form");
 let asked; // the body of the request without its reason, and what draws the answer
 let revealed; // the hosts of the answer
-
-const fact = (title, ...value) => el("div", {}, el("dt", {}, title), el("dd", {}, value));
 
 const code = (text) => el("strong", { class: "code" }, text);
 

@@ -44,3 +44,6 @@ export function table(caption, columns, rows) {
       columns.map(([title, kind, help]) => el("th", { class: kind, scope: "col", role: "columnheader" }, help ? help() : title)))),
     el("tbody", { role: "rowgroup" }, rows.map((row) => el("tr", { role: "row" }, row.map((content, i) => cell(columns[i], content))))));
 }
+
+// fact is one entry of a list of facts.
+export const fact = (name, ...value) => el("div", {}, el("dt", {}, name), el("dd", {}, value));

@@ -1,8 +1,6 @@
 // Shows the feed entry behind a listed server, so that a person can doubt it without knowing the address.
-import { el } from "./dom.js";
+import { el, fact } from "./dom.js";
 import { bytes, count, help, span } from "./words.js";
-
-const fact = (title, value) => el("div", {}, el("dt", {}, title), el("dd", {}, value));
 
 // date says when the entry was made, and how long before the case was seen last.
 function date(c) {

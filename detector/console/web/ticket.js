@@ -1,5 +1,5 @@
 // What flowhound report has done, for the pages of a host, of a case and of the health.
-import { el } from "./dom.js";
+import { el, fact } from "./dom.js";
 import { behaviour, convicts } from "./findings.js";
 import { askToSend } from "./send.js";
 import { get } from "./server.js";
@@ -40,8 +40,6 @@ const states = {
 };
 
 const badge = (state) => el("span", { class: `state is-${state}` }, states[state][0]);
-
-const fact = (name, ...value) => el("div", {}, el("dt", {}, name), el("dd", {}, value));
 
 const when = (name, time, ...more) => time ? fact(name, minute(time), more) : null;
 
