@@ -129,7 +129,10 @@ func (f *Contacts) settle(dst []flow.Contact, hosts contact.Hosts, some []doubtf
 
 // symmetric reports whether this collector sees both directions of most connections. Some always
 // seem one-way: their records arrive in two flushes.
-func (f *Contacts) symmetric() bool { return f.twoWay >= 3*f.oneWay && f.twoWay > 0 && !f.split }
+func (f *Contacts) symmetric() bool {
+	const twoWayEach = 3 // for each one-way connection
+	return f.twoWay >= twoWayEach*f.oneWay && f.twoWay > 0 && !f.split
+}
 
 // readAddresses sets the marks that take a contact's addresses, and then identifies its subscribers. It
 // reports whether the contact stays.

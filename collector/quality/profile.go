@@ -77,13 +77,13 @@ func (p *Profile) Reading() Reading {
 }
 
 func (p *Profile) flags(connections tally) Flags {
-	const leastConnections, leastRecords = 3, 10
+	const leastBegun, leastTCP, flaggedShare = 3, 10, 0.1
 	switch {
-	case p.flagged.all >= leastRecords && !p.flagged.above(0.1):
+	case p.flagged.all >= leastTCP && !p.flagged.above(flaggedShare):
 		return NoFlags
-	case connections.firstFlags >= leastConnections && connections.firstFlags >= connections.allFlags:
+	case connections.firstFlags >= leastBegun && connections.firstFlags >= connections.allFlags:
 		return FirstFlags
-	case connections.allFlags >= leastConnections:
+	case connections.allFlags >= leastBegun:
 		return AllFlags
 	}
 	return UnknownFlags
@@ -91,9 +91,9 @@ func (p *Profile) flags(connections tally) Flags {
 
 // icmpTypes takes only zeros for missing types: an echo reply has type 0, but no network has only those.
 func (p *Profile) icmpTypes() ICMPTypes {
-	const leastRecords = 20
+	const leastICMP = 20
 	switch {
-	case p.typed.all < leastRecords:
+	case p.typed.all < leastICMP:
 		return UnknownTypes
 	case p.typed.yes == 0:
 		return NoTypes

@@ -41,7 +41,7 @@ var (
 	}
 	SharingPorts = Indicator{
 		ID: "file-sharing-ports", Topic: AboutContent, Points: -1, Always: "many links use file-sharing ports",
-		Holds: func(f *Facts) bool { return !f.bulky() && 3*f.Sharing >= f.Pairs && f.Sharing > 0 },
+		Holds: func(f *Facts) bool { return !f.bulky() && sharingOneIn*f.Sharing >= f.Pairs && f.Sharing > 0 },
 		Text: func(f *Facts) string {
 			return Part(f.Sharing, f.Pairs) + " of the links use file-sharing ports"
 		},
@@ -65,18 +65,24 @@ func (f *Facts) accident() bool { return f.Gain > 0 && f.Gain < leastSure && f.a
 // accusing returns the number of known bots that speak against the whole group.
 func (f *Facts) accusing() int { return max(0, f.Seeds-f.LoneSeeds) }
 
+// The points of known bots, and of those that are one in infectedOneIn of the hosts or more.
+const someBotsPoints, manyBotsPoints, infectedOneIn = 3, 5, 50
+
+// sharingOneIn is the share of the links from which file-sharing ports count: one in so many.
+const sharingOneIn = 3
+
 // botPoints returns what known bots count. One is enough alone. In a large swarm of file
 // sharers somebody is always infected, so that one outweighs everything else only where
 // there are few hosts.
 func (f *Facts) botPoints() int {
 	if Infected(f.accusing(), f.Hosts) {
-		return 5
+		return manyBotsPoints
 	}
-	return 3
+	return someBotsPoints
 }
 
 // Infected reports whether the known bots among some hosts say what all of them are: one of 50 does.
-func Infected(bots, hosts int) bool { return 50*bots >= hosts }
+func Infected(bots, hosts int) bool { return infectedOneIn*bots >= hosts }
 
 // Bulky reports whether the hosts of a group have moved much data on high ports at least twice as
 // often as all other hosts, and a tenth of them more. It is a hint: a botnet may share

@@ -22,18 +22,21 @@ const (
 	Full   // a transfer fills its packets
 )
 
+// Bounds of the sizes, in bytes.
+const tinyBelow, largestHeader, largestSmall, leastFull = 48, 80, 400, 1100
+
 // SizeOf returns the mean size of some IP packets.
 func SizeOf(bytes, packets uint64) PacketSize {
 	switch size := bytes / max(packets, 1); {
 	case size == 0:
 		return UnknownSize
-	case size < 48:
+	case size < tinyBelow:
 		return Tiny
-	case size <= 80:
+	case size <= largestHeader:
 		return Header
-	case size <= 400:
+	case size <= largestSmall:
 		return Small
-	case size < 1100:
+	case size < leastFull:
 		return Odd
 	}
 	return Full

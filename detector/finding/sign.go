@@ -169,7 +169,7 @@ func (k *Kind) Judge(f Facts) Judgement {
 		j.Signs = append(j.Signs, s)
 	}
 	if f.accident() {
-		j.Points = min(j.Points, 1)
+		j.Points = min(j.Points, maybePoints)
 	}
 	if j.Level = levelOf(j.Points); onlyHints && k.ByHints != "" && j.Level.Surer(k.ByHints) {
 		j.Level = k.ByHints
@@ -184,11 +184,14 @@ func (k *Kind) Judge(f Facts) Judgement {
 	return j
 }
 
+// The points from which a group has a level.
+const likelyPoints, maybePoints = 2, 1
+
 func levelOf(points int) Level {
 	switch {
-	case points >= 2:
+	case points >= likelyPoints:
 		return Likely
-	case points == 1:
+	case points == maybePoints:
 		return Maybe
 	case points == 0:
 		return Unclear

@@ -11,8 +11,12 @@ import (
 // groupWeight is the weight of being a bot in a group that convicts.
 const groupWeight = 70
 
+const likelyWeight, maybeWeight, lowWeight = 35, 20, 10
+
 // hintWeights are those of being a bot in any other group, by its level without known bots.
-var hintWeights = map[finding.Level]int{finding.Likely: 35, finding.Maybe: 20, finding.Unclear: 10, finding.Harmless: 10}
+var hintWeights = map[finding.Level]int{
+	finding.Likely: likelyWeight, finding.Maybe: maybeWeight, finding.Unclear: lowWeight, finding.Harmless: lowWeight,
+}
 
 // searched is a group of a search.
 type searched struct {
@@ -145,8 +149,9 @@ func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts boo
 // rankPart returns the part of a bot's rank, with the case and time of its membership. It is a hint: its
 // weight begins at 20 where the rank names a host, and grows with the surprise to 40.
 func rankPart(r group.Rank, membership Part) Part {
+	const mostRankWeight = 40
 	p := membership
-	p.Kind, p.Weight, p.Count = Rank, min(40, 18+int(r.Surprise)/4), uint64(r.Times)
+	p.Kind, p.Weight, p.Count = Rank, min(mostRankWeight, 18+int(r.Surprise)/4), uint64(r.Times)
 	p.Text = "has a PageRank from known bots that is " + finding.Short(r.Times) + " times the value expected for its number of peers"
 	return p
 }

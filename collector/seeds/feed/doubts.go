@@ -34,6 +34,7 @@ const (
 	// hands. An entry that the feed calls online lasts twice as long, which is the six months after
 	// which ThreatFox drops its entries.
 	sightingLasts = 90 * 24 * time.Hour
+	onlineLasts   = 2 * sightingLasts
 )
 
 // doubtingTag matches the tags by which MISP users doubt an attribute.
@@ -81,7 +82,7 @@ func (p *parser) limitingDate(text string) time.Time {
 // fades returns when a sighting of the record's server is too old to convict.
 func (r record) fades(lastSeen time.Time) time.Time {
 	if keyOf(r.get(statusNames...)) == "online" {
-		return lastSeen.Add(2 * sightingLasts)
+		return lastSeen.Add(onlineLasts)
 	}
 	return lastSeen.Add(sightingLasts)
 }

@@ -30,6 +30,7 @@ const (
 const (
 	leastServers = 50
 	oftenEach    = 10 // attempts
+	leastSampled = finding.ShortList / 2
 )
 
 // At one server.
@@ -159,7 +160,7 @@ func (t *tally) guesses() bool {
 	exceedsFleet := t.brief.Estimate() > finding.ShortList
 	if t.rate > 0 { // a sampled SYN is no failure, and a sampled session has small packets too
 		hasNoTransfers := 10*t.sessions < brief
-		return exceedsFleet && hasNoTransfers && brief >= finding.ShortList/2
+		return exceedsFleet && hasNoTransfers && brief >= leastSampled
 	}
 	triesEachOften := t.attempts >= oftenEach*brief
 	return exceedsFleet || triesEachOften

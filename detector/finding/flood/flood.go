@@ -30,6 +30,12 @@ const (
 	fastestStream = 5000 // of a camera, or of a router's flow export
 )
 
+// A burst is unanswered if less than one packet in so many came back. Any transfer has more ACKs.
+const (
+	repliesOneIn     = 100
+	bareRepliesOneIn = 10 // for TCP without flags
+)
+
 // burst is one burst with what is known around it.
 type burst struct {
 	*graph.Burst
@@ -86,8 +92,8 @@ func (b *burst) size() finding.PacketSize { return finding.SizeOf(b.Bytes, b.Pac
 // isUniform reports whether all packets have one size, as far as their sum tells.
 func (b *burst) isUniform() bool { return b.Bytes > 0 && b.Bytes%b.Packets == 0 && b.samples() >= 50 }
 
-// isUnanswered reports whether less than one packet in 100 came back. Any transfer has more ACKs.
-func (b *burst) isUnanswered() bool { return b.Replies < b.Packets/100 }
+// isUnanswered reports whether hardly a packet came back.
+func (b *burst) isUnanswered() bool { return b.Replies < b.Packets/repliesOneIn }
 
 // reaches reports whether a burst surely has so many packets, at such a rate.
 func (b *burst) reaches(packets, perSecond float64) bool {

@@ -58,7 +58,7 @@ func (b *burst) isSYN() bool {
 // sends fewer than ten packets for one.
 func (b *burst) isBare() bool {
 	isClient := b.Port > 0
-	fewReplies := b.seesReplies && 10*b.Replies < b.Packets
+	fewReplies := b.seesReplies && bareRepliesOneIn*b.Replies < b.Packets
 	return b.Flags == 0 && isClient && fewReplies && b.Rate == 0 && b.manySockets()
 }
 

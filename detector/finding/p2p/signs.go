@@ -63,9 +63,10 @@ var indicators = []finding.Indicator{
 // infected household has smart plugs and printers like any other. Nor for less than a tenth of a swarm:
 // feeds list file sharers and nodes of the DHT.
 func knownBots() finding.Indicator {
+	const swarmOneIn = 10
 	i := finding.KnownBots
 	i.Holds = func(f *finding.Facts) bool {
-		if (f.Shares() || common(f)) && 10*f.Seeds < f.Hosts {
+		if (f.Shares() || common(f)) && swarmOneIn*f.Seeds < f.Hosts {
 			return false
 		}
 		if f.Seeds >= severalBots {
@@ -91,7 +92,8 @@ func peers(f *finding.Facts) bool {
 
 // common reports whether a group has a fifth of all customers, and these are many.
 func common(f *finding.Facts) bool {
-	return f.Customers != nil && f.AllCustomers > 0 && *f.Customers >= max(1000, f.AllCustomers/5)
+	const crowd, crowdOneIn = 1000, 5
+	return f.Customers != nil && f.AllCustomers > 0 && *f.Customers >= max(crowd, f.AllCustomers/crowdOneIn)
 }
 
 // control reports whether that looks like control traffic.

@@ -25,6 +25,8 @@ const (
 	few = 31
 	// many is more than the servers of a web page, or the peers of a one-way protocol.
 	many = 100
+	// manyPinged is the number of pinged addresses that give a hint where replies are not exported.
+	manyPinged = 2 * finding.LongestList
 )
 
 const weight, hintWeight = 85, 30
@@ -121,7 +123,7 @@ func pings(w *finding.Window, x graph.Vertex) finding.Hit {
 		targets.Add(&pinged[i])
 		rate = max(rate, pinged[i].Rate)
 	}
-	if targets.Seen < many || targets.Estimate() < 2*finding.LongestList {
+	if targets.Seen < many || targets.Estimate() < manyPinged {
 		return finding.Hit{}
 	}
 	count := uint64(targets.Seen)

@@ -70,6 +70,8 @@ var indicators = []finding.Indicator{
 const (
 	// severalSeeds is the least number of known bots that convict the other customers of their group.
 	severalSeeds = 3
+	// seedsOneIn is their least share of the customers: one in so many.
+	seedsOneIn = 100
 	// peersEach is the least number of peers for each customer of a group that alerts by its port. A vendor's
 	// cloud has fewer servers.
 	peersEach = 5
@@ -86,8 +88,9 @@ func isP2P(s *group.Shared) bool {
 // movesData reports whether a group is there to move data: a third of its customers do so with its peers,
 // or a third more than usual with anybody, as the users of a DHT do. Some owners of bots share files too.
 func movesData(s *group.Shared) bool {
+	const moversOneIn = 3
 	all := float64(s.Customers)
-	return s.Bulk > 0 && 3*s.Bulk >= s.Customers || s.Movers > 0 && float64(s.Movers) >= all*(s.UsualMovers+(1-s.UsualMovers)/3)
+	return s.Bulk > 0 && moversOneIn*s.Bulk >= s.Customers || s.Movers > 0 && float64(s.Movers) >= all*(s.UsualMovers+(1-s.UsualMovers)/moversOneIn)
 }
 
 // knownProgram reports whether the ports tell the program. A quarter of BitTorrent's nodes keep a default port.
@@ -108,7 +111,7 @@ func benign(f *finding.Facts) bool {
 func convicts(_ *finding.Kind, f finding.Facts) bool {
 	s := of(&f)
 	servers := f.Most(f.Ordinary) || f.Most(f.Main) && s.Peers < max(largePool, peersEach*s.Customers) && s.Customers*s.Partners >= 2*s.Peers
-	return s.Seeds >= severalSeeds && 100*s.Seeds >= s.Customers && !benign(&f) && !servers
+	return s.Seeds >= severalSeeds && seedsOneIn*s.Seeds >= s.Customers && !benign(&f) && !servers
 }
 
 // watches implements [finding.Kind.Watches]. Without known bots, thousands who share few peers, or not many on

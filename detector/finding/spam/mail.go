@@ -67,7 +67,8 @@ func (m *mail) judge(receivedFlows int) int {
 	mostlyFails := 2*(m.dead+m.turnedAway) > tried
 	exceedsList := servers > finding.LongestList
 	// Harvested addresses are old, while a newsletter drops those that bounce.
-	manyAreDead := 5*m.dead > tried
+	const deadOneIn = 5
+	manyAreDead := deadOneIn*m.dead > tried
 	switch {
 	case exceedsList && manyAreDead:
 		return weight
