@@ -12,7 +12,6 @@ var update = flag.Bool("update", false, "write the generated document")
 
 // docs/glossary.md has the explanations that the pages give, and the project's other terms.
 func TestWordsDocument(t *testing.T) {
-	page := "# Glossary\n\nThe terms used in FlowHound's manual, commands, alerts and [console](manual/console.md).\n\n| Term | Meaning |\n|---|---|\n"
 	ids := map[string]bool{}
 	for _, w := range words {
 		if ids[w.ID()] || strings.Trim(w.ID(), "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
@@ -20,16 +19,15 @@ func TestWordsDocument(t *testing.T) {
 		}
 		ids[w.ID()] = true
 	}
-	entries := slices.Concat(terms, projectTerms, kindWords())
-	slices.SortStableFunc(entries, func(a, b word) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
-	for _, w := range entries {
-		name := "**" + w.Name + "**"
-		if w.Kind.Name != "" {
-			name = "`" + w.Kind.Name + "` (kind)"
+	defined := map[string]bool{}
+	for _, w := range slices.Concat(terms, projectTerms) {
+		singular := strings.TrimSuffix(w.Name, "s")
+		if defined[singular] {
+			t.Errorf("%s is defined twice", w.Name)
 		}
-		page += "| " + name + " | " + w.Text + " |\n"
+		defined[singular] = true
 	}
-	page += "\n`make generate` writes this page from `words.go` and `glossary_test.go` in `detector/console`.\n"
+	page := glossary()
 	const file = "../../docs/glossary.md"
 	if *update {
 		if err := os.WriteFile(file, []byte(page), 0o644); err != nil {
