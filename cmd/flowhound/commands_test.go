@@ -14,6 +14,7 @@ func TestReleasedCommands(t *testing.T) {
 	if err != nil || len(files) < 2 {
 		t.Fatalf("got %v, %v, want a file for each release", files, err)
 	}
+	root := newRoot()
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -25,7 +26,7 @@ func TestReleasedCommands(t *testing.T) {
 			if isFlag {
 				words = words[:len(words)-1]
 			}
-			cmd, _, err := newRoot().Find(words)
+			cmd, _, err := root.Find(words)
 			if err != nil || cmd.Name() != words[len(words)-1] {
 				t.Errorf("%s: %q is no command any more", file, strings.Join(words, " "))
 				continue

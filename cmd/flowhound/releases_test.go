@@ -124,6 +124,36 @@ func TestReleasedStates(t *testing.T) {
 			`"first_seen":"2026-12-26T16:47:54Z","last_seen":"2026-12-26T16:48:24Z"`,
 		},
 	})
+	f("30b91a3", releasedState{
+		"2s", 445, 842, "p1.1.v2u4hpmr2tehl7a2rjjjg5tkem", "198.51.100.8", "1", "botnet of family mirai",
+		[]string{"120 addresses on TCP 445", `"flow":{"time":"2026-12-29T06:13:59Z","proto":6,"src_port":35931,"dst_port":8443}`},
+	})
+	f("v0.5.0", releasedState{
+		"2s", 432, 442, "p1.1.d3d4hxm4hetyrblkiarfkcckfi", "198.51.100.8", "1", "botnet of family mirai",
+		[]string{`"src_port":57310,"dst_port":23,"public":"p1.1.ubgizvwwblfetvuysu7e6yi2ru"`}, // of a subscriber
+	})
+}
+
+// The state of 0.5.0 keeps what formats 12 and 13 added: a subscriber, a dismissal, tickets and the
+// review queue. The subscriber is a static line, which does not expire before this test runs.
+func TestReleasedDesk(t *testing.T) {
+	dir := t.TempDir()
+	unpack(t, "v0.5.0", dir)
+	a, ask := openRelease(t, dir, "2s")
+	f := func(what, got, want string) {
+		t.Helper()
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", what, got, want)
+		}
+	}
+	keys := filepath.Join(dir, "state", "keys")
+	const subscriber = "p1.1.bjb7rmjxjdxj6rf77whw2r6itm"
+	f("reveal", ask("reveal", subscriber, "--case", "2026-117", "--reason", "test", "--key", keys), "bakery")
+	f("dismissals", string(a.get("/api/v1/dismissals")), `"kind":"scan","reason":"security scanner"`)
+	tickets := string(a.get("/api/v1/tickets"))
+	f("open tickets", tickets, `"notified":2`)
+	f("review queue", tickets, `"review":1`)
+	a.stop()
 }
 
 // checkFirstRelease checks the metrics and fields that only clients of release 633de26 read.
