@@ -25,7 +25,7 @@ func NewSuspectsCommand() *cobra.Command {
 	return newListCommand("/api/v1/suspects", "top", "suspects", listSuspects, &cobra.Command{
 		Use:   "suspects",
 		Short: "list the hosts that are in a case, with their evidence",
-		Long: `Lists the suspects (the hosts in cases) of the latest analysis run, the most significant
+		Long: `Lists the suspects (the hosts in cases) of the latest epoch, the most significant
 group first. To list the customers to notify, use flowhound infected instead.
 
   PSEUDONYM       the host; flowhound reveal shows its IP address, given the key file
@@ -105,7 +105,7 @@ func listSuspects(l *api.Suspects) cli.Listing {
 	case l.Total == 0:
 		short.Outro = "no suspects " + window + "\n"
 	default:
-		short.Outro = finding.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total, window)
+		short.Outro = finding.English.Sprintf("\n%d of %d suspects %s\n", len(l.Suspects), l.Total+l.LeftOut, window)
 	}
 	list.Short = &short
 	return list

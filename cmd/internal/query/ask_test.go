@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/epoch"
 )
 
 // Who asks a detector learns which collectors on other machines are not heard, and where
@@ -65,5 +68,13 @@ func TestCollectorsElsewhere(t *testing.T) {
 	cmd.SetArgs([]string{"--server", alone.URL})
 	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "does not run here; for the routers of") {
 		t.Errorf("exporters of a detector alone: got %v", err)
+	}
+}
+
+// The total counts the suspects beyond detector.max_suspects too.
+func TestSuspectsLeftOut(t *testing.T) {
+	l := api.Suspects{Epoch: epoch.Summary{Hosts: 100}, Total: 5, LeftOut: 63}
+	if got := listSuspects(&l).Short.Outro; !strings.Contains(got, "of 68 suspects") {
+		t.Errorf("got %q, want a total of 68", got)
 	}
 }

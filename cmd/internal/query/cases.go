@@ -24,7 +24,7 @@ func NewCasesCommand() *cobra.Command {
 		Use:   "cases",
 		Short: "list the cases (groups of suspicious hosts), highest confidence first",
 		Long: `Lists the cases. A case is a set of hosts that have the same finding, or that form a
-statistically significant group. A case keeps its number between analysis runs.
+statistically significant group. A case keeps its number between epochs.
 CONFIDENCE shows how likely the case is to be a botnet:
 
   likely a botnet    a finding in each host's own traffic, two independent indicators,

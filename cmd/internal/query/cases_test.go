@@ -109,3 +109,11 @@ func TestNumbersAreNoSigns(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+// A harmless case whose hosts have moved to other cases is not said to have "0 hosts".
+func TestFoldedCaseWithoutHosts(t *testing.T) {
+	l := api.Cases{Folded: api.Folded{Cases: []uint32{2}}}
+	if got := probablyHarmless(&l); !strings.HasPrefix(got, "1 case is probably harmless") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -35,13 +35,17 @@ func Signed(s finding.Sign) string {
 // Folded says in one line which groups are probably harmless: "9 groups with 3,057 hosts
 // are probably harmless: file sharing".
 func Folded(groups int, what string, hosts int, looks []finding.Looks) string {
-	if groups != 1 {
-		what += "s"
-	}
 	names := make([]string, len(looks))
 	for i, l := range looks {
 		names[i] = string(l)
 	}
-	return finding.English.Sprintf("%d %s with %d hosts %s probably harmless: %s",
-		groups, what, hosts, map[bool]string{true: "is", false: "are"}[groups == 1], strings.Join(names, ", "))
+	subject := finding.Plural(groups, what)
+	if hosts > 0 { // a case that fell apart has none
+		subject += " with " + finding.Plural(hosts, "host")
+	}
+	verb := "are"
+	if groups == 1 {
+		verb = "is"
+	}
+	return fmt.Sprintf("%s %s probably harmless: %s", subject, verb, strings.Join(names, ", "))
 }
