@@ -55,7 +55,7 @@ var (
 
 // Metrics of the last epoch.
 var (
-	descEpochs     = desc("epochs_total", "Epochs (analysis runs) completed.")
+	descEpochs     = desc("epochs_total", "Epochs completed.")
 	descEpochTime  = desc("epoch_timestamp_seconds", "Unix time at which the slice of the last epoch ended.")
 	descEpochTook  = desc("epoch_duration_seconds", "Duration of the last epoch, by stage.", "stage")
 	descMembers    = desc("members", "Detector nodes that took part in the last epoch.")

@@ -38,7 +38,7 @@ info:
     - **Contact**: the flows between two hosts, summed. A **link** is a pair of hosts with a contact in the window.
     - **Window**: the traffic that is analysed, by default the last 24 hours.
     - **Slice**: 5 minutes of traffic, by default. Slices have ascending numbers.
-    - **Epoch**: the analysis run at the end of each slice.
+    - **Epoch**: the analysis of the whole window at the end of each slice.
     - **Contact log**: the durable queue between collectors and detectors.
     - **Ring**: the detectors that share the host graph. Each detector holds some **shards** of the graph.
 servers:

@@ -278,7 +278,7 @@ groups:
         for: 30m
         labels: {severity: critical}
         annotations:
-          summary: The detector at {{ $labels.instance }} has completed no analysis run (epoch) for half an hour.
+          summary: The detector at {{ $labels.instance }} has completed no epoch for half an hour.
           runbook: >-
             Check three possible causes. The collectors receive no flows: see
             flowhound_collector_records_total. The detector lags behind the contact log: see

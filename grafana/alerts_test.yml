@@ -175,7 +175,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flowhound, instance: a}
             exp_annotations:
-              summary: The detector at a has completed no analysis run (epoch) for half an hour.
+              summary: The detector at a has completed no epoch for half an hour.
               runbook: >-
                 Check three possible causes. The collectors receive no flows: see
                 flowhound_collector_records_total. The detector lags behind the contact log: see

@@ -44,7 +44,7 @@ var projectTerms = []word{
 	{Name: "Customer", Text: "A host in your own network: a known subscriber, an address or IPv6 prefix within `collector.customers`, or a host behind a known CGNAT port block. See also *Subscriber*."},
 	{Name: "Dead address", Text: "An address that a customer tried, and that answered nobody within the window."},
 	{Name: "Detector", Text: "The role that reads the contact log, keeps the graph, and produces findings, cases and bot scores."},
-	{Name: "Epoch", Text: "The analysis of the whole window at the end of each slice. Some messages call it an analysis run."},
+	{Name: "Epoch", Text: "The analysis of the whole window at the end of each slice."},
 	{Name: "Evidence flow", Text: "The most recent flow that a host itself sent as part of a finding or case. Use the time and source port of this flow to identify the subscriber in RADIUS, DHCP or CGNAT logs. See [Evidence flows](manual/infected.md#evidence-flows)."},
 	{Name: "Exemption", Text: "An entry in `collector.harmless.exempt` that turns off one kind of finding for a host, a prefix or a subscriber."},
 	{Name: "Exporter", Text: "A router or flow meter that sends NetFlow, IPFIX or sFlow. An unconfigured exporter is one that is not in `collector.exporters`."},

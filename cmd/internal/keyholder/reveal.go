@@ -45,8 +45,8 @@ hosts that sent traffic since then. --only selects customers or outside hosts.
 
 FLOW is the latest flow that the host sent: the time to the second, the protocol, the source
 and destination port, and the public address if the host is behind CGNAT. Use it to find
-the subscriber in your RADIUS, DHCP or NAT logs. The time comes from the router's clock,
-so check CLOCK in flowhound exporters first. An IPv6 host is shown as a prefix.
+the subscriber in your RADIUS, DHCP or NAT logs. The time is corrected to the collector's
+clock, so run NTP there. An IPv6 host is shown as a prefix.
 
 SUBSCRIBER is the holder of that flow's address and its accounting session, if the collector
 has collector.subscribers. "unconfirmed" means that no accounting record has yet shown that
