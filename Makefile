@@ -1,4 +1,4 @@
-# FlowHound needs only Go to build and run. The tests also use real peers
+# FlowHound needs only Go to build, run and `make test`. `make test-all` also uses real peers
 # (softflowd, Prometheus, Chromium, systemd): `make deps` installs what is
 # missing where it may, and a test whose peer is absent says so and skips,
 # unless FLOWHOUND_REQUIRE_TOOLS=1 (or CI=true) turns that into a failure.
@@ -32,15 +32,16 @@ COMPILE := -toolexec 'env GOGC=400'
 # These packages take longest and wait for processes and timeouts most of that time. They
 # start first, and more packages run at once than there are cores; not so under the race
 # detector, where the log's own timeouts leave less margin.
-SLOW  := ./cmd/flowhound ./grafana ./testbench/ring ./federation/log ./league ./detector
-CORES := $(shell getconf _NPROCESSORS_ONLN)
+SLOW    := ./cmd/flowhound ./grafana ./testbench/ring ./federation/log ./league ./detector
+CROWDED := -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+TEST     = $(GO) test $(COMPILE) $(UNCACHED) -vet=off -timeout 45m
 
 ifeq ($(CI),true)
 export FLOWHOUND_REQUIRE_TOOLS := 1
 UNCACHED := -count=1
 endif
 
-.PHONY: help build run demo test race fuzz hostile bench lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages check-debian13 install clean
+.PHONY: help build run demo test test-all race vet fuzz hostile bench figures pictures lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages check-debian13 install clean
 
 help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -54,12 +55,17 @@ run: build ## build and start the appliance: UDP 2055, 4739, 6343, http://127.0.
 demo: build ## watch FlowHound find a botnet in an ISP's traffic, on loopback
 	bin/flowhound demo $(ARGS)
 
-test: deps ## vet, unit tests, tree lint, end-to-end tests with real peers
-	$(GO) vet $(COMPILE) ./...
-	$(GO) test $(COMPILE) $(UNCACHED) -vet=off -p $$(($(CORES) + 2)) -timeout 45m $(SLOW) ./...
+test: ## the unit tests and one journey from packet to notice; needs only Go
+	$(TEST) $(CROWDED) -short $(SLOW) ./...
 
-race: ## the unit tests under the race detector, with small inputs and without the end-to-end ones
-	CGO_ENABLED=1 $(GO) test $(COMPILE) $(UNCACHED) -race -short -vet=off -timeout 45m $(SLOW) ./...
+test-all: deps ## every test at full size, with faults and real peers, which it installs
+	$(TEST) $(CROWDED) $(SLOW) ./...
+
+race: deps ## the tests of make test and the fault tests under the race detector
+	CGO_ENABLED=1 $(TEST) -race -short $(SLOW) ./...
+
+vet: ## go vet
+	$(GO) vet $(COMPILE) ./...
 
 fuzz: ## run every fuzz target for TIME (10s)
 	@.ci/fuzz $(TIME)
@@ -69,6 +75,14 @@ hostile: ## a million hostile packets on the live socket, beside a good exporter
 
 bench: ## run every benchmark once; compare ten runs with benchstat
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 45m ./...
+
+figures: build collectors ## measure the figures of the README, docs/accuracy.md and docs/performance.md, and write them there
+	$(GO) run -ldflags '$(LDFLAGS)' ./cmd/testbench figures $(ARGS)
+
+pictures: deps ## take the pictures of the console in docs
+	mkdir -p bin/pictures
+	FLOWHOUND_REQUIRE_TOOLS=1 $(GO) test -count=1 -run '^TestConsole$$' ./testbench -shots $(CURDIR)/bin/pictures
+	cp bin/pictures/console-{overview,case}.png docs
 
 lint: bin/staticcheck bin/revive bin/depguard bin/forbidigo bin/govulncheck ## gofmt, a tidy go.mod, staticcheck, revive, layers and purity, and govulncheck where its database can be reached
 	$$($(GO) env GOROOT)/bin/gofmt -d $(filter-out bin/ node_modules/,$(wildcard */))
@@ -89,8 +103,8 @@ $(TOOLS): bin/%: $(wildcard internal/tools/go.* internal/tools/*/*.go)
 	$(GO) -C internal/tools build $(COMPILE) -o $(CURDIR)/$@ $$(sed -n '/^tool (/,/^)/p' internal/tools/go.mod | grep -E '/$*(/v[0-9]+)?$$')
 	@touch $@
 
-generate: ## write docs/configuration.md, docs/metrics.md, docs/glossary.md and the kinds in docs/openapi.yaml from the source
-	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words|OpenAPI)Document$$' ./cmd/flowhound/app ./detector/console -update
+generate: ## write docs/configuration.md, docs/metrics.md, docs/glossary.md, docs/thresholds.md and the kinds in docs/openapi.yaml from the source
+	$(GO) test -count=1 -run '^Test(Configuration|Metrics|Words|Thresholds|OpenAPI)Document$$' ./cmd/flowhound/app ./cmd/internal/thresholds ./detector/console -update
 
 check-generated: generate ## fail if the generated documents were not current
 	git diff --exit-code -- docs cmd/flowhound/app
@@ -140,7 +154,7 @@ kernel-packages: kernel bin/nfpm ## make deb and rpm of them in bin/kernel-packa
 kernel-test: kernel ## load these programs, and compare what they say with /proc
 	cd systemd/kernel && $(GO) vet . && $(GO) test -count=1 -v .
 
-check: test race lint api check-generated ## everything before a commit
+check: test-all race vet lint api check-generated ## everything before a change lands
 
 packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages
 	@VERSION='$(VERSION)' systemd/packages/build

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // standing is a log that takes nothing while it stands still.
@@ -32,6 +33,7 @@ func (l *standing) Append(ctx context.Context, last uint64, messages ...wire.Mes
 // While the log stands still, the detector says so once, and again when that happens anew.
 // It closes slices although the log has dropped the last Close.
 func TestLogStandsStill(t *testing.T) {
+	peer.Slow(t, "waits for a stalled log")
 	l, said := &standing{memLog: newMemLog()}, make(chan string, 1000)
 	d, err := New(testConfig(), Deps{Log: l, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(lineWriter(said), nil)), Dir: t.TempDir(), Now: farFuture})
 	if err != nil {

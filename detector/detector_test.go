@@ -21,6 +21,7 @@ import (
 // Wherever a detector is killed, its successor over the same log and directory
 // ends with the scores of one that was never disturbed, to the last bit.
 func TestKilledAnywhereSameScores(t *testing.T) {
+	peer.Slow(t, "restarts a detector again and again")
 	full := scenario(12)
 	want := map[int]string{}
 	undisturbed := func(control int) string {

@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/federation/memlog"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 const allInfected = p2pBots - 1 + scanners // of infectedLog
@@ -151,6 +152,7 @@ func TestDismissedCase(t *testing.T) {
 // A dismissal survives a kill before the checkpoint of the cases, and after that the loss of the disk and
 // of its message. It follows a rotation of the keys, keeps its customer from being quiet, and expires.
 func TestDismissalLasts(t *testing.T) {
+	peer.Slow(t, "restarts a detector again and again")
 	l, dir, cfg := infectedLog(), t.TempDir(), testConfig()
 	cfg.SnapshotSlices = 1
 	d := boot(t, l, dir, cfg)

@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The scores of every slice are the same to the last bit on a detector that
 // ranked each slice when it was closed, on one that reads the whole log at once,
 // and on one that is killed after each slice.
 func TestEveryEpochSameScores(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	full := scenario(12)
 	log := full.prefix(0)
 	live, killed := boot(t, log, t.TempDir(), testConfig()), t.TempDir()

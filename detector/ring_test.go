@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/federation/ring"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // bootMember starts a detector of a ring on loopback.
@@ -58,6 +59,7 @@ func replayFor(t *testing.T, l *memLog, full []wire.Entry, members []wire.Member
 // Three detectors that share the hosts answer for all of them, each with the bits of
 // one that is alone.
 func TestThreeMembers(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	full := scenario(12)
 	entries := full.Entries()
 	last := len(entries) - 1
@@ -125,6 +127,7 @@ func contacts(t *testing.T, d *Detector) map[string]api.Contact {
 // leaves them to the others, also when the log has dropped what they know: the scores
 // of every slice are those of a detector that reads the whole log alone.
 func TestMembersComeAndGo(t *testing.T) {
+	peer.Slow(t, "runs a ring through faults")
 	full := scenario(12).Entries()
 	l, whole := newMemLog(), newMemLog()
 	next := 0
@@ -233,6 +236,7 @@ func TestMembersComeAndGo(t *testing.T) {
 
 // A detector that others do not reach says so while it owns nothing.
 func TestCutOff(t *testing.T) {
+	peer.Slow(t, "runs a ring through faults")
 	l := newMemLog()
 	a, c := bootMember(t, l, "a", farFuture), bootMember(t, l, "c", farFuture)
 	wait(t, "greetings", func() bool { return len(a.members.ready().Members) == 2 })

@@ -6,6 +6,7 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // largeConfig takes every graph for a large one.
@@ -28,6 +29,7 @@ func rankedAt(t *testing.T, d *Detector, seq uint64) *published {
 // In a large graph an epoch takes the groups of the last search. A detector that is restarted before and
 // after each epoch has the same bits as one that runs on.
 func TestRestartKeepsSearch(t *testing.T) {
+	peer.Slow(t, "restarts a detector again and again")
 	liveLog, restartedLog := newMemLog(), newMemLog()
 	live := boot(t, liveLog, t.TempDir(), largeConfig())
 	dir := t.TempDir()

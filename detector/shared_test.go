@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // openLog opens a log on a disk, or one that another listens as.
@@ -28,6 +29,7 @@ func openLog(t *testing.T, cfg log.Config) *log.Log {
 // members, verdicts and past: also one that started late, and one that was killed and
 // has lost its state directory.
 func TestSameCases(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	cfg := log.DefaultConfig()
 	cfg.Dir, cfg.Listen, cfg.SyncAlways = t.TempDir(), "127.0.0.1:0", false
 	if err := identity.Found(cfg.Dir, identity.ID{Role: identity.Detector, Name: "box1"}); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/blind"
 	"github.com/flowhound/flowhound/federation/identity"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // checkLeftOut checks that all operators but one ended a round with each other.
@@ -42,6 +43,7 @@ func leftOut(t *testing.T, says string, change func(q question, r reply) reply) 
 
 // A partner that has its own names and puts the others off is left out, not those who wait for it.
 func TestPartnerPutsOff(t *testing.T) {
+	peer.Slow(t, "waits for partners that fail")
 	leftOut(t, "isp-b delays computing tokens", func(q question, r reply) reply {
 		if q == askRaise && r.state == here {
 			return say(later, "busy")
@@ -52,6 +54,7 @@ func TestPartnerPutsOff(t *testing.T) {
 
 // One wrong digest does not end the round for those who agree.
 func TestPartnerWithOtherDigest(t *testing.T) {
+	peer.Slow(t, "takes a round")
 	leftOut(t, "isp-b is left out: its tokens for the test hosts differ from those of 2 of 3", func(q question, r reply) reply {
 		if q != askNames || r.state != here {
 			return r
@@ -149,6 +152,7 @@ func TestBudgetOfDay(t *testing.T) {
 
 // The searcher leaves out who tells more than fits into its memory.
 func TestPartnerTooLarge(t *testing.T) {
+	peer.Slow(t, "takes a round")
 	l := newLeague(t, 3, time.Minute).shrink()
 	large := *l.internet
 	large.links = nil

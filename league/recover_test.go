@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/collector/blind"
 	joint "github.com/flowhound/flowhound/detector/league"
 	"github.com/flowhound/flowhound/federation/identity"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // text returns what a reply says.
@@ -56,6 +57,7 @@ func (l *league) greet(s *Searcher, operator, release int) reply {
 // An operator that answers and never gets ready is given up like a silent one. systemd starts a
 // killed one again sooner than the others lose patience, and then it knows of no round.
 func TestNeverReady(t *testing.T) {
+	peer.Slow(t, "waits for partners that fail")
 	f := func(in *session, patience, longest time.Duration, want string) {
 		t.Helper()
 		l := newLeague(t, 2, patience)
@@ -131,6 +133,7 @@ func TestRaiseRefused(t *testing.T) {
 // A partner that answers with points off the curve is left out, and not the one who is asked next.
 // isp-b is the first whom isp-a asks, and the last whom isp-c asks.
 func TestBadPointsBlamed(t *testing.T) {
+	peer.Slow(t, "waits for partners that fail")
 	for _, victim := range []string{"isp-a", "isp-c"} {
 		l := newLeague(t, 3, 15*time.Second).shrink()
 		outcomes := l.run(func(i int, n node) node {
@@ -180,6 +183,7 @@ func TestOrderOfRound(t *testing.T) {
 
 // An operator that tells its names drop by drop is given up.
 func TestDropByDrop(t *testing.T) {
+	peer.Slow(t, "waits for partners that fail")
 	l := newLeague(t, 2, time.Minute)
 	o, s := NewOperator(l.configs[0]), NewSearcher(l.configs[2])
 	defer s.Stop()
@@ -204,6 +208,7 @@ func TestDropByDrop(t *testing.T) {
 
 // When one of two operators fails, the searcher says so and does not wait for ever.
 func TestTooFewLeft(t *testing.T) {
+	peer.Slow(t, "waits for partners that fail")
 	l := newLeague(t, 2, 5*time.Second).shrink()
 	l.configs[2].Wait = 5 * time.Second
 	l.configs[1].Detector = brokenDetector{}

@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/collector/blind"
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // recorder keeps all that leaves each member, before it is encrypted.
@@ -55,6 +56,7 @@ func (r *recorder) watch(self string, n node) node {
 // Nothing that leaves any of them has an address or a pseudonym of a customer, a hash of these, or
 // the joint names that they would have.
 func TestRound(t *testing.T) {
+	peer.Slow(t, "takes a round")
 	l := newLeague(t, 3, time.Minute)
 	r := &recorder{sent: map[string][]byte{}, keys: map[string]*blind.Key{}}
 	outcomes := l.run(func(i int, n node) node { return r.watch(l.configs[i].Identity.Name, n) })

@@ -22,6 +22,7 @@ import (
 
 // The demonstration finds the botnet on a real appliance, and says how far it is.
 func TestDemoFindsTheBotnet(t *testing.T) {
+	peer.Slow(t, "runs the demo")
 	var lines strings.Builder
 	c := DefaultDemoConfig()
 	c.Hosts, c.Progress = 12_000, &lines
@@ -89,6 +90,7 @@ func TestDemoStopsWithItsContext(t *testing.T) {
 // At an ISP's edge only links that touch a subscriber are seen. The subscribers'
 // bots are found all the same, in one case with the others that they talk to.
 func TestDemoAtTheEdge(t *testing.T) {
+	peer.Slow(t, "runs the demo")
 	c := DefaultDemoConfig()
 	// So few bots are found for sure only if they know many others.
 	c.Hosts, c.Share, c.View, c.Botnet = 12_000, .05, Edge, "kademlia20"

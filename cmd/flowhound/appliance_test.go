@@ -71,6 +71,12 @@ func startConfigured(t *testing.T, dir string, change func(string) string) *appl
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}
+	return startEvenIfShort(t, dir, change)
+}
+
+// startEvenIfShort is startConfigured for the one end-to-end test of make test.
+func startEvenIfShort(t *testing.T, dir string, change func(string) string) *appliance {
+	t.Helper()
 	config, httpAddress, udp := writeConfig(t, dir)
 	text, err := os.ReadFile(config)
 	if err == nil {

@@ -80,7 +80,7 @@ func TestReportFromScanToQuiet(t *testing.T) {
 	dir, metrics, siem, desk := t.TempDir(), peer.FreeTCP(t), filepath.Join(t.TempDir(), "siem.jsonl"), new(ticketSystem)
 	receiver := httptest.NewServer(desk)
 	t.Cleanup(receiver.Close)
-	a := startConfigured(t, dir, func(config string) string {
+	a := startEvenIfShort(t, dir, func(config string) string {
 		return config + fmt.Sprintf(reportSettings, subscriber.Network, metrics, receiver.URL, siem)
 	})
 	config, address := a.cmd.Args[len(a.cmd.Args)-1], subscriber.Address(0)

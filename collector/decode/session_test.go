@@ -148,6 +148,9 @@ func greed(x tester, from netip.Addr, n uint64) {
 // An address that wants all the room for templates has its own sessions'
 // forgotten, and what is left takes as much memory as may be.
 func TestGreedForgetsItsOwn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills the memory for templates")
+	}
 	heap := func() int {
 		runtime.GC()
 		var m runtime.MemStats

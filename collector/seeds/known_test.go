@@ -17,6 +17,9 @@ import (
 // A network's hosts are seeds once they are seen, each by the names of all feeds that
 // list it, and as long as these do.
 func TestNetworks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("loads feeds that are too large for the log")
+	}
 	p, err := pseudonym.NewPermuter([16]byte{1}, [16]byte{2}, 3, 64)
 	if err != nil {
 		t.Fatal(err)

@@ -206,6 +206,9 @@ func TestRulesFollowSubscribers(t *testing.T) {
 
 // Too many subscribers make no message that the log refuses, and those seen last are exempt.
 func TestTooManyTenants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("exempts more subscribers than the log holds")
+	}
 	x := newISP(t)
 	if err := x.UseRules(t.Context(), harmless(t, "exempt: {scan: [10.0.0.0/8]}"), x.p, permuter(t, 2)); err != nil {
 		t.Fatal(err)

@@ -148,6 +148,9 @@ func TestBounds(t *testing.T) {
 
 // Former members give way when there is no room for them: the groups of now stay cases.
 func TestBoundsOfFormer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("millions of members in one goroutine")
+	}
 	c := New(day)
 	epoch(c, "abcd efgh")
 	epoch(c, "abcd efgh")

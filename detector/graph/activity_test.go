@@ -175,7 +175,7 @@ func TestActivityAgainstHistory(t *testing.T) {
 		nodes := []*Graph{Of(owned[0], cfg), Of(owned[1], cfg), Of(owned[2], cfg), New(cfg)}
 		var compared [4]int
 		for s := flow.Slice(100); s < 116; s++ {
-			for range 400 {
+			for range peer.Size(400, 100) {
 				c := edgeContact(rng, s)
 				h.add(c, whole.Link)
 				for _, g := range append(nodes, whole) {

@@ -72,6 +72,9 @@ func noneWatched(*View) []Vertex { return nil }
 
 // The counts are those of the window on one node and on three, also when shards move and nodes restart.
 func TestFoldedAgainstContacts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compares 80 slices with a model")
+	}
 	const window = 6
 	rng := rand.New(rand.NewPCG(44, 0))
 	nodes := []*Graph{New(DefaultConfig())}

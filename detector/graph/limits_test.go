@@ -70,6 +70,9 @@ func TestRoom(t *testing.T) {
 // The memory that a graph says it has is what the heap has grown by, which
 // rounds the sizes of arrays up.
 func TestBytesAreThoseOfTheHeap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills graphs with 200,000 contacts")
+	}
 	heap := func() float64 {
 		runtime.GC()
 		runtime.GC() // what the first one freed is swept

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // A graph put together from its parts, in any order, goes on like the whole one.
 func TestJoin(t *testing.T) {
-	for seed := range uint64(2) {
+	for seed := range uint64(peer.Size(2, 1)) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		cfg := DefaultConfig()
 		cfg.MaxOutDegree = []uint32{4, 1 << 20}[seed]

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // When a burst has expired its memory goes back, and the graph goes on like one
 // that never had it.
 func TestMemoryGoesBackAfterBurst(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(peer.Size(4, 1)) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		cfg := DefaultConfig()
 		cfg.MaxOutDegree = []uint32{4, 1 << 20}[seed%2]

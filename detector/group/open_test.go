@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -13,7 +14,7 @@ import (
 func TestBotsAtTheEdge(t *testing.T) {
 	const subscribers, servers, inside, outside = 500, 2300, 32, 2000
 	for _, family := range []botnet.Family{botnet.Kademlia, botnet.KademliaOld, botnet.KademliaNear} {
-		for seed := range uint64(3) {
+		for seed := range uint64(peer.Size(3, 1)) {
 			n := newTown(t, subscribers, servers, seed)
 			for x := range subscribers {
 				for range 40 {
@@ -70,7 +71,7 @@ func (n *town) infectEdge(f botnet.Family, inside, outside int) {
 // group, although some bots are in the swarm.
 func TestSwarmAtTheEdge(t *testing.T) {
 	const subscribers, servers, inside, outside, shared = 2000, 2000, 60, 1000, 6
-	for seed := range uint64(20) {
+	for seed := range uint64(peer.Size(20, 3)) {
 		n := newTown(t, subscribers, servers, seed)
 		n.infectEdge(botnet.Kademlia, inside, outside)
 		customers, peers := 8+int(seed), 60+2*int(seed)

@@ -57,6 +57,9 @@ func best(groups []Group, bots []uint32) (share, pure float64, place int) {
 
 // Overlays of every family are one group of their own on every background.
 func TestFindsOverlays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plants every topology")
+	}
 	for _, c := range []struct {
 		family botnet.Family
 		share  float64

@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -100,6 +101,7 @@ func star(peers int) *graph.View {
 // order of contacts. The graphs have several worlds, and hosts that
 // only know each other.
 func TestRingAgreesWithOneMember(t *testing.T) {
+	peer.Slow(t, "searches on several nodes")
 	for i, c := range []struct {
 		background string
 		family     botnet.Family

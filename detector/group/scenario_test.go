@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -196,7 +197,7 @@ func swarmBesideBotnet(t *testing.T, swarm, size, bots int, seed uint64) *town {
 // A small swarm is no part of a large botnet that two of its members are in.
 func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
 	const swarm, size, bots = 1000, 40, 2000
-	for seed := range uint64(3) {
+	for seed := range uint64(peer.Size(3, 1)) {
 		n := swarmBesideBotnet(t, swarm, size, bots, seed)
 		groups := n.groups()
 		if len(groups) == 0 || within(groups[0], swarm+size, bots-2) < bots*95/100 || within(groups[0], swarm, size-2) > 0 {
@@ -208,7 +209,7 @@ func TestSmallSwarmBesideLargeBotnet(t *testing.T) {
 // A file sharer who knows one bot stays out of the botnet when its swarm is split off.
 func TestOneLinkIsNoMember(t *testing.T) {
 	const swarm, size, bots, casual = 1000, 40, 2000, 10
-	for seed := range uint64(3) {
+	for seed := range uint64(peer.Size(3, 1)) {
 		n := swarmBesideBotnet(t, swarm, size, bots, seed)
 		for range casual { // who know one bot of the swarm, and one other member
 			n.talk(n.hosts, swarm+size-1)

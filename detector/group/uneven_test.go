@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // choosy draws Kademlia's tables of a botnet in which some bots are more popular than others: in
@@ -40,7 +42,7 @@ func choosy(bots int, skew float64, rng *rand.Rand) (links [][2]int) {
 // A botnet whose members prefer some peers is one group, and not one for those who prefer the
 // same.
 func TestUnevenBotnetIsOneGroup(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range uint64(peer.Size(3, 1)) {
 		for _, skew := range []float64{1, 2, 3} {
 			n := newTown(t, 10_000, 600, seed)
 			const first, bots = 2000, 600

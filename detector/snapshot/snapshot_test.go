@@ -74,7 +74,7 @@ func describe(g *graph.Graph) string {
 // A graph that was written and read behaves like the one that was not, also
 // where sources exceed the degree cap.
 func TestRoundTrip(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range uint64(peer.Size(20, 4)) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		cfg := graph.DefaultConfig()
 		cfg.MaxOutDegree = []uint32{4, 1 << 20}[seed%2]
@@ -284,7 +284,7 @@ func TestPairs(t *testing.T) {
 	const oldest = 5_900_000
 	var b []byte
 	var got []graph.SavedPair
-	for seed := range uint64(200) {
+	for seed := range uint64(peer.Size(200, 12)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		want := randomPairs(rng, 1+rng.IntN(50), oldest, []uint32{1<<16 - 1, 1 << 16, 1<<24 - 1}[seed%3])
 		b = appendPairs(b[:0], 7, oldest, want)

@@ -211,6 +211,7 @@ func someShards(t *testing.T, log []wire.Entry) string {
 // all evidence: although the log has dropped the beginning of the window, and although
 // one owner died long before the other, so that its checkpoints are older.
 func TestTakeOver(t *testing.T) {
+	peer.Slow(t, "moves shards between nodes")
 	for _, former := range peer.Size([]int{0, 33}, []int{33}) {
 		takeOver(t, randomLog(rand.New(rand.NewPCG(5, 6)), 40, former))
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 func TestAppend(t *testing.T) {
@@ -88,6 +89,7 @@ func TestAppendLarge(t *testing.T) {
 // Many collectors flush at once: their flushes follow each other and never mix,
 // and each finds its own last commit.
 func TestManyWriters(t *testing.T) {
+	peer.Slow(t, "runs many writers")
 	l := open(t, testConfig(t.TempDir()))
 	var writers sync.WaitGroup
 	const flushes = 12

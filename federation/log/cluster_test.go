@@ -20,6 +20,7 @@ import (
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // box is one of three that keep a log together. It writes flushes as a collector
@@ -234,6 +235,7 @@ func TestStores(t *testing.T) {
 // everything that was acknowledged is there once and in its order, for new readers
 // and for one that reads all the time. A collector elsewhere does not notice.
 func TestGrow(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))

@@ -64,6 +64,7 @@ func change(t *testing.T, path string, f func([]byte)) {
 // One byte that the disk changed can cost the rest of a file. The log says how many
 // messages that are, whichever file it was, and also after the next start.
 func TestFlippedByte(t *testing.T) {
+	peer.Slow(t, "restarts a server for each damage")
 	for _, file := range []string{"1.blk", "2.blk", "4.blk"} {
 		cfg := testConfig(t.TempDir())
 		l := open(t, cfg)
@@ -160,6 +161,7 @@ func wantWhole(t *testing.T, r *reader, last uint64) {
 // A box of three whose disk lost something costs no reader a message. It takes its copy anew
 // while another box writes, and can lead with it.
 func TestClusterMendsDamage(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	b := newBoxes(t)
 	logs := b.openAll()
 	l, cfg := logs[1], logs[1].cfg

@@ -5,10 +5,13 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // What every copy has lost holds no reader up.
 func TestGapInEveryCopy(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	b := newBoxes(t)
 	logs := b.openAll()
 	last := addLarge(t, logs[0], addLarge(t, logs[0], 0))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // elsewhere starts NATS' own server with the settings that it has when nobody changes
@@ -72,6 +73,7 @@ func manySeeds() wire.Seeds {
 // A list of known bots may be larger than a message of a server that nobody configured.
 // It comes back whole, and no sequence is missing for those who read all.
 func TestLargeMessageElsewhere(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	cfg, _ := elsewhere(t, nil)
 	l := open(t, cfg)
 	seeds := manySeeds().Message()

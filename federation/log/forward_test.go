@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // forwarder is a Forwarder under test.
@@ -57,6 +58,7 @@ func same(t *testing.T, got, want []string) {
 // A log that is down when it is asked who reads it is no log of an earlier release: the spool
 // reaches it with each contact once.
 func TestForwardAfterOutage(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
 	f := startForwarder(t, local, ring.pop())
 	f.caughtUp()
@@ -127,6 +129,7 @@ func TestForward(t *testing.T) {
 
 // What is written while the remote log is away waits, and arrives.
 func TestForwardRemoteAway(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
 	ring.l.Close()
 	f := startForwarder(t, local, ring.pop())
@@ -181,6 +184,7 @@ func TestForwardLostState(t *testing.T) {
 // The remote log is lost, or loses its newest messages: the forwarder goes on
 // from what is there.
 func TestForwardRemoteLoses(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	ring, local, saved := startRing(t), open(t, testConfig(t.TempDir())), t.TempDir()
 	f := startForwarder(t, local, ring.pop())
 	p := startPop(t, local)
@@ -269,6 +273,7 @@ func TestForwardOverflow(t *testing.T) {
 // Detectors of release ec259b1 that share the graph get each contact for both its ends:
 // where a Close shows them, and where their log lets no collector read it.
 func TestForwardFormerRing(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	f := func(what string, newest wire.Close, allowed bool, batches int) {
 		t.Helper()
 		ring, local := startRing(t), open(t, testConfig(t.TempDir()))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // fullDisk fills a small file system of its own with flushes until the log
@@ -87,6 +88,7 @@ func fullDisk(dir string) error {
 }
 
 func TestFullDisk(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	dir := t.TempDir()
 	p := start(t, &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,

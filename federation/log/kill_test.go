@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/flowhound/flowhound/federation/identity"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // natsServer is a NATS server as an operator runs it, JetStream on.
@@ -93,6 +94,7 @@ func checkAcked(t *testing.T, acked, got []string) {
 // flush that the local log acknowledged is there and arrives in the remote one: once
 // and in order.
 func TestKill(t *testing.T) {
+	peer.Slow(t, "waits for a server to recover")
 	dir, ringDir := t.TempDir(), t.TempDir()
 	ring := start(t, nil, "server", ringDir, "-1")
 	addr := ring.line(t)

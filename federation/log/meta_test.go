@@ -4,11 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The snapshot of the meta group says which streams a cluster has. A box on which it is damaged
 // starts with a new copy, says so, and writes.
 func TestDamagedMetaSnapshot(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	b := newBoxes(t)
 	logs := b.openAll()
 	last := addLarge(t, logs[0], 0)

@@ -8,11 +8,13 @@ import (
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The log changes over to three boxes after the last write that is under way, and
 // after every message of it is there.
 func TestChangeOver(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	b := newBoxes(t)
 	cfg := testConfig(b.dirs[0])
 	open(t, cfg).Close()

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // config returns the configuration of a box that runs in the test's own process.
@@ -39,6 +41,7 @@ func (b *boxes) openAll() (logs [clusterSize]*Log) {
 // A damaged Raft snapshot stops a box's copy of the log. That box says so, a reader that the
 // cluster has put there goes on, and the box's next start takes a new copy.
 func TestDamagedRaftSnapshot(t *testing.T) {
+	peer.Slow(t, "waits for the servers of a cluster")
 	b := newBoxes(t)
 	logs := b.openAll()
 	last := uint64(0)

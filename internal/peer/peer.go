@@ -9,9 +9,10 @@ import (
 )
 
 // Need returns the path of a program, or ends the test as Missing does. make deps
-// installs what the tests need.
+// installs what the tests need. The test is [Slow], so that make test needs only Go.
 func Need(t testing.TB, name string) string {
 	t.Helper()
+	Slow(t, "needs "+name)
 	path, err := exec.LookPath(name)
 	if err != nil {
 		Missing(t, name+" is not installed; make deps installs it")
@@ -27,13 +28,4 @@ func Missing(t testing.TB, why string) {
 		t.Fatal(why)
 	}
 	t.Skip(why)
-}
-
-// Size returns full, or short under -short. The race detector slows computation tenfold and
-// finds no more in a large input, so make race takes the short one and make test the full one.
-func Size[T any](full, short T) T {
-	if testing.Short() {
-		return short
-	}
-	return full
 }

@@ -12,6 +12,9 @@ import (
 // Clocks are found, and harmless servers are not taken for command servers, also when
 // little is drawn.
 func TestChains(t *testing.T) {
+	if testing.Short() {
+		t.Skip("measures the tables about beacons")
+	}
 	rows := 0
 	c, err := MeasureChains(t.Context(), ChainConfig{Callers: 36, Harmless: 2000, Stars: 10, Clean: 500, Bots: 30}, func(done int) { rows = done })
 	if err != nil || rows != ChainRows {

@@ -8,6 +8,9 @@ import (
 
 // Bots that do much besides calling home are told apart, also in a small network.
 func TestFamilies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("measures the table about families")
+	}
 	rows, err := MeasureFamilies(t.Context(), FamilyConfig{Hosts: 600, Bots: 12, Known: 4, Draws: 1}, func(int) {})
 	if err != nil {
 		t.Fatal(err)

@@ -47,6 +47,9 @@ func (n *network) crawl(from, to, servers, deadEach int) {
 const never = 1 << 30
 
 func TestCrawlerIsNoScanner(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays hours of traffic")
+	}
 	f := func(name string, traffic func(*network)) {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork()
@@ -160,6 +163,9 @@ func inCase(r *truth.Report, host netip.Addr) int {
 
 // The bots load pages, so only their clock lets them pass.
 func TestBeaconsOnWebPorts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays hours of traffic")
+	}
 	const bots = 30
 	f := func(name string, interval, jitter float64, restartAt int) {
 		t.Run(name, func(t *testing.T) {
@@ -194,6 +200,9 @@ func TestRandomVisitsAreNoBeacon(t *testing.T) {
 }
 
 func TestServerListedLater(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays hours of traffic")
+	}
 	listed := func() *network {
 		n := newNetwork()
 		n.browse(hour)

@@ -13,6 +13,9 @@ import (
 // Operators who share a campus find the botnets that are planted at its edge, each from the links
 // of its own hosts, and nothing else.
 func TestTogether(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches with several operators")
+	}
 	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
 	var campus strings.Builder
 	campus.WriteString(argusColumns)

@@ -28,6 +28,9 @@ func wantNobodyAccused(t *testing.T, n *Perfect, e degrade.Export, seed uint64) 
 // Every situation gets what is right under a perfect export, and no poorer export puts a benign subscriber on
 // the infected list. Every rule runs through this test.
 func TestSituations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays every situation")
+	}
 	const seed = 1
 	n, err := Generate(Small(subscriber.Situations, seed))
 	if err != nil {

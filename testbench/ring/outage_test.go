@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // What a collector writes while the ring's log is away arrives once, and the comparison
 // notices what does not, or comes again.
 func TestOutage(t *testing.T) {
+	peer.Slow(t, "waits for a backlog to arrive")
 	p, err := startPOP(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

@@ -82,6 +82,9 @@ func TestForward(t *testing.T) {
 // Every kind's records are between its subscriber and a public address, within the day, and the
 // same for the same seed.
 func TestKinds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays a day of every kind of subscriber")
+	}
 	from := time.Unix(1_800_000_000, 0)
 	to, self := from.Add(24*time.Hour), flow.AddrFrom(Address(7))
 	for _, k := range slices.Concat(Bots, Benign) {

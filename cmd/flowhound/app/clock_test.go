@@ -19,6 +19,7 @@ import (
 // epochs go on, no host leaves the window, and /readyz and the log say what
 // happened.
 func TestClockSteps(t *testing.T) {
+	peer.Slow(t, "waits for several slices")
 	const hour, month = time.Hour, 30 * 24 * time.Hour
 	cfg := testConfig(t)
 	cfg.Slice, cfg.Window = time.Second, hour

@@ -15,6 +15,9 @@ import (
 
 // Who knows three bots of a family finds the others in a day's conn.log.
 func TestFamilies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("clusters a day of 300 subscribers several times")
+	}
 	s := traffic.Subscribers{Hosts: 300, Bots: 6, Seed: 1}
 	var log, known strings.Builder
 	log.WriteString("#fields\tts\tid.orig_h\tid.orig_p\tid.resp_h\tid.resp_p\tproto\torig_ip_bytes\tresp_ip_bytes\n")

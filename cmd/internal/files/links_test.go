@@ -11,6 +11,9 @@ import (
 
 // Five minutes at an edge with background scanning, scanning customers and popular web servers.
 func TestProposeForAScannedEdge(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes and reads the scanned edge of 20,000 hosts")
+	}
 	c, err := traffic.Background("isp", 20_000)
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,9 @@ func (b *bench) serveOutbreak(n int) {
 
 // A long list is read whole, however fast the epochs follow each other.
 func TestLongList(t *testing.T) {
+	if testing.Short() {
+		t.Skip("polls a list of 200,000 customers")
+	}
 	const infected = 200_000
 	b := newBench(t)
 	b.serveOutbreak(infected)

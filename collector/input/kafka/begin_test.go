@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // byDefault are the settings of an operator who names the brokers and nothing else.
@@ -78,6 +80,7 @@ func TestDefaultLosesNothingOverRestart(t *testing.T) {
 
 // A partition that is added while the collector runs is read from its first message on.
 func TestDefaultReadsNewPartitions(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	t.Parallel()
 	b := newBroker(t).connect()
 	r := b.startNew()
@@ -104,6 +107,7 @@ func TestDefaultRewind(t *testing.T) {
 
 // A collector may be there before the topic: everything in it came afterwards.
 func TestDefaultBeforeTopic(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	t.Parallel()
 	b := newBroker(t).connect()
 	if err := b.DeleteTopic(topic); err != nil {
@@ -120,6 +124,7 @@ func TestDefaultBeforeTopic(t *testing.T) {
 
 // A topic that is made anew while it is read is read on.
 func TestTopicMadeAnew(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	t.Parallel()
 	b := newBroker(t).connect()
 	r := b.startNew()
@@ -140,6 +145,7 @@ func TestTopicMadeAnew(t *testing.T) {
 // Brokers that lost messages and cannot say which are read again from a minute before
 // the last message, not from the beginning (KIP-320 names the cases).
 func TestBrokerLostMessages(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	t.Parallel()
 	b := newBroker(t).connect()
 	r := b.startNew()

@@ -17,6 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"go.uber.org/goleak"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -235,6 +237,7 @@ func TestRewind(t *testing.T) {
 // Two members share the partitions; when one leaves, the other has all, and
 // nothing is skipped.
 func TestTwoMembers(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	b := newBroker(t).connect()
 	first := start(t, b.config())
 	b.send(30)
@@ -267,6 +270,7 @@ func TestTwoMembers(t *testing.T) {
 // Bad messages are counted and passed over; they end up behind the position
 // like all others.
 func TestBadMessages(t *testing.T) {
+	peer.Slow(t, "waits for the client to notice a change")
 	b := newBroker(t).connect()
 	broken, wide := full(), full()
 	broken.SrcAddr, wide.DstPort = []byte{1, 2, 3}, 1<<20
