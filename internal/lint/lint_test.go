@@ -10,7 +10,7 @@ import (
 )
 
 var checks = map[string]func(*Tree) []string{
-	"metric use": MetricUse, "files": Files, "links": Links, "mentions": Mentions,
+	"metric use": MetricUse, "files": Files, "links": Links, "mentions": Mentions, "manual": ManualSize,
 }
 
 func TestTree(t *testing.T) {
@@ -81,6 +81,9 @@ func TestChecksBite(t *testing.T) {
 	f("files", "docs/run.sh", "cd "+"/wo"+"rk/main\n", "docs/run.sh:1: path of one machine: "+"/wo"+"rk/m…")
 	f("files", "docs/run.sh", "x=\"/ho"+"me/jane/flowhound\"\n", "path of one machine")
 	f("files", "docs/run.sh", "ls /home /root https://example.net/work/x net/work/y\n", "")
+
+	f("manual", "docs/manual/a.md", strings.Repeat("x", maxPageSize), "")
+	f("manual", "docs/manual/a.md", strings.Repeat("x", maxPageSize+1), "docs/manual/a.md: 20001 bytes")
 
 	f("links", "docs/a.md", "see [design](design.md#the-parts-2), [top](#here), [web](https://example.net/x)\n\n# Here\n", "")
 	f("mentions", "a.service", "Documentation=https://example.net/blob/main/docs/design.md#the-parts-2\n", "")
