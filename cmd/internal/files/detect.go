@@ -57,11 +57,11 @@ types, one direction only, an unstated sampling rate and spoofed sources. Each w
 what is lost and how to fix it.
 
 --config applies an appliance's slice and its collector's customers, feeds, seeds, harmless,
-ignore, keep_loopback, transition, dedup, v5_raw_sampling, exporters and subscribers. It needs
-no state directory, keys or certificates. --c2, --seeds, --exempt and --subscribers add to the
-configuration. The other flags replace their key. As in the appliance, flows from a router
-that is not in collector.exporters are dropped. Flows that name no router are kept, and belong
-to the only entry if there is just one.
+ignore, keep_loopback, keep_visits, transition, dedup, v5_raw_sampling, exporters and
+subscribers. It needs no state directory, keys or certificates. --c2, --seeds, --exempt and
+--subscribers add to the configuration. The other flags replace their key. As in the appliance,
+flows from a router that is not in collector.exporters are dropped. Flows that name no router
+are kept, and belong to the only entry if there is just one.
 
 --subscribers makes a subscriber one host over all its addresses. The output shows it by the
 address of its evidence flow, with its name; JSON and CSV have the fields "subscriber" and
