@@ -26,7 +26,7 @@ func newAccuracyCommand() *cobra.Command {
 		Use:   "accuracy",
 		Short: "measure the detection rate and false positives for P2P botnets",
 		Long: `Generates networks, plants a botnet in each, and runs the detector on them. Without
-flags it measures all rows, which takes half an hour; docs/accuracy.md lists the worst.
+flags it measures all rows, which takes half an hour; docs/accuracy.md has some of them.
 Flags select single cells instead: each chosen overlay on each chosen background.
 
 Subscribers also get a day of background scanning and web traffic, after the probe filters.
@@ -170,7 +170,7 @@ export only a benign subscriber on the infected list is wrong.`,
 	})
 }
 
-// measureChains measures the tables about beacons, which docs/accuracy.md summarises.
+// measureChains measures the tables about beacons.
 func measureChains(ctx context.Context, progress io.Writer) (figures, error) {
 	bar := testbench.NewProgress(progress, "measuring", uint64(accuracy.ChainRows), "rows")
 	c := accuracy.ChainConfig{Callers: 1200, Harmless: 100_000, Stars: 200, Clean: 20_000, Bots: 30}

@@ -24,7 +24,7 @@ type exportsConfig struct {
 	seed   uint64
 }
 
-// measureExports measures the table of degraded exports in docs/accuracy.md.
+// measureExports measures the table of degraded exports.
 func measureExports(ctx context.Context, c exportsConfig, progress io.Writer) (figures, error) {
 	networks, err := c.realNetworks()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/testbench/lists"
 )
 
-// measureReal measures the tables about real traffic, which docs/accuracy.md summarises.
+// measureReal measures the tables about real traffic.
 func measureReal(ctx context.Context, c field.Config, progress io.Writer) (results field.Results, err error) {
 	if c.Temp, err = os.MkdirTemp("", "flowhound-real-"); err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func hasTruthFile(dir string) bool {
 	return dir != "" && err == nil
 }
 
-// measureHosts measures the table about real hosts, which docs/accuracy.md summarises.
+// measureHosts measures the table about real hosts.
 func measureHosts(ctx context.Context, c lists.RealConfig, views []string) (f figures, err error) {
 	if c.Views, err = parseViews(views); err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ var (
 	heavy = []string{"p2pheavy"}
 )
 
-// Published are the rows of which docs/accuracy.md gives the worst.
+// Published are the rows that `testbench accuracy` measures without flags.
 var Published = []Row{
 	{Overlays: chord, Backgrounds: traffic.Names, Target: alone, Plot: true},
 	{Overlays: kademlia, Backgrounds: traffic.Names, Target: alone, Plot: true},

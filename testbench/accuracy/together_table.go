@@ -12,7 +12,7 @@ import (
 // seen are the draws on which the rules of a league were chosen.
 const seen = 14
 
-// PublishedTogether are the rows about operators that look together; docs/accuracy.md gives the worst.
+// PublishedTogether are the rows about operators that look together.
 var PublishedTogether = slices.Concat(
 	togetherRows(3, Cell{}, 2, 4, 8),
 	togetherRows(2, Cell{Bots: 1000}, 4),

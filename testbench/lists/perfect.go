@@ -79,6 +79,31 @@ func ReadFlows(path string, customers []netip.Prefix) (*Perfect, error) {
 	return n, nil
 }
 
+// Lists is what a perfect export of a network puts on the lists.
+type Lists struct {
+	Infected []netip.Addr // in no order
+	Watch    int          // customers
+	Alerts   int          // cases that raise one
+}
+
+// Lists returns what FlowHound says of a perfect export of the network.
+func (n *Perfect) Lists() (l Lists) {
+	for address, entry := range n.perfect.Entries {
+		switch entry.List() {
+		case score.Infected:
+			l.Infected = append(l.Infected, address)
+		case score.Watch:
+			l.Watch++
+		}
+	}
+	for _, c := range n.perfect.Cases {
+		if c.Alerts() {
+			l.Alerts++
+		}
+	}
+	return l
+}
+
 // guessRole says by the ports which end of a record opened the connection, unless its file did.
 func guessRole(r *flow.Record) {
 	_, fromServer := r.Service()

@@ -1,0 +1,141 @@
+// Package pages measures the figures of README.md, docs/accuracy.md and docs/performance.md, and
+// writes them into these pages. The other packages of the testbench do the measuring. This one
+// chooses the sizes, and formats the results.
+package pages
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/flowhound/flowhound/internal/metric"
+	"github.com/flowhound/flowhound/testbench/report"
+)
+
+// The pages that have tables, as a user names them.
+const (
+	Accuracy    = "accuracy"
+	Performance = "performance"
+)
+
+const readme = "README.md"
+
+// Table is one measurement, and its place in the pages.
+type Table struct {
+	Name string // of its markers
+	Page string // Accuracy or Performance
+
+	hasHeadline bool // README.md has markers of this name too
+	measure     func(context.Context, Setup) (result, error)
+}
+
+// Tables lists all tables, in the order of their pages.
+var Tables = []Table{
+	{Name: "hosts", Page: Accuracy, hasHeadline: true, measure: measureHosts},
+	{Name: "networks", Page: Accuracy, hasHeadline: true, measure: measureNetworks},
+	{Name: "exports", Page: Accuracy, hasHeadline: true, measure: measureExports},
+	{Name: "situations", Page: Accuracy, hasHeadline: true, measure: measureSituations},
+	{Name: "bots", Page: Accuracy, hasHeadline: true, measure: measureBots},
+	{Name: "sampled", Page: Accuracy, hasHeadline: true, measure: measureSampled},
+	{Name: "unsampled", Page: Accuracy, measure: measureUnsampled},
+	{Name: "botcloud", Page: Accuracy, measure: measureBotCloud},
+	{Name: "beacons", Page: Accuracy, measure: measureBeacons},
+	{Name: "families", Page: Accuracy, measure: measureFamilies},
+
+	{Name: "collector", Page: Performance, hasHeadline: true, measure: measureCollector},
+	{Name: "appliance", Page: Performance, measure: measureAppliance},
+	{Name: "edge", Page: Performance, hasHeadline: true, measure: measureEdge},
+	{Name: "ring", Page: Performance, measure: measureRing},
+	{Name: "detect", Page: Performance, measure: measureDetect},
+}
+
+// Setup says where the pages and the inputs are.
+type Setup struct {
+	Root     string   // of the checkout
+	Data     string   // the folder of the test data
+	Program  string   // path of flowhound
+	Receiver []string // the command line of a collector, as load.Config.Self
+}
+
+// result is what a measurement writes, in Markdown.
+type result struct {
+	blocks   []string // tables and paragraphs
+	headline string   // one cell of the table in README.md
+}
+
+// Select returns the tables that have one of the names or are on a page of that name. No names select all.
+func Select(names []string) ([]Table, error) {
+	known := []string{Accuracy, Performance}
+	var chosen []Table
+	for _, t := range Tables {
+		known = append(known, t.Name)
+		isNamed := slices.Contains(names, t.Name) || slices.Contains(names, t.Page)
+		if isNamed || len(names) == 0 {
+			chosen = append(chosen, t)
+		}
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("table or page %q: want one of %s", name, strings.Join(known, ", "))
+		}
+	}
+	return chosen, nil
+}
+
+// Update measures the table and writes it into its page, and its headline into README.md. If a marker
+// is missing or the measurement fails, no page changes. A process should update only one table,
+// because its peak memory is among the figures.
+func (t Table) Update(ctx context.Context, s Setup) error {
+	for _, file := range t.files() {
+		if _, _, err := readAround(filepath.Join(s.Root, file), t.Name); err != nil {
+			return err
+		}
+	}
+	r, err := t.measure(ctx, s)
+	if err != nil {
+		return err
+	}
+	text := "\n\n" + strings.Join(append(r.blocks, t.origin()), "\n\n") + "\n\n"
+	if err := writeBetween(filepath.Join(s.Root, t.file()), t.Name, text); err != nil {
+		return err
+	}
+	if !t.hasHeadline {
+		return nil
+	}
+	return writeBetween(filepath.Join(s.Root, readme), t.Name, r.headline)
+}
+
+func (t Table) file() string { return "docs/" + t.Page + ".md" }
+
+// files returns all files that have markers of the table.
+func (t Table) files() []string {
+	if t.hasHeadline {
+		return []string{t.file(), readme}
+	}
+	return []string{t.file()}
+}
+
+// origin says what was measured, and where if that matters. Each table has its own, because it can
+// be updated alone.
+func (t Table) origin() string {
+	release := metric.BuildInfo().Version
+	if t.Page == Performance {
+		return fmt.Sprintf("*Table `%s`, release %s, on %s.*", t.Name, release, report.ThisMachine())
+	}
+	return fmt.Sprintf("*Table `%s`, release %s.*", t.Name, release)
+}
+
+// capture returns the path of a file or folder of real traffic.
+func (s Setup) capture(name string) (string, error) {
+	path := filepath.Join(s.Data, "data", name)
+	if _, err := os.Stat(path); err != nil {
+		return "", fmt.Errorf("no real captures (FLOWHOUND_DATA names their folder): %w", err)
+	}
+	return path, nil
+}
+
+// noProgress is for measurements that report their steps.
+func noProgress(int) {}

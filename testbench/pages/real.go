@@ -1,0 +1,172 @@
+package pages
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/lists"
+	"github.com/flowhound/flowhound/testbench/subscriber"
+)
+
+// hostCaptures is the folder of the captures of single hosts.
+const hostCaptures = "hosts"
+
+// network is the flow file of a real network. Its bots are model-labelled.
+type network struct {
+	name, file string
+	customers  []netip.Prefix
+	bots       []netip.Addr
+}
+
+var (
+	realISP = network{
+		name:      "ISP",
+		file:      "networks/ugr16-isp-open.csv.xz",
+		customers: []netip.Prefix{netip.MustParsePrefix("42.219.144.0/20")},
+		bots:      []netip.Addr{netip.MustParseAddr("42.219.159.95")}, // a worm on TCP 445
+	}
+	realLAN = network{
+		name:      "LAN",
+		file:      "networks/residence-lan-2009-12-11.csv.xz",
+		customers: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("192.168.0.0/16")},
+	}
+)
+
+func (n network) read(s Setup) (*lists.Perfect, error) {
+	path, err := s.capture(n.file)
+	if err != nil {
+		return nil, err
+	}
+	return lists.ReadFlows(path, n.customers)
+}
+
+var (
+	unsampled    = subscriber.View{Sampling: 1}
+	oneIn1000    = subscriber.View{Sampling: 1000}
+	viewsOfHosts = []subscriber.View{
+		unsampled, {Sampling: 10}, {Sampling: 100}, oneIn1000, {Sampling: 4096},
+		{Sampling: 1, Outbound: true}, {Sampling: 100, Outbound: true}, {Sampling: 1000, Outbound: true},
+	}
+)
+
+func measureHosts(ctx context.Context, s Setup) (result, error) {
+	dir, err := s.capture(hostCaptures)
+	if err != nil {
+		return result{}, err
+	}
+	measured, err := lists.MeasureReal(ctx, lists.RealConfig{Captures: dir, Views: viewsOfHosts, Seed: 1})
+	if err != nil {
+		return result{}, err
+	}
+	whole := measured.Rows[slices.Index(viewsOfHosts, unsampled)].Alone
+	sampled := measured.Rows[slices.Index(viewsOfHosts, oneIn1000)].Alone
+	table := grid{{
+		"sampling", fmt.Sprintf("%d bots", whole.Bots.Hosts), "the same, behind a home router",
+		fmt.Sprintf("%d benign hosts (%.1f host-days)", whole.Benign.Hosts, measured.BenignDays), "false alerts",
+	}}
+	accused := 0
+	for _, row := range measured.Rows {
+		benign := row.Alone.Benign // the worse of the two networks
+		benign.Infected = max(benign.Infected, row.Mixed.Benign.Infected)
+		benign.Watch = max(benign.Watch, row.Mixed.Benign.Watch)
+		accused = max(accused, benign.Infected)
+		table.add(row.String(), onLists(row.Alone.Bots), onLists(row.Mixed.Bots), onLists(benign), number(len(row.FalseAlerts)))
+	}
+	headline := fmt.Sprintf("%s bots reported as infected, and %d more on the watch list; at 1:1000, %d reported. %s benign hosts reported.",
+		outOf(whole.Bots.Infected, whole.Bots.Hosts), whole.Bots.Watch, sampled.Bots.Infected, outOf(accused, whole.Benign.Hosts))
+	return result{blocks: []string{table.String()}, headline: headline}, nil
+}
+
+func measureNetworks(_ context.Context, s Setup) (result, error) {
+	table := grid{{"network", "bots on the infected list", "benign hosts on the infected list", "watch list", "alerts"}}
+	var allBots, allFound, allAccused int
+	for _, n := range []network{realISP, realLAN} {
+		flows, err := n.read(s)
+		if err != nil {
+			return result{}, err
+		}
+		said := flows.Lists()
+		found := 0
+		for _, bot := range n.bots {
+			if slices.Contains(said.Infected, bot) {
+				found++
+			}
+		}
+		accused := len(said.Infected) - found
+		table.add(n.name, outOf(found, len(n.bots)), number(accused), number(said.Watch), number(said.Alerts))
+		allBots += len(n.bots)
+		allFound += found
+		allAccused += accused
+	}
+	headline := fmt.Sprintf("%s known bots and %d benign hosts reported as infected.", outOf(allFound, allBots), allAccused)
+	return result{blocks: []string{table.String()}, headline: headline}, nil
+}
+
+// botColumns are the columns of the table about exports: a network, by its place among those of
+// [exportedNetworks], and a label of its bots.
+var botColumns = []struct {
+	network      int
+	label, title string
+}{
+	{0, "bots", "real bots"},
+	{1, "listed hosts", "worm at the ISP"},
+	{2, "P2P bots", "P2P bots"},
+	{2, "SYN floods", "SYN floods"},
+	{2, "TCP scanners", "TCP scanners"},
+	{2, "other bots", "other generated bots"},
+}
+
+// exportedNetworks returns the real hosts, the real ISP and a generated network.
+func exportedNetworks(s Setup) ([]*lists.Perfect, error) {
+	dir, err := s.capture(hostCaptures)
+	if err != nil {
+		return nil, err
+	}
+	hosts, err := lists.ReadHosts(dir)
+	if err != nil {
+		return nil, err
+	}
+	isp, err := realISP.read(s)
+	if err != nil {
+		return nil, err
+	}
+	generated, err := lists.Generate(lists.Population{Kinds: subscriber.Situations, Each: 10, EachBot: 3, Duration: time.Hour, Seed: 1})
+	return []*lists.Perfect{hosts, isp, generated}, err
+}
+
+func measureExports(ctx context.Context, s Setup) (result, error) {
+	networks, err := exportedNetworks(s)
+	if err != nil {
+		return result{}, err
+	}
+	measured, err := lists.MeasureExports(ctx, networks, degrade.Table, 1, noProgress)
+	if err != nil {
+		return result{}, err
+	}
+	head := []string{"export"}
+	for _, column := range botColumns {
+		bots := measured[0][column.network].Bots[column.label]
+		head = append(head, fmt.Sprintf("%d %s", bots.Hosts, column.title))
+	}
+	table := grid{append(head, "benign added")}
+	allAccused := 0
+	for _, cells := range measured {
+		row := []string{cells[0].Export}
+		for _, column := range botColumns {
+			row = append(row, onLists(cells[column.network].Bots[column.label]))
+		}
+		accused := 0
+		for _, cell := range cells {
+			accused += len(cell.Accused)
+		}
+		table.add(append(row, number(accused))...)
+		allAccused += accused
+	}
+	poor := len(measured) - 1 // one export is perfect
+	headline := fmt.Sprintf("%d additional benign hosts reported as infected in %d poor exports. Many of these exports lose bots.", allAccused, poor)
+	return result{blocks: []string{table.String()}, headline: headline}, nil
+}
