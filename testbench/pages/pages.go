@@ -121,7 +121,7 @@ func (t Table) files() []string {
 // origin says what was measured, and where if that matters. Each table has its own, because it can
 // be updated alone.
 func (t Table) origin() string {
-	release := metric.BuildInfo().Version
+	release, _, _ := strings.Cut(metric.BuildInfo().Version, "+") // make adds the commit
 	if t.Page == Performance {
 		return fmt.Sprintf("*Table `%s`, release %s, on %s.*", t.Name, release, report.ThisMachine())
 	}
