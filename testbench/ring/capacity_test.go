@@ -2,6 +2,7 @@ package ring
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -63,6 +64,17 @@ func checkCapacity(t *testing.T, c *Capacity) {
 		if !isMeasured || !hasPart {
 			t.Errorf("got %+v, want its costs, and a part of %d links", n, one.Nodes[0].Links)
 		}
+	}
+}
+
+// Without a feed, the bots of a sampled botnet are found but only watched. The table must not read as a miss.
+func TestCapacityShowsWatchList(t *testing.T) {
+	size := Size{Nodes: []Node{{}}}
+	size.Listed.P2P.Hosts = 1000
+	size.Listed.P2P.Watch = 990
+	c := Capacity{Sizes: []Size{size}}
+	if row := c.answerTable()[1]; !slices.Contains(row, "0; 990 of 1000") {
+		t.Errorf("got %q, want 990 of 1000 P2P bots on the watch list", row)
 	}
 }
 

@@ -99,7 +99,7 @@ func mean(values []float64) float64 {
 }
 
 func (c *Capacity) answerTable() [][]string {
-	table := [][]string{{"nodes", "scores", "cases", "infected list", "P2P bots listed", "single bots listed", "benign: infected; watch", "window"}}
+	table := [][]string{{"nodes", "scores", "cases", "infected list", "P2P bots: infected; watch", "single bots: infected; watch", "benign: infected; watch", "window"}}
 	for _, s := range c.Sizes {
 		window := "complete"
 		if s.Incomplete {
@@ -110,8 +110,8 @@ func (c *Capacity) answerTable() [][]string {
 			c.compared(&s, func(a Answers) string { return a.Scores }),
 			c.compared(&s, func(a Answers) string { return a.Cases }),
 			c.compared(&s, func(a Answers) string { return a.Infected }),
-			fmt.Sprintf("%d of %d", s.Listed.P2P.Infected, s.Listed.P2P.Hosts),
-			fmt.Sprintf("%d of %d", s.Listed.Singles.Infected, s.Listed.Singles.Hosts),
+			fmt.Sprintf("%d; %d of %d", s.Listed.P2P.Infected, s.Listed.P2P.Watch, s.Listed.P2P.Hosts),
+			fmt.Sprintf("%d; %d of %d", s.Listed.Singles.Infected, s.Listed.Singles.Watch, s.Listed.Singles.Hosts),
 			fmt.Sprintf("%d; %d", s.Listed.Benign.Infected, s.Listed.Benign.Watch),
 			window,
 		})
