@@ -87,9 +87,6 @@ func (v *viewer) look(path, text string) {
 		v.Screen(screen.width, 1080, screen.scheme)
 		v.open(path, text)
 		v.check(fmt.Sprintf("/%s, %d pixels, %s", path, screen.width, screen.scheme))
-		if testing.Short() { // the appliance serves the same page for each screen
-			return
-		}
 	}
 }
 

@@ -165,6 +165,9 @@ func TestMissingCounters(t *testing.T) {
 
 // A Mirai probes 150 hosts a second and logs in at some. Its C2 server is on the scanned port.
 func TestScanningCustomer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("filters a long scan in one goroutine")
+	}
 	e, rng, bot, c2 := newEdge(), rand.New(rand.NewPCG(1, 1)), customer(7), outside(1)
 	e.listed = outside(2)
 	calls, listed, pairs := 0, 0, map[flow.Pseudonym]bool{}

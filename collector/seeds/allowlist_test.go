@@ -13,6 +13,9 @@ import (
 // The hosts of a prefix that the log has no room for are exempt once they are seen, and stay so over a
 // restart and a key rotation.
 func TestLargeExemptPrefix(t *testing.T) {
+	if testing.Short() {
+		t.Skip("expands a large prefix in one goroutine")
+	}
 	log, old, rotated := memlog.New(), permuter(t, 1), permuter(t, 2)
 	h := Harmless{Exempt: Exempt{"spam": prefixes(t, "2001:db8:5::/48", "192.0.2.25"), "scan": prefixes(t, "10.0.0.0/8")}}
 	address := func(text string) flow.Addr { return flow.AddrFrom(netip.MustParseAddr(text)) }

@@ -231,6 +231,9 @@ func TestRestoreRefuses(t *testing.T) {
 
 // Whatever comes, the table has an end. A block without room still ends that of the holder before.
 func TestBounds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills the table to its bounds in one goroutine")
+	}
 	const greedy, other, shared = "100.64.0.1", "100.64.0.2", "203.0.113.7"
 	const later = start + 60_000
 	table := newTable(t)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // session is what really happened.
@@ -87,7 +89,7 @@ func (n network) deliver(rng *rand.Rand, sessions []session) (arrivals []Update)
 func TestNoWrongHolder(t *testing.T) {
 	f := func(name string, n network, leastConfirmed float64) {
 		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(2) {
+			for seed := range uint64(peer.Size(2, 1)) {
 				rng := rand.New(rand.NewPCG(seed, 0))
 				sessions := busyPool(rng)
 				table := newTable(t)

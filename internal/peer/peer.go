@@ -9,10 +9,12 @@ import (
 )
 
 // Need returns the path of a program, or ends the test as Missing does. make deps
-// installs what the tests need. The test is [Slow], so that make test needs only Go.
+// installs what the tests need. Under -short it skips, so that make test needs only Go.
 func Need(t testing.TB, name string) string {
 	t.Helper()
-	Slow(t, "needs "+name)
+	if testing.Short() {
+		t.Skip("needs " + name + "; make test-all runs this")
+	}
 	path, err := exec.LookPath(name)
 	if err != nil {
 		Missing(t, name+" is not installed; make deps installs it")

@@ -80,6 +80,9 @@ collector:
 
 // The campus of CTU-13 is 147.32.0.0/16, of which the capture sees a part.
 func TestProposeForARealCampus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads a real capture in one goroutine")
+	}
 	out, said, ok := typed(t, "", "customers", peer.Data(t, "data", "real", "ctu13-11.binetflow.gz"), "--output", "json")
 	var p cover.Proposal
 	if err := json.Unmarshal([]byte(out), &p); err != nil || !ok || p.Covered < 0.99 {
