@@ -69,7 +69,8 @@ func checkCapacity(t *testing.T, c *Capacity) {
 
 // Without a feed, the bots of a sampled botnet are found but only watched. The table must not read as a miss.
 func TestCapacityShowsWatchList(t *testing.T) {
-	size := Size{Nodes: []Node{{}}}
+	hash := strings.Repeat("0", 64)
+	size := Size{Nodes: []Node{{}}, Answers: Answers{Scores: hash, Cases: hash, Infected: hash}}
 	size.Listed.P2P.Hosts = 1000
 	size.Listed.P2P.Watch = 990
 	c := Capacity{Sizes: []Size{size}}
