@@ -20,7 +20,6 @@ import (
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // box is one of three that keep a log together. It writes flushes as a collector
@@ -172,8 +171,21 @@ func (b *boxes) goOn(without int) {
 	b.t.Logf("without box %d the others went on after %v", without+1, time.Since(began))
 }
 
-// complete waits until every box has the whole log.
+// settling is the wait between the return of a box and the stop of the next one, as
+// docs/manual/nodes.md says. The leader calls a box current while that box still fetches messages,
+// and without the leader it can neither finish nor vote.
+const settling = 10 * time.Second
+
+// complete waits until every box has the whole log, and still has it after [settling].
 func (b *boxes) complete(l *Log) {
+	b.t.Helper()
+	b.awaitCopies(l)
+	time.Sleep(settling)
+	b.awaitCopies(l)
+}
+
+// awaitCopies waits until the leader says that every box has the whole log.
+func (b *boxes) awaitCopies(l *Log) {
 	b.t.Helper()
 	began := time.Now()
 	for ; ; time.Sleep(50 * time.Millisecond) {
@@ -235,7 +247,9 @@ func TestStores(t *testing.T) {
 // everything that was acknowledged is there once and in its order, for new readers
 // and for one that reads all the time. A collector elsewhere does not notice.
 func TestGrow(t *testing.T) {
-	peer.Slow(t, "waits for the servers of a cluster")
+	if testing.Short() {
+		t.Skip("kills the servers of a cluster, which are processes of their own")
+	}
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))
