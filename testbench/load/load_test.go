@@ -14,7 +14,6 @@ import (
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/internal/flow"
-	testpeer "github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
@@ -35,7 +34,9 @@ func TestMain(m *testing.M) {
 // TestRun measures on a tiny scale: every figure is there and positive, whatever it is,
 // and FlowHound's log has every record that was sent.
 func TestRun(t *testing.T) {
-	testpeer.Slow(t, "loads a collector for some seconds")
+	if testing.Short() {
+		t.Skip("loads a collector for some seconds")
+	}
 	c := DefaultConfig()
 	c.Repetitions, c.Packets, c.Hosts, c.Dir = 1, 256, 2000, t.TempDir()
 	c.Self, c.Peers, c.Loss = []string{os.Args[0], "receive"}, false, 200*time.Millisecond
