@@ -3,9 +3,9 @@ package pages
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/testbench/lists"
 )
 
@@ -29,12 +29,7 @@ func (g grid) String() string {
 func code(name string) string { return "`" + name + "`" }
 
 // number returns a count with a comma between its thousands.
-func number(n int) string {
-	if n < 1000 {
-		return strconv.Itoa(n)
-	}
-	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
-}
+func number(n int) string { return finding.English.Sprintf("%d", n) }
 
 func outOf(some, all int) string { return number(some) + " of " + number(all) }
 
