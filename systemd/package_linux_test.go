@@ -18,15 +18,7 @@ func TestPackage(t *testing.T) {
 	if dir == "" {
 		t.Skip("make check-packages builds the packages and runs this")
 	}
-	o := operator{boot(t, dir), manual(t)}
-	t.Cleanup(func() {
-		if t.Failed() {
-			out, _ := o.try("journalctl --no-pager -o cat -u 'flowhound*'")
-			t.Logf("log of the units:\n%s", out)
-		}
-	})
-	// Images for containers forbid packages to start anything.
-	o.run("rm -f /usr/sbin/policy-rc.d")
+	o := bootWithPackages(t, dir)
 
 	begun := time.Now()
 	install := o.printed("apt install ./flowhound_*.deb")
@@ -40,6 +32,21 @@ func TestPackage(t *testing.T) {
 	o.upgrade("cd after && " + install)
 	o.remove()
 	o.rpm()
+}
+
+// bootWithPackages boots a machine on which the packages in a folder can be installed.
+func bootWithPackages(t *testing.T, dir string) operator {
+	t.Helper()
+	o := operator{boot(t, dir), manual(t)}
+	t.Cleanup(func() {
+		if t.Failed() {
+			out, _ := o.try("journalctl --no-pager -o cat -u 'flowhound*'")
+			t.Logf("log of the units:\n%s", out)
+		}
+	})
+	// Images for containers forbid packages to start anything.
+	o.run("rm -f /usr/sbin/policy-rc.d")
+	return o
 }
 
 // findBotnet lets the appliance find a botnet soon, and decides on it.

@@ -15,14 +15,7 @@ func TestUpgradeFromRelease(t *testing.T) {
 	if dir == "" {
 		t.Skip("FLOWHOUND_UPGRADE names no folder with the packages of two releases")
 	}
-	o := operator{boot(t, dir), manual(t)}
-	t.Cleanup(func() {
-		if t.Failed() {
-			out, _ := o.try("journalctl --no-pager -o cat -u 'flowhound*'")
-			t.Logf("log of the units:\n%s", out)
-		}
-	})
-	o.run("rm -f /usr/sbin/policy-rc.d")
+	o := bootWithPackages(t, dir)
 	install := o.printed("apt install ./flowhound_*.deb")
 	o.run("cd before && " + install)
 	o.findBotnet()
