@@ -77,7 +77,7 @@ hostile: ## a million hostile packets on the live socket, beside a good exporter
 bench: ## run every benchmark once; compare ten runs with benchstat
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 45m ./...
 
-figures: build collectors ## measure the figures of the README, docs/accuracy.md and docs/performance.md, and write them there
+figures: build deps ## measure the figures of the README, docs/accuracy.md and docs/performance.md, and write them there
 	$(GO) run -ldflags '$(LDFLAGS)' ./cmd/testbench figures $(ARGS)
 
 pictures: deps ## take the pictures of the console in docs
