@@ -108,6 +108,9 @@ type Close struct {
 	// Once says that the members look for contacts of their hosts in the batches
 	// of all shards. Those of release ec259b1 do not, see [FormerRing].
 	Once bool `json:"once,omitempty"`
+	// Packs says that all detectors read several batches in one message. Those of release
+	// 0.5.0 and earlier do not, see [ForReaders].
+	Packs bool `json:"packs,omitempty"`
 	// Oldest, unless 0, is the slice with which the window begins, because a member has no room for
 	// more. Every reader forgets the slices before it, so that all have the same window.
 	Oldest flow.Slice `json:"oldest,omitempty"`

@@ -33,7 +33,7 @@ func ForFormerRing(flush []Message) []Message {
 	var both []Message
 	var shards [flow.Shards][]flow.Contact
 	var contacts []flow.Contact
-	for _, m := range flush[:len(flush)-1] {
+	for _, m := range unpackAll(flush[:len(flush)-1]) {
 		s, _ := m.Shard()
 		var err error
 		if contacts, err = ReadBatch(m.Payload, s, contacts[:0]); err != nil {

@@ -4,9 +4,10 @@
 //
 // A flush is one transaction of the log: the batches of all shards and behind
 // them the Commit that makes them count. A contact is in the batch of its lesser
-// host's shard, as that host sees it. Control messages are JSON, batches are
-// packed rows. Readers pass over what a later release adds: messages with other
-// keys, other fields in JSON, other sections of a batch.
+// host's shard, as that host sees it. A pack is several batches in one message.
+// Control messages are JSON, batches are rows. Readers pass over what a later
+// release adds: messages with other keys, other fields in JSON, other sections of
+// a batch.
 package wire
 
 import (
@@ -66,7 +67,7 @@ type Entry struct {
 
 // Keys of the messages, or what they begin with.
 const (
-	contactsKey = "contacts." // and the shard: a batch
+	contactsKey = "contacts." // and the shard: a batch, or a pack
 	commitKey   = "commit."   // and the collector's name
 	seedsKey    = "seeds."    // and the source's name
 	rulesKey    = "rules."    // and the collector's name
@@ -98,6 +99,7 @@ const (
 )
 
 // Shard returns the shard whose batch the message is; ok is false if it is none.
+// A pack counts as its first batch: see [Unpack].
 func (m Message) Shard() (s flow.Shard, ok bool) {
 	text, ok := strings.CutPrefix(m.Key, contactsKey)
 	n, err := strconv.ParseUint(text, 10, 8)
