@@ -121,8 +121,7 @@ func (m *Machine) commit(c wire.Commit, flush []wire.Entry) (err error) {
 	m.Renamed.use(c.Generation, m.Open)
 	limit := m.limit(src)
 	for _, e := range flush {
-		shard, _ := e.Shard()
-		if bad := m.apply(Batch{shard, c.Generation, e.Payload, limit}); bad != nil {
+		if bad := m.applyMessage(e.Message, c.Generation, limit); bad != nil {
 			m.stats.Unreadable++
 			err = bad
 		}
@@ -131,6 +130,19 @@ func (m *Machine) commit(c wire.Commit, flush []wire.Entry) (err error) {
 		src.Skipped = false
 	}
 	m.stats.Commits++
+	return err
+}
+
+// applyMessage applies the batch, or the pack of batches, in a message. A batch that
+// cannot be read costs the others nothing.
+func (m *Machine) applyMessage(message wire.Message, g flow.Generation, limit flow.Slice) error {
+	batches, err := wire.Unpack(message)
+	for _, b := range batches {
+		shard, _ := b.Shard()
+		if bad := m.apply(Batch{shard, g, b.Payload, limit}); bad != nil {
+			err = bad
+		}
+	}
 	return err
 }
 

@@ -345,3 +345,27 @@ func FuzzRestore(f *testing.F) {
 		}
 	})
 }
+
+// A damaged pack is counted and costs nothing else, and neither does a damaged batch in a pack.
+func TestUnreadablePack(t *testing.T) {
+	contact := flow.Contact{Local: flow.Host{Shard: 7}, Remote: flow.Host{Shard: 8}, Slice: 5}
+	batch := wire.Message{Key: wire.BatchKey(7), Payload: wire.AppendBatch(nil, 7, []flow.Contact{contact})}
+	noise := wire.Message{Key: wire.BatchKey(6), Payload: []byte("noise")}
+	commit := wire.Commit{Collector: "a", Batches: 2, Ended: 4}.Message()
+	packs := wire.Entry{Message: wire.Close{Packs: true}.Message()}
+	pack := wire.ForReaders(packs, []wire.Message{noise, batch, commit})[0]
+	f := func(first wire.Message, batches uint64, want string) {
+		t.Helper()
+		m := New(flow.AllShards(), Config{Ahead: 100, Slack: 100}, &recorded{})
+		var err error
+		for _, message := range []wire.Message{first, batch, commit} {
+			err = m.Step(wire.Entry{Seq: m.At + 1, Message: message})
+		}
+		if s := m.Stats(); s.Unreadable != 1 || s.Batches != batches || fmt.Sprint(err) != want {
+			t.Errorf("got %+v, %v, want %d batches and the error %q", s, err, batches, want)
+		}
+	}
+	f(pack, 2, "batch: truncated")
+	pack.Payload = pack.Payload[:16]
+	f(pack, 1, "pack: batch 2 of 2: truncated")
+}
