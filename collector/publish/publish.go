@@ -1,6 +1,7 @@
 // Package publish writes what a collector flushes into the log. Each flush is
-// one transaction: a batch of contacts for each shard, and the commit that makes
-// them count. A crash leaves all of it there, or nothing.
+// one transaction: a batch of contacts for each shard, in packs if the detectors
+// read those, and the commit that makes them count. A crash leaves all of it
+// there, or nothing.
 package publish
 
 import (
@@ -259,10 +260,10 @@ func (p *Publisher) forReaders(ctx context.Context, flush []wire.Message) ([]wir
 		newest, err = p.log.Last(ctx, wire.CloseKey)
 		return err
 	})
-	if err != nil || !wire.FormerRing(newest) {
-		return flush, err
+	if err != nil {
+		return nil, err
 	}
-	return wire.ForFormerRing(flush), nil
+	return wire.ForReaders(newest, flush), nil
 }
 
 func (p *Publisher) append(ctx context.Context, messages []wire.Message) (uint64, error) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -245,6 +246,39 @@ func TestFormerRing(t *testing.T) {
 	f("a detector alone", wire.Close{Slice: 6}, 1)
 	f("a ring of ec259b1", ring, 2)
 	f("a ring of today", today, 1)
+}
+
+// Each flush is packed only if the newest Close at that time allows it.
+func TestPacks(t *testing.T) {
+	l := memlog.New()
+	p := start(t, l, testConfig)
+	closeAt := uint64(0)
+	f := func(newest wire.Close) (messages []wire.Message) {
+		t.Helper()
+		var err error
+		if closeAt, err = l.Append(t.Context(), closeAt, newest.Message()); err != nil {
+			t.Fatal(err)
+		}
+		if err := p.write(t.Context(), flushOf(rand.New(rand.NewPCG(1, 1)), 0, 300)); err != nil {
+			t.Fatal(err)
+		}
+		for _, e := range l.Entries()[closeAt:] {
+			messages = append(messages, e.Message)
+		}
+		return messages[:len(messages)-1]
+	}
+	before := f(wire.Close{Slice: 4})
+	packed := f(wire.Close{Slice: 5, Packs: true})
+	after := f(wire.Close{Slice: 6})
+	if len(packed) != 1 || len(before) < 100 {
+		t.Fatalf("got %d messages with packs and %d without, want 1 and one for each shard", len(packed), len(before))
+	}
+	if batches, err := wire.Unpack(packed[0]); err != nil || !reflect.DeepEqual(batches, before) {
+		t.Errorf("the pack has %d batches, %v, want the %d of the same flush", len(batches), err, len(before))
+	}
+	if !reflect.DeepEqual(after, before) {
+		t.Errorf("after the Close of an earlier release: got %d messages, want the %d batches", len(after), len(before))
+	}
 }
 
 // rolledBack is a log that can be exchanged for an older state of itself.
