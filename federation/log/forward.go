@@ -32,10 +32,11 @@ const (
 )
 
 // Forwarder moves what a collector writes from a log of its own, its spool, into
-// the log of a ring: each transaction is appended there as it is. The remote log
-// itself says how far that went, for a flush is known by its commit: whatever is
-// killed, the next forwarder goes on behind the newest flush here that is also
-// there. Its methods are safe for concurrent use.
+// the log of a ring: each transaction is appended there, in the form that the
+// ring's detectors read at that time. The remote log itself says how far that went,
+// for a flush is known by its commit: whatever is killed, the next forwarder goes on
+// behind the newest flush here that is also there. Its methods are safe for
+// concurrent use.
 type Forwarder struct {
 	collector string
 	local     *Log
@@ -45,9 +46,10 @@ type Forwarder struct {
 	unhook    func()
 	failed    chan error
 
-	wrote    bool            // something into the remote log; this and the next two are the task's
-	former   bool            // the remote log's detectors are a ring of release ec259b1
-	ask      *again.Seldom   // whether they are
+	wrote    bool            // something into the remote log; this and the next three are the task's
+	closing  wire.Entry      // the remote log's newest Close, which says what its detectors read
+	former   bool            // the remote log does not tell, as that of release ec259b1
+	ask      *again.Seldom   // for that Close
 	life     context.Context // ends with Stop
 	end      context.CancelFunc
 	task     sync.WaitGroup
@@ -308,7 +310,9 @@ func (f *Forwarder) forReaders(ctx context.Context, remote *Log, flush []wire.Me
 			ctx, cancel := context.WithTimeout(ctx, answerReaders)
 			defer cancel()
 			newest, err := remote.Last(ctx, wire.CloseKey)
-			if f.former = err != nil || wire.FormerRing(newest); errors.Is(remote.conn.LastError(), nats.ErrPermissionViolation) {
+			f.closing = newest
+			f.former = err != nil
+			if errors.Is(remote.conn.LastError(), nats.ErrPermissionViolation) {
 				return nil
 			}
 			return err
@@ -317,7 +321,7 @@ func (f *Forwarder) forReaders(ctx context.Context, remote *Log, flush []wire.Me
 	if f.former {
 		return wire.ForFormerRing(flush)
 	}
-	return flush
+	return wire.ForReaders(f.closing, flush)
 }
 
 func (f *Forwarder) append(ctx context.Context, remote *Log, last uint64, flush []wire.Message) (seq uint64, err error) {

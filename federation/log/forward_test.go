@@ -322,3 +322,40 @@ func TestForwardFormerRing(t *testing.T) {
 	members.Once = true
 	f("a ring of today", members, true, 1)
 }
+
+// A flush gets its form when it is forwarded, whichever it has in the spool, and a
+// forwarder that starts again finds it in that form.
+func TestForwardPacks(t *testing.T) {
+	packs := wire.Entry{Message: wire.Close{Slice: 1, Packs: true}.Message()}
+	plain := wire.Entry{Message: wire.Close{Slice: 1}.Message()}
+	f := func(what string, spooled, newest wire.Entry, messages int) {
+		t.Helper()
+		ring, local := startRing(t), open(t, testConfig(t.TempDir()))
+		if _, err := ring.l.Append(limit(t), 0, newest.Message); err != nil {
+			t.Fatal(err)
+		}
+		p := startPop(t, local)
+		want := []wire.Message{newest.Message, p.commit.Message()}
+		for range 2 {
+			p.next(20)
+			flush := append(batchesOf(p.commit), p.commit.Message())
+			var err error
+			if p.last, err = local.Append(limit(t), p.last, wire.ForReaders(spooled, flush)...); err != nil {
+				t.Fatal(err)
+			}
+			want = append(want, wire.ForReaders(newest, flush)...)
+			forwarder := startForwarder(t, local, ring.pop())
+			forwarder.caughtUp()
+			forwarder.Stop(limit(t))
+		}
+		var got []wire.Message
+		for _, e := range all(t, ring.l, 1) {
+			got = append(got, e.Message)
+		}
+		if len(got) != 2+2*messages || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %d messages, want a Close, a commit and two flushes of %d", what, len(got), messages)
+		}
+	}
+	f("batches for detectors of today", plain, packs, 2)
+	f("packs for detectors of 0.5.0", packs, plain, 21)
+}
