@@ -3,6 +3,7 @@ package detector
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/ingest"
@@ -43,6 +44,7 @@ func (d *Detector) due(now time.Time) (c wire.Close, ok bool) {
 	m, at := d.state.Log, flow.SliceOf(d.deps.Now().UnixMilli(), d.cfg.Slice.Milliseconds())
 	c, ok = d.closing.closer.Decide(m, at, now)
 	if d.members.alone() {
+		c.Packs = d.allReadPacks(nil)
 		return c, ok
 	}
 	next := d.members.ready()
@@ -50,10 +52,20 @@ func (d *Detector) due(now time.Time) (c wire.Close, ok bool) {
 		c, ok = wire.Close{Slice: m.Closed, Offset: m.Clock.Offset()}, true
 	}
 	c.Members, c.Owners, c.Once = next.Members, next.Owners, true
+	c.Packs = d.allReadPacks(next.Greeted)
 	if len(c.Members) > 1 {
 		c.Oldest = min(next.Oldest, c.Slice)
 	}
 	return c, ok && len(c.Members) > 0
+}
+
+// allReadPacks reports whether collectors may write packs, given the detectors that greet.
+func (d *Detector) allReadPacks(greeted []wire.Greeting) bool {
+	// A Close can name members of an older release, but those give no result with this one.
+	hasResult := d.newest.Load() != nil
+	// An older detector that is no member takes over if the members fail.
+	isOlder := func(g wire.Greeting) bool { return g.Release < d.members.release }
+	return hasResult && !slices.ContainsFunc(greeted, isOlder)
 }
 
 // closeSlice appends a Close if one is due. Its effect comes when it is read
