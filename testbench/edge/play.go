@@ -35,21 +35,45 @@ type store struct {
 }
 
 // Append implements the collector's log. Collectors take turns.
-func (s *store) Append(_ context.Context, last uint64, messages ...wire.Message) (_ uint64, err error) {
+func (s *store) Append(_ context.Context, last uint64, messages ...wire.Message) (uint64, error) {
 	for _, m := range messages {
-		if shard, ok := m.Shard(); ok {
-			if s.contacts, err = wire.ReadBatch(m.Payload, shard, s.contacts[:0]); err != nil {
+		if _, ok := m.Shard(); ok {
+			if err := s.apply(m); err != nil {
 				panic("BUG: a batch of the collector: " + err.Error())
 			}
-			s.graph.Apply(generation, s.contacts)
 			s.bytes += uint64(len(m.Payload))
 		}
 	}
 	return last + 1, nil
 }
 
+// apply applies the batches of a message to the graph.
+func (s *store) apply(m wire.Message) error {
+	batches, err := wire.Unpack(m)
+	if err != nil {
+		return err
+	}
+	for _, b := range batches {
+		shard, _ := b.Shard()
+		if s.contacts, err = wire.ReadBatch(b.Payload, shard, s.contacts[:0]); err != nil {
+			return err
+		}
+		s.graph.Apply(generation, s.contacts)
+	}
+	return nil
+}
+
 // Last implements the collector's log.
-func (*store) Last(context.Context, string) (wire.Entry, error) { return wire.Entry{}, nil }
+func (*store) Last(_ context.Context, key string) (wire.Entry, error) { return Newest(key), nil }
+
+// Newest returns the newest message under a key for a log that keeps none: nothing but a
+// Close, by which collectors write as they do for running detectors of this release.
+func Newest(key string) wire.Entry {
+	if key != wire.CloseKey {
+		return wire.Entry{}
+	}
+	return wire.Entry{Seq: 1, Message: wire.Close{Packs: true}.Message()}
+}
 
 func usage() (u unix.Rusage) {
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {

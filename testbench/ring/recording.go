@@ -108,7 +108,9 @@ type recorder struct {
 }
 
 // Last implements the collector's log.
-func (*recorder) Last(context.Context, string) (wire.Entry, error) { return wire.Entry{}, nil }
+func (*recorder) Last(_ context.Context, key string) (wire.Entry, error) {
+	return edge.Newest(key), nil
+}
 
 // Append implements the collector's log.
 func (r *recorder) Append(ctx context.Context, last uint64, messages ...wire.Message) (uint64, error) {
@@ -133,7 +135,7 @@ func (r *recorder) keep(ctx context.Context, transaction []wire.Message) error {
 	if ended >= r.filled {
 		return nil
 	}
-	_, err := r.filling.append(ctx, wire.Close{Slice: ended}.Message())
+	_, err := r.filling.append(ctx, wire.Close{Slice: ended, Packs: true}.Message())
 	return err
 }
 
@@ -159,7 +161,7 @@ func (rec *recording) install(ctx context.Context, dir string, members []wire.Me
 		return err
 	}
 	defer l.Close()
-	closing := wire.Close{Slice: rec.filled, Members: members}
+	closing := wire.Close{Slice: rec.filled, Members: members, Packs: true}
 	if len(members) > 0 {
 		closing.Once = true
 		for shard := range flow.Shards {
