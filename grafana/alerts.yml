@@ -286,7 +286,8 @@ groups:
             by default): see flowhound_detector_epoch_duration_seconds.
 
       - alert: FlowHoundDetectorBehind
-        expr: sum by (job, instance) (flowhound_detector_log_lag_messages) > 50000
+        # A flush is two messages or a few more, so one collector writes 400 in half an hour.
+        expr: sum by (job, instance) (flowhound_detector_log_lag_messages) > 400
         for: 30m
         labels: {severity: warning}
         annotations:

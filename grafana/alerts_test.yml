@@ -1,6 +1,6 @@
 # promtool test rules alerts_test.yml: values and limits. TestAlerts and TestLogAlerts
 # let every alert fire and end on what running appliances tell, but for
-# FlowHoundDetectorBehind: a log of 50,000 unread messages takes too long to make.
+# FlowHoundDetectorBehind: a running detector does not stay behind for long enough.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 
@@ -42,7 +42,7 @@ tests:
   - name: a detector that is behind, and catches up
     interval: 1m
     input_series:
-      - {series: 'flowhound_detector_log_lag_messages{job="flowhound", instance="a", stream="contacts0"}', values: '60000x50 40000x20'}
+      - {series: 'flowhound_detector_log_lag_messages{job="flowhound", instance="a", stream="contacts0"}', values: '500x50 300x20'}
     promql_expr_test:
       - expr: group by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 45m

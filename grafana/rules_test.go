@@ -75,7 +75,7 @@ func TestRuleTestsBite(t *testing.T) {
 			t.Errorf("alert %s has no test", name)
 		}
 	}
-	wrong := strings.Replace(string(rules), "flowhound_detector_log_lag_messages) > 50000", "flowhound_detector_log_lag_messages) > 500000", 1)
+	wrong := strings.Replace(string(rules), "flowhound_detector_log_lag_messages) > 400", "flowhound_detector_log_lag_messages) > 4000", 1)
 	for name, text := range map[string]string{"alerts.yml": wrong, "alerts_test.yml": string(tests)} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
