@@ -34,8 +34,6 @@ func (m *members) run(ctx context.Context, own func() wire.Greeting) {
 		}
 	})
 	tasks.Go(func() { m.hear(ctx) })
-	tick := time.NewTicker(greetEvery)
-	defer tick.Stop()
 	for ctx.Err() == nil {
 		reaches := m.reach(ctx)
 		now := time.Now()
@@ -49,11 +47,15 @@ func (m *members) run(ctx context.Context, own func() wire.Greeting) {
 		if err := m.log.Greet(g); err != nil {
 			m.logger.Debug("cannot send a heartbeat", "err", err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-tick.C:
-		}
+		_ = again.Sleep(ctx, untilGreeting(time.Now()))
 	}
+}
+
+// untilGreeting returns the time to the next full second, at most greetEvery. An idle detector
+// spends more on waking up than on its work. If all greet at once, it wakes up once for all of them.
+func untilGreeting(now time.Time) time.Duration {
+	next := now.Truncate(greetEvery).Add(greetEvery)
+	return next.Sub(now)
 }
 
 // hear takes what detectors greet until ctx is done.
