@@ -30,7 +30,6 @@ type Activity struct {
 	flows   *Flows
 
 	histories []History // by the number of the host
-	clients   []uint16  // by vertex
 }
 
 // newActivity returns one of some vertices, without their links.
@@ -43,7 +42,6 @@ func newActivity(v *View, hosts iter.Seq[Vertex]) *Activity {
 	a.hosts.count()
 	a.counts = make([]Counts, a.hosts.of(uint32(v.Len())))
 	a.histories = make([]History, len(a.counts))
-	a.clients = make([]uint16, v.Len())
 	return a
 }
 
@@ -173,8 +171,8 @@ func IsVisit(l Layer, peers int, serves bool) bool {
 	return peers >= Popular && serves && (l == Web || l == Names || l == Time)
 }
 
-// Settled returns the activity as it is on whichever node has a host: without the visits that only the
-// server's owner can tell, and with the hosts of v, which may be the view with fewer links.
+// Settled returns the activity as it is on whichever node has a host: without the visits that only
+// all nodes together can tell, and with the hosts of v, which may be the view with fewer links.
 func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *Activity {
 	if a.view == nil || a.view == v && v.owned == flow.AllShards() {
 		return a
@@ -192,7 +190,6 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 		if a.watched.has(was) {
 			kept.watched.add(x)
 		}
-		kept.clients[x] = a.clients[was]
 		if !kept.hosts.has(uint32(x)) {
 			continue
 		}
@@ -218,15 +215,20 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 
 // Renumbered returns the activity with the hosts of v, which may be the view with fewer links.
 func (a *Activity) Renumbered(v *View) *Activity {
-	if a.view == v {
+	if a.view == nil || a.view == v {
 		return a
+	}
+	if a.view.isNumberedAs(v) {
+		same := *a
+		same.view = v
+		return &same
 	}
 	return a.Settled(v, func(Vertex, Layer) bool { return false })
 }
 
 // vertexOf returns the activity's own number of a vertex of v.
 func (a *Activity) vertexOf(v *View, x Vertex) Vertex {
-	if a.view != v {
+	if !a.view.isNumberedAs(v) {
 		x, _ = a.view.Find(v.Host(x))
 	}
 	return x
@@ -234,7 +236,7 @@ func (a *Activity) vertexOf(v *View, x Vertex) Vertex {
 
 // renumber gives a link the number that its peer has in v, and reports whether x has that link there.
 func (a *Activity) renumber(l *Outbound, x Vertex, v *View) (ok bool) {
-	if a.view == v {
+	if a.view.isNumberedAs(v) {
 		return true
 	}
 	if l.Peer, ok = v.Find(a.view.Host(l.Peer)); ok {

@@ -132,6 +132,7 @@ func (g *Graph) note(r ref, l *lookup) {
 	if c.Traits.Private {
 		p.evidence[0] |= privateBit
 	}
+	g.noteCustomers(p)
 	g.pairs[r.shard()].noteFlows(r.local(), l)
 	if l.count {
 		p.add(uint64(c.Out.Flows)+uint64(c.In.Flows), satAdd(c.Out.Bytes, c.In.Bytes))
@@ -231,6 +232,9 @@ func (g *Graph) pairFor(l *lookup, gen flow.Generation) (p *pair, r ref, fresh, 
 		p = g.pairEntry(r)
 		l.bits = l.bits&p.bits | g.admit(l, l.bits&^p.bits)
 		return p, r, false, true
+	}
+	if !g.wants(l) {
+		return nil, 0, false, false
 	}
 	if reason := g.refuses(l.contact); reason != Reasons {
 		g.stats.Drops[reason]++

@@ -23,6 +23,9 @@ type Config struct {
 	// MaxBytes bounds the memory that the graph and its ranking need, likewise,
 	// by the numbers of its hosts and pairs.
 	MaxBytes uint64
+	// PairsOnce leaves a pair of a customer and an outside host to the graph that owns the customer.
+	// Without it, a graph has all pairs of all hosts in its shards.
+	PairsOnce bool
 	// Seed keys the hash of pseudonyms, so that nobody can choose colliding
 	// ones. It changes no result.
 	Seed uint64

@@ -3,10 +3,12 @@ package graph
 import (
 	"cmp"
 	"iter"
+	"runtime"
 	"slices"
 	"sort"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/parallel"
 )
 
 // A report needs a flow that the host itself sent. The graph keeps the newest one of each link that a
@@ -63,6 +65,20 @@ func (fs *flows) remove(link uint32) {
 	delete(fs.publics, link)
 }
 
+// linksWithFlow has by shard the links that have a flow. Few have, and it spares the others the maps.
+type linksWithFlow [flow.Shards]placeNumbers
+
+func (g *Graph) linksWithFlow() *linksWithFlow {
+	sets := new(linksWithFlow)
+	inParallel(flow.Shards, func(s int) {
+		sets[s] = make(placeNumbers, 2*len(g.pairs[s].entries)/64+1)
+		for link := range g.pairs[s].flows.last {
+			sets[s].add(link)
+		}
+	})
+	return sets
+}
+
 // noteFlows enters the flows of a contact into the pair at a place, which has the contact.
 func (ps *pairs) noteFlows(local uint32, l *lookup) {
 	p, c := &ps.entries[local], l.contact
@@ -92,8 +108,8 @@ func (ps *pairs) noteFlows(local uint32, l *lookup) {
 // Everyday reports whether every subscriber uses a layer, and now and then gets no answer there.
 func (l Layer) Everyday() bool { return l == Web || l == Names || l == Time || l == Ping }
 
-// Flows are the newest flows that a node's own hosts sent to each peer, frozen with a view. They are
-// immutable; nil is empty.
+// Flows are the newest flows that a node's own hosts, and the outside peers of its customers, sent to each
+// peer. They are frozen with a view, and immutable; nil is empty.
 type Flows struct {
 	hosts   *View
 	sent    [flow.Shards][]sentFlow // by the shard of the sender, ordered by sender and peer
@@ -111,7 +127,7 @@ func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
 	var d dealer[sentFlow]
 	inParallel(flow.Shards, func(s int) {
 		for link := range g.pairs[s].flows.last {
-			if from := g.pairs[s].entries[link>>1].source(int(link & 1)); g.owned[from.shard()] {
+			if from, _, ok := g.sender(s, link); ok {
 				d.next[s][from.shard()]++
 			}
 		}
@@ -119,14 +135,15 @@ func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
 	d.makeRoom()
 	inParallel(flow.Shards, func(s int) {
 		for link, f := range g.pairs[s].flows.last {
-			if from, to := g.pairs[s].entries[link>>1].ordered(int(link & 1)); g.owned[from.shard()] {
+			if from, to, ok := g.sender(s, link); ok {
 				*d.place(s, from.shard(), 0) = sentFlow{n.of(from), n.of(to), f}
 			}
 		}
 	})
-	inParallel(flow.Shards, func(s int) {
+	sorters := make([]flowSorter, runtime.GOMAXPROCS(0))
+	parallel.For(flow.Shards, len(sorters), func(worker, s int) {
 		fs.sent[s] = d.all[d.begin[s]:d.begin[s+1]]
-		slices.SortFunc(fs.sent[s], func(a, b sentFlow) int { return cmp.Compare(a.order(), b.order()) })
+		sorters[worker].sort(fs.sent[s], v.Len())
 	})
 	for s := range g.pairs {
 		for link, p := range g.pairs[s].flows.publics {
@@ -137,7 +154,30 @@ func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
 	return fs
 }
 
-func (f sentFlow) order() uint64 { return uint64(f.from)<<32 | uint64(f.to) }
+// sender returns the hosts of a link of shard s. ok is false if the sender's own node stores the pair.
+func (g *Graph) sender(s int, link uint32) (from, to ref, ok bool) {
+	p, dir := &g.pairs[s].entries[link>>1], int(link&1)
+	from, to = p.ordered(dir)
+	return from, to, g.owned[from.shard()] || isOutside(p.ends, dir)
+}
+
+// flowSorter is the memory in which flows are sorted.
+type flowSorter struct {
+	linkSorter
+	unsorted []sentFlow
+}
+
+// sort orders the flows of a view with so many vertices by sender and peer.
+func (by *flowSorter) sort(flows []sentFlow, vertices int) {
+	by.unsorted = append(by.unsorted[:0], flows...)
+	by.keys = by.keys[:0]
+	for i, f := range flows {
+		by.keys = append(by.keys, linkKey{uint64(f.from)*uint64(vertices) + uint64(f.to), uint32(i)})
+	}
+	for i, k := range by.sorted() {
+		flows[i] = by.unsorted[k.place]
+	}
+}
 
 // from returns the flows of a host.
 func (fs *Flows) from(h flow.Host) []sentFlow {

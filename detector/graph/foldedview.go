@@ -1,6 +1,10 @@
 package graph
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // History has the folded visits of a customer in the order of their slices. It is immutable.
 type History struct {
@@ -29,44 +33,70 @@ func (a *Activity) History(x Vertex) History {
 	return a.histories[a.hosts.of(uint32(x))]
 }
 
-// Clients returns how many clients the collectors have counted for an owned web server, those with a link
+// Clients returns how many clients the collectors have counted for a web server, those with a link
 // included. It is 0 unless visits to the server were folded. The activity may be nil.
 func (a *Activity) Clients(x Vertex) int {
-	if a == nil || int(x) >= len(a.clients) {
+	if a == nil || a.view == nil {
 		return 0
 	}
-	return int(a.clients[x])
+	return int(a.view.clientsOf(x))
 }
 
-// Peers returns how many peers an owned host has in a view, or its [Activity.Clients] if these are more.
-func (a *Activity) Peers(v *View, x Vertex) int { return max(int(v.Degree(x)), a.Clients(x)) }
+func (v *View) clientsOf(x Vertex) uint16 {
+	if int(x) >= len(v.clients) {
+		return 0
+	}
+	return v.clients[x]
+}
 
-// FoldedClients returns how many of an owned host's [Activity.Peers] have no link with it.
-func (a *Activity) FoldedClients(v *View, x Vertex) int { return a.Peers(v, x) - int(v.Degree(x)) }
+// Peers returns how many peers a host has in a view, or its [Activity.Clients] if these are more.
+func (a *Activity) Peers(v *View, x Vertex) int { return max(int(v.WholeDegree(x)), a.Clients(x)) }
 
-// Serves reports whether an owned host has answered anybody, on a link of a view or in a folded visit.
+// FoldedClients returns how many of a host's [Activity.Peers] have no link with it.
+func (a *Activity) FoldedClients(v *View, x Vertex) int { return a.Peers(v, x) - int(v.WholeDegree(x)) }
+
+// Serves reports whether a host has answered anybody, on a link of a view or in a folded visit.
 func (a *Activity) Serves(v *View, x Vertex) bool { return v.Has(x, Serves) || a.Clients(x) > 0 }
+
+// foldedVisits returns how many visits of an owned host are no links, as their client or their server.
+func (v *View) foldedVisits(x Vertex) uint32 {
+	if v.folded == nil {
+		return 0
+	}
+	peers := v.WholeDegree(x)
+	return v.folded[x] + max(uint32(v.clients[x]), peers) - peers
+}
 
 // mostFolded bounds the visits of a customer in a view, so that forged counts overflow no degree.
 const mostFolded = 1 << 20
 
+// unlinkedServer is a web server of an owned shard whose pairs, if it has any, are on other nodes.
+type unlinkedServer struct {
+	name    sortKey
+	clients uint16
+}
+
 // freezeFolded gives a new activity and its view the counts of their hosts.
 func (g *Graph) freezeFolded(a *Activity, n *numbers) {
-	a.view.folded = make([]uint32, a.view.Len())
+	v := a.view
+	v.folded = make([]uint32, v.Len())
+	v.clients = make([]uint16, v.Len())
+	v.unlinked = make([][]unlinkedServer, flow.Shards)
+	hasAllPairs := g.owned == flow.AllShards()
 	inParallel(flow.Shards, func(s int) {
 		for name, f := range g.folded[s] {
-			local, ok := g.hosts[s].find(g.hashHost(&name), &name)
-			if ok {
-				x := n.of(makeRef(flow.Shard(s), local))
-				a.setFolded(x, &f)
-				a.view.folded[x] = min(a.Counts(x).Folded, mostFolded) + uint32(a.FoldedClients(a.view, x))
+			if local, ok := g.hosts[s].find(g.hashHost(&name), &name); ok {
+				a.setFolded(n.of(makeRef(flow.Shard(s), local)), &f)
+			} else if len(f.Clients) > 0 && !hasAllPairs {
+				v.unlinked[s] = append(v.unlinked[s], unlinkedServer{newSortKey(&name, 0), f.clients()})
 			}
 		}
+		slices.SortFunc(v.unlinked[s], func(a, b unlinkedServer) int { return a.name.compare(b.name) })
 	})
 }
 
 func (a *Activity) setFolded(x Vertex, f *Folded) {
-	a.clients[x] = f.clients()
+	a.view.clients[x] = f.clients()
 	if len(f.Visits) == 0 || !a.Has(x) {
 		return
 	}
@@ -78,4 +108,5 @@ func (a *Activity) setFolded(x Vertex, f *Folded) {
 		counts.TwoWay = satAdd32(counts.TwoWay, v.TwoWay)
 		counts.OneWay = satAdd32(counts.OneWay, v.OneWay)
 	}
+	a.view.folded[x] = min(counts.Folded, mostFolded)
 }

@@ -30,7 +30,7 @@ type mail struct {
 }
 
 func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
-	all := !slices.ContainsFunc(v.habits[Customer], func(some uint32) bool { return some != 0 })
+	all := !v.hasCustomers()
 	a := newActivity(v, func(yield func(Vertex) bool) {
 		for x := range v.OwnedVertices() {
 			if (all || v.Has(x, Customer)) && !yield(x) {

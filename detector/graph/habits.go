@@ -1,6 +1,9 @@
 package graph
 
-import "sync/atomic"
+import (
+	"math/bits"
+	"sync/atomic"
+)
 
 // Habit is something that a host does, as all of its links show.
 type Habit uint8
@@ -26,8 +29,8 @@ const (
 // many is how many hosts someone calls who scans or sends spam.
 const many = 100
 
-// Has reports whether the host of vertex x has a habit. Of a foreign vertex only the
-// links with this node's hosts count.
+// Has reports whether the host of vertex x has a habit. For those that take 100 hosts, one node
+// must store all these links, as it does for a customer.
 func (v *View) Has(x Vertex, h Habit) bool { return v.habits[h] != nil && v.habits[h].has(x) }
 
 // calls counts the hosts that each vertex called. Many may add at the same time.
@@ -71,6 +74,17 @@ func (s hostSet) add(x Vertex) {
 }
 
 func (s hostSet) has(x Vertex) bool { return s[x/32]>>(x%32)&1 != 0 }
+
+// all yields the vertices of the set, ascending.
+func (s hostSet) all(yield func(Vertex) bool) {
+	for i, word := range s {
+		for ; word != 0; word &= word - 1 {
+			if !yield(Vertex(32*i + bits.TrailingZeros32(word))) {
+				return
+			}
+		}
+	}
+}
 
 // withMany returns the vertices that called many hosts.
 func withMany(called []uint32) hostSet {

@@ -16,6 +16,8 @@ type hostEntry struct {
 	out   uint32 // live links that start here
 	pairs uint32 // pairs with a live link in either direction
 	gen   flow.Generation
+	// customer says that one of its pairs has named it a customer. It is set only with Config.PairsOnce.
+	customer bool
 }
 
 // hosts is the dictionary of one shard, owned or foreign.

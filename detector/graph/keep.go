@@ -4,9 +4,10 @@ import "github.com/flowhound/flowhound/internal/flow"
 
 // Keep returns the view with those links only that keep lets be, and without hosts
 // that have none then. It is asked for each peer of each vertex, and returns which of
-// the links between the two stay; it must say the same of both ends.
+// the links between the two stay; it must say the same of both ends. The view must not
+// be in a ring yet.
 func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
-	kept := &View{graph: v.graph, owned: v.owned}
+	kept := &View{graph: v.graph, owned: v.owned, unlinked: v.unlinked}
 	for h := range kept.habits {
 		kept.habits[h] = newHostSet(v.Len())
 	}
@@ -31,8 +32,11 @@ func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 				}
 				if v.folded != nil {
 					kept.folded = append(kept.folded, v.folded[x])
+					kept.clients = append(kept.clients, v.clients[x])
 				}
-				kept.peerIn = append(kept.peerIn, v.PeerIn(x))
+				if v.roles != nil {
+					kept.roles = append(kept.roles, v.roles[x])
+				}
 				kept.keys, kept.generations = append(kept.keys, v.Host(x).Pseudonym), append(kept.generations, v.Generation(x))
 			}
 		}

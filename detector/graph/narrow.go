@@ -8,20 +8,42 @@ func (g *Graph) Keep(owned flow.ShardSet) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.owned = owned
-	for s := range g.pairs {
-		for local := range g.pairs[s].entries {
-			r := makeRef(flow.Shard(s), uint32(local))
-			p := g.pairEntry(r)
-			if p.bits&liveBits == 0 || g.owned[p.lo.shard()] || g.owned[p.hi.shard()] {
-				continue
-			}
-			for dir, live := forward, p.bits; dir <= backward; dir++ {
-				if live&(1<<dir) != 0 {
-					g.unlink(r, dir)
-				}
+	g.dropUnowned()
+	g.dropFolded()
+	g.compact()
+}
+
+// dropUnowned forgets the pairs that are stored for no owned host, and reports whether there were any.
+// It notes the customers first, which a restored graph does not know yet.
+func (g *Graph) dropUnowned() (dropped bool) {
+	for _, p := range g.livePairs {
+		g.noteCustomers(p)
+	}
+	if g.owned == flow.AllShards() {
+		return false
+	}
+	for r, p := range g.livePairs {
+		if forLo, forHi := g.storesFor(&g.owned, p); forLo || forHi {
+			continue
+		}
+		dropped = true
+		for dir, live := forward, p.bits; dir <= backward; dir++ {
+			if live&(1<<dir) != 0 {
+				g.unlink(r, dir)
 			}
 		}
 	}
-	g.dropFolded()
-	g.compact()
+	return dropped
+}
+
+// livePairs yields the pairs that have a live direction.
+func (g *Graph) livePairs(yield func(ref, *pair) bool) {
+	for s := range g.pairs {
+		for local := range g.pairs[s].entries {
+			p := &g.pairs[s].entries[local]
+			if p.bits&liveBits != 0 && !yield(makeRef(flow.Shard(s), uint32(local)), p) {
+				return
+			}
+		}
+	}
 }

@@ -13,13 +13,15 @@ func (g *Graph) Owned() [flow.Shards]bool {
 	return g.owned
 }
 
-// Parts yields a saver of each of some owned shards, which has all links of its hosts. The
+// Parts yields a saver of each of some owned shards, which has what a graph of that shard stores. The
 // caller closes it, and changes the graph only when the last one is closed.
 func (g *Graph) Parts(shards []flow.Shard) iter.Seq2[flow.Shard, *Saver] {
 	return func(yield func(flow.Shard, *Saver) bool) {
-		refs := g.pairsOf(shards)
+		g.mu.RLock()
+		refs, withFlow := g.pairsOf(shards), g.linksWithFlow()
+		g.mu.RUnlock()
 		for _, s := range shards {
-			if !yield(s, g.part(s, refs[s])) {
+			if !yield(s, g.part(s, refs[s], withFlow)) {
 				return
 			}
 			refs[s] = nil
@@ -27,22 +29,22 @@ func (g *Graph) Parts(shards []flow.Shard) iter.Seq2[flow.Shard, *Saver] {
 	}
 }
 
-// pairsOf returns the pairs with an end in each of some shards, ascending.
+// pairsOf returns the pairs that are stored for each of some shards, ascending.
 func (g *Graph) pairsOf(shards []flow.Shard) (refs [flow.Shards][]ref) {
-	g.mu.RLock()
-	defer g.mu.RUnlock()
 	wanted := flow.SomeShards(shards...)
 	for s := range g.pairs {
 		for local := range g.pairs[s].entries {
 			p := &g.pairs[s].entries[local]
 			lo, hi := p.lo.shard(), p.hi.shard()
-			if p.bits&liveBits == 0 {
+			if p.bits&liveBits == 0 || !wanted[lo] && !wanted[hi] {
 				continue
 			}
-			if wanted[lo] {
+			forLo, forHi := g.storesFor(&wanted, p)
+			if forLo {
 				refs[lo] = append(grow(refs[lo]), makeRef(flow.Shard(s), uint32(local)))
 			}
-			if wanted[hi] && hi != lo {
+			isListed := forLo && hi == lo
+			if forHi && !isListed {
 				refs[hi] = append(grow(refs[hi]), makeRef(flow.Shard(s), uint32(local)))
 			}
 		}
@@ -51,9 +53,9 @@ func (g *Graph) pairsOf(shards []flow.Shard) (refs [flow.Shards][]ref) {
 }
 
 // part returns a saver of a shard, whose pairs are given.
-func (g *Graph) part(shard flow.Shard, pairs []ref) *Saver {
+func (g *Graph) part(shard flow.Shard, pairs []ref, withFlow *linksWithFlow) *Saver {
 	g.mu.RLock()
-	s := &Saver{g: g, refs: pairs}
+	s := &Saver{g: g, refs: pairs, withFlow: withFlow}
 	s.owned[shard] = true
 	for i := range s.number {
 		s.number[i] = make(placeNumbers, (len(g.hosts[i].entries)+63)/64)
@@ -75,8 +77,8 @@ func (g *Graph) part(shard flow.Shard, pairs []ref) *Saver {
 	return s
 }
 
-// Join adds the shards of another graph, which was made of the same contacts. The
-// links to hosts that this one owned before are here already.
+// Join adds the shards of another graph, which was made of the same contacts. A pair that both
+// have stays as it is here.
 func (g *Graph) Join(part *Graph) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -91,7 +93,7 @@ func (g *Graph) Join(part *Graph) {
 	for s := range part.pairs {
 		for local := range part.pairs[s].entries {
 			p := &part.pairs[s].entries[local]
-			if p.bits&liveBits != 0 && !had[p.lo.shard()] && !had[p.hi.shard()] {
+			if p.bits&liveBits != 0 {
 				g.copyPair(part, makeRef(flow.Shard(s), uint32(local)))
 			}
 		}
@@ -101,13 +103,18 @@ func (g *Graph) Join(part *Graph) {
 	clear(g.capped) // built anew when a cap is reached
 }
 
-// copyPair adds a pair of another graph that this one does not have.
+// copyPair adds a pair of another graph, unless this one has it.
 func (g *Graph) copyPair(from *Graph, other ref) {
 	p := from.pairEntry(other)
 	a, b := from.hostEntry(p.lo), from.hostEntry(p.hi)
 	lo, hi := flow.Host{Pseudonym: a.key, Shard: p.lo.shard()}, flow.Host{Pseudonym: b.key, Shard: p.hi.shard()}
 	l := lookup{lo: &lo, hi: &hi, hashLo: g.hashHost(&a.key), hashHi: g.hashHost(&b.key)}
 	g.locate(&l)
+	if l.known {
+		if _, has := g.pairs[lo.Shard].find(l.hash, l.refLo, l.refHi); has {
+			return
+		}
+	}
 	r, ok := g.newPairOf(&l, a.gen, b.gen)
 	if !ok {
 		return
@@ -116,6 +123,7 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	lower, higher := added.lo, added.hi
 	*added = *p
 	added.lo, added.hi = lower, higher
+	g.noteCustomers(added)
 	added.chain = g.pairs[r.shard()].chains.add(from.pairs[other.shard()].chains.state(p.chain))
 	if d := from.pairs[other.shard()].detail(other.local()); d != nil {
 		g.pairs[r.shard()].addDetail(r.local(), *d)

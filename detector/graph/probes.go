@@ -1,5 +1,7 @@
 package graph
 
+import "github.com/flowhound/flowhound/detector/round"
+
 // Probing says how much of what a host does is probing.
 type Probing uint8
 
@@ -27,24 +29,53 @@ func noReply(p Peer, m mark) bool {
 	return m&unseen != unseen && (active(p, m) == Out || p&peerDirs == Out)
 }
 
-// Probing returns how much an owned host probes, 0 if it does not, or if the view was made from
-// links.
-func (v *View) Probing(x Vertex) Probing {
-	if v.marks == nil {
-		return 0
+// Probing returns how much a host probes on the links of its row, 0 if it does not, or if the view was
+// made from links.
+func (v *View) Probing(x Vertex) Probing { return v.countProbes(x).probing() }
+
+// Probers returns the [View.Probing] of each vertex, by its links on all nodes. It takes one round.
+func (v *View) Probers(ring *round.Ring) ([]Probing, error) {
+	probing := make([]Probing, v.Len())
+	mirrored := v.Mirrors().Hosts
+	for x := range Vertex(v.Len()) {
+		if len(mirrored) > 0 && mirrored[0] == x {
+			mirrored = mirrored[1:]
+			continue
+		}
+		probing[x] = v.Probing(x)
 	}
-	failed, logins, others, outside := 0, 0, 0, !v.Has(x, Customer)
+	part := func(x Vertex) Sums {
+		c := v.countProbes(x)
+		return Sums{c.failed, c.logins, c.others}
+	}
+	err := v.Sum(ring, part, func(x Vertex, s Sums) { probing[x] = probeCounts{s[0], s[1], s[2]}.probing() })
+	return probing, err
+}
+
+// probeCounts count the links of a host by how they went.
+type probeCounts struct{ failed, logins, others uint32 }
+
+func (v *View) countProbes(x Vertex) (c probeCounts) {
+	if v.marks == nil {
+		return c
+	}
+	outside := !v.Has(x, Customer)
 	for i, p := range v.Of(x) {
 		switch m := v.marksOf(x, i); {
 		case m&unseen == unseen:
 		case noReply(p, m):
-			failed++
+			c.failed++
 		case outside && m&briefOut != 0 && v.Has(p.Vertex(), Customer):
-			logins++
+			c.logins++
 		case p.Layer() != Ping: // whoever answers a ping has no part in anything
-			others++
+			c.others++
 		}
 	}
+	return c
+}
+
+func (c probeCounts) probing() Probing {
+	failed, logins, others := uint64(c.failed), uint64(c.logins), uint64(c.others)
 	switch {
 	case logins > 1 && failed+logins >= failedEach*others:
 		return Scanner
@@ -57,8 +88,7 @@ func (v *View) Probing(x Vertex) Probing {
 }
 
 // WithoutProbes returns the view with the same vertices, but without probes, and without the
-// directions that carried nothing but refusals. probing has each vertex's [View.Probing], that of
-// foreign ones as their owners tell it.
+// directions that carried nothing but refusals. probing is that of [View.Probers].
 func (v *View) WithoutProbes(probing []Probing) *View {
 	if v.marks == nil {
 		return v

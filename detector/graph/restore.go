@@ -281,6 +281,9 @@ func (r *Restorer) Graph() (*Graph, error) {
 		g.stats.Pairs += uint64(len(g.pairs[s].entries))
 	}
 	g.gatherDue(&r.due)
+	if g.cfg.PairsOnce && g.dropUnowned() { // releases until 0.5.0 stored every pair with both hosts
+		g.compact()
+	}
 	return g, nil
 }
 

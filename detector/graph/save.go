@@ -58,6 +58,7 @@ type Saver struct {
 	number       [flow.Shards]placeNumbers // of the hosts that are given out
 	refs         []ref                     // the pairs of one shard; nil for all
 	hosts, pairs []stretch
+	withFlow     *linksWithFlow
 }
 
 // stretch is the places first ≤ i < end of a shard, or those in Saver.refs.
@@ -72,7 +73,7 @@ const savedChunk = 1024
 // NewSaver returns a saver of g. The caller closes it.
 func NewSaver(g *Graph) *Saver {
 	g.mu.RLock()
-	s := &Saver{g: g, owned: g.owned}
+	s := &Saver{g: g, owned: g.owned, withFlow: g.linksWithFlow()}
 	inParallel(flow.Shards, func(shard int) { s.number[shard] = g.hosts[shard].placeNumbers() })
 	for shard := range flow.Shards {
 		places := len(g.pairs[shard].entries)
@@ -138,7 +139,12 @@ func (s *Saver) Pairs(to []SavedPair, chunk int) (flow.Shard, []SavedPair) {
 			to = append(to, SavedPair{})
 			saved, ps := &to[len(to)-1], &s.g.pairs[c.shard]
 			s.pair(saved, c.shard, p)
-			saved.Detail, saved.Last = ps.detail(at), [2]flow.OwnFlow{ps.flows.of(linkAt(at, forward)), ps.flows.of(linkAt(at, backward))}
+			saved.Detail = ps.detail(at)
+			for dir := range saved.Last {
+				if link := linkAt(at, dir); s.withFlow[c.shard].has(link) {
+					saved.Last[dir] = ps.flows.of(link)
+				}
+			}
 		}
 	}
 	return c.shard, to

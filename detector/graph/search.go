@@ -2,12 +2,12 @@ package graph
 
 import "slices"
 
-// IsWebPeer reports whether an owned host both connects to web ports and serves them.
+// IsWebPeer reports whether a host both connects to web ports and serves them.
 func (v *View) IsWebPeer(x Vertex) bool { return v.PeerIn(x)>>Web&1 != 0 }
 
 // ForSearch returns the view in which P2P groups are searched. It is [View.WithoutProbes], and has the links
 // to web ports only as counts ([View.Visits]), except those between two web peers. isWebPeer has each vertex's
-// [View.IsWebPeer], that of foreign ones as their owners tell it.
+// [View.IsWebPeer].
 func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
 	isWeb := func(p Peer) bool { return p.Layer() == Web }
 	if v.marks == nil && !slices.ContainsFunc(v.Peers, isWeb) { // as with an edge list
@@ -23,8 +23,10 @@ func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
 		return remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()])
 	})
 	rest.visits = make([]uint32, v.Len())
-	copy(rest.visits, v.folded)
 	for x := range v.OwnedVertices() {
+		rest.visits[x] = v.foldedVisits(x)
+	}
+	for x := range v.heldVertices {
 		for i, p := range v.Of(x) {
 			if isVisit(x, p) && remains(p, v.marksOf(x, i), probing[x], probing[p.Vertex()]) != 0 {
 				rest.visits[x]++
@@ -34,8 +36,8 @@ func (v *View) ForSearch(probing []Probing, isWebPeer []bool) *View {
 	return rest
 }
 
-// Visits returns how many links of an owned host [View.ForSearch] left out as visits, as their client or
-// their server, plus its folded visits. It is 0 in any other view.
+// Visits returns how many links of a host [View.ForSearch] left out as visits, as their client or their
+// server, plus its folded visits. It is this node's part of them, and 0 in any other view.
 func (v *View) Visits(x Vertex) uint32 {
 	if v.visits == nil {
 		return 0

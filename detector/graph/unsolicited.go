@@ -39,8 +39,13 @@ func (p *pair) mayHaveAsked(proto uint8) bool {
 	return p.proto == proto && proto != udp
 }
 
-// await lets a contact wait for the end of the slice.
+// await lets a contact wait for the end of the slice, unless only another graph can know the customer's request.
 func (g *Graph) await(gen flow.Generation, c *flow.Contact) {
+	l := g.orient(c)
+	g.locate(&l)
+	if !g.wants(&l) {
+		return
+	}
 	if len(g.waiting) == maxWaiting {
 		g.stats.Probes++
 		return
