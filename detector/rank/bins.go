@@ -41,48 +41,37 @@ type bins struct {
 	to        []uint16 // by link: the receiver's place in its tile
 }
 
-// none is the place of a host whose share is not needed.
-const none = ^uint32(0)
-
 // links says which links go into bins: those by which a rank comes to some hosts.
 type links struct {
 	graph.Rows
-	receivers []graph.Vertex // by place; nil if every vertex receives in its own place
 	entering  graph.Peer     // the directions by which the rank comes
-	place     []uint32       // of each vertex as a sender; nil if it is the vertex
-	senders   int            // places
+	receivers []graph.Vertex // by place; nil if every vertex receives in its own place
+	except    vertexSet      // of these, the ones that receive nothing; nil for none
 }
 
 // of returns the peers of the receiver in a place.
 func (l *links) of(place int) []graph.Peer {
-	if l.receivers == nil {
-		return l.Of(graph.Vertex(place))
-	}
-	return l.Of(l.receivers[place])
-}
-
-// sender returns the place of a peer whose share comes, and none for others.
-func (l *links) sender(p graph.Peer) uint32 {
 	switch {
-	case !p.Has(l.entering):
-		return none
-	case l.place == nil:
-		return uint32(p.Vertex())
+	case l.receivers != nil:
+		return l.Of(l.receivers[place])
+	case l.except != nil && l.except.bit(place) == 1:
+		return nil
 	}
-	return l.place[p.Vertex()]
+	return l.Of(graph.Vertex(place))
 }
 
 // put puts links into bins.
 func (l *links) put(receivers, tileBits, workers int) *bins {
-	b := &bins{tileBits: tileBits, senders: (l.senders + 1<<tileBits - 1) >> tileBits, receivers: receivers}
+	senders := len(l.Start) - 1
+	b := &bins{tileBits: tileBits, senders: (senders + 1<<tileBits - 1) >> tileBits, receivers: receivers}
 	b.begin = huge.Make[uint32](b.tiles() * (b.senders + 1))
 	parallel.For(b.tiles(), workers, func(_, i int) {
 		sizes := b.begin[i*(b.senders+1):][:b.senders+1]
 		lo, hi := b.tile(i)
 		for y := lo; y < hi; y++ {
 			for _, p := range l.of(y) {
-				if x := l.sender(p); x != none {
-					sizes[x>>tileBits]++
+				if p.Has(l.entering) {
+					sizes[p.Vertex()>>tileBits]++
 				}
 			}
 		}
@@ -98,7 +87,7 @@ func (l *links) put(receivers, tileBits, workers int) *bins {
 		lo, hi := b.tile(i)
 		for y := lo; y < hi; y++ {
 			for _, p := range l.of(y) {
-				if x := l.sender(p); x != none {
+				if x := p.Vertex(); p.Has(l.entering) {
 					k := next[x>>tileBits]
 					next[x>>tileBits] = k + 1
 					b.from[k], b.to[k] = uint16(x&(1<<tileBits-1)), uint16(y-lo)

@@ -23,6 +23,7 @@ type Config struct {
 // Deprecated: use [Together].
 type Machine struct {
 	self    int
+	opening int // rounds before the first superstep
 	steps   *round.Steps
 	results *[]Result
 	done    bool
@@ -90,7 +91,22 @@ func NewMachine(v *graph.View, cfg Config) (*Machine, error) {
 		*results, err = Together(v, cfg.Params, ring)
 		return err
 	})
-	return &Machine{self: cfg.Self, steps: steps, results: results}, nil
+	return &Machine{self: cfg.Self, opening: openingRounds(cfg.Params, &ring), steps: steps, results: results}, nil
+}
+
+// openingRounds returns how many rounds run.prepare takes.
+func openingRounds(p Params, ring *round.Ring) int {
+	const toPlace, toPlan, toGreet = 3, 3, 1
+	if ring.Alone() {
+		return toGreet
+	}
+	rounds := toPlace + toPlan + toGreet
+	for _, w := range p.Weights {
+		if w.Lambda > 0 {
+			rounds++
+		}
+	}
+	return rounds
 }
 
 // Step takes an event and goes on by at most one round. An error ends the ranking.
@@ -112,7 +128,7 @@ func (m *Machine) Step(e Event) (r Ready, err error) {
 				r.Send = append(r.Send, &Message{From: m.self, To: to, Round: n, Values: [2][]byte{out[to]}})
 			}
 		}
-		r.Superstep, r.More = max(0, n-1), !done && m.steps.Ready()
+		r.Superstep, r.More = max(0, n-m.opening), !done && m.steps.Ready()
 	}
 	r.Done = m.done
 	return r, nil
@@ -128,7 +144,9 @@ func (m *Machine) Results() []Result {
 	return *m.results
 }
 
-// Mirrors describes hosts whose values one member sends to another.
+// Mirrors is not used any more.
+//
+// Deprecated: use [Together].
 type Mirrors struct {
 	Hosts  int
 	Digest uint64

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/huge"
 	"github.com/flowhound/flowhound/internal/parallel"
 )
@@ -16,13 +17,12 @@ type kernel[T share] struct {
 	units   float64 // of a share, see unitsFor
 	weights []weight
 	workers int
-	ranks   [][2][]float64 // by weight, by place
-	// shares are those of the own hosts and of others' that are heard, by weight and place.
-	// After them there is room for a tile.
-	shares [][2][]T
-	added  [][2][][]int64            // sums that are heard, by weight and member, in the order of border.added
-	values []T                       // by link, in the order of the bins; of one rank by one weight at a time
-	sums   [][1 << maxTileBits]int64 // by worker: those of a tile
+	ranks   [][2][]float64 // by weight, by vertex
+	shares  [][2][]T       // likewise. After them there is room for a tile.
+	// mirrored is what came to the mirrored hosts on all members, by weight and place among the mirrors.
+	mirrored [][2][]int64
+	values   []T                       // by link, in the order of the bins; of one rank by one weight at a time
+	sums     [][1 << maxTileBits]int64 // by worker: those of a tile
 	// out are the messages to others, and before those of the superstep before, which may still be
 	// on their way. Who has all messages of a superstep knows that the ones before came.
 	out, before [][]byte
@@ -32,24 +32,16 @@ func newKernel[T share](r *run) *kernel[T] {
 	p, weights, members := r.plan, r.weights, max(1, r.ring.Members)
 	k := &kernel[T]{
 		plan: p, units: unitsFor[T](r.hosts), weights: weights, workers: r.Workers,
-		ranks: make([][2][]float64, len(weights)), shares: make([][2][]T, len(weights)), added: make([][2][][]int64, len(weights)),
+		ranks: make([][2][]float64, len(weights)), shares: make([][2][]T, len(weights)), mirrored: make([][2][]int64, len(weights)),
 		sums: make([][1 << maxTileBits]int64, r.Workers), out: make([][]byte, members), before: make([][]byte, members),
 	}
 	most := 0
 	for which, way := range p.ranks {
-		most = max(most, len(way.home.from))
-		for _, b := range way.borders {
-			if b.sums != nil {
-				most = max(most, len(b.sums.from))
-			}
-		}
+		most = max(most, len(way.home.from), len(way.mirrored.from))
 		for w := range weights {
 			k.ranks[w][which] = huge.Make[float64](p.hosts)
-			k.shares[w][which] = huge.Make[T](way.senders + 1<<maxTileBits)
-			k.added[w][which] = make([][]int64, len(way.borders))
-			for m, b := range way.borders {
-				k.added[w][which][m] = make([]int64, len(b.added))
-			}
+			k.shares[w][which] = huge.Make[T](p.hosts + 1<<maxTileBits)
+			k.mirrored[w][which] = huge.Make[int64](len(p.mirrors.Hosts))
 		}
 	}
 	k.values = huge.Make[T](most)
@@ -57,7 +49,7 @@ func newKernel[T share](r *run) *kernel[T] {
 }
 
 // superstep makes new ranks of the shares by every weight whose update is not nil, and
-// shares of the ranks. It returns the sums of these hosts by weight. One weight and one rank
+// shares of the ranks. It returns the sums of the owned hosts by weight. One weight and one rank
 // after the other go through the same values: to take all through a tile while it is in the
 // caches was no faster, and needs values for each. In the first superstep, which has scale 0,
 // no share is known and every rank is its base.
@@ -78,7 +70,7 @@ func (k *kernel[T]) superstep(updates []*update, t []totals) {
 				clear(sums[:hi-lo])
 				if u.scale != 0 {
 					gather(home, i, k.values, sums)
-					k.add(w, which, lo, hi, sums)
+					k.addMirrored(w, which, lo, hi, sums)
 				}
 				parts[worker].add(k.apply(w, which, u, lo, sums[:hi-lo]))
 			})
@@ -92,14 +84,25 @@ func (k *kernel[T]) carry(b *bins, shares []T) {
 	parallel.For(b.senders, k.workers, func(_, s int) { scatter(b, s, shares, k.values) })
 }
 
-// add adds what other members summed up for the hosts from lo to hi.
-func (k *kernel[T]) add(w, which, lo, hi int, sums *[1 << maxTileBits]int64) {
-	for m, b := range k.plan.ranks[which].borders {
-		heard := k.added[w][which][m]
-		i, _ := slices.BinarySearch(b.added, uint32(lo))
-		for ; i < len(heard) && b.added[i] < uint32(hi); i++ {
-			sums[b.added[i]-uint32(lo)] += heard[i]
-		}
+// sumMirrored sets mirrored to what this member's own links carry.
+func (k *kernel[T]) sumMirrored(w, which int) {
+	b := k.plan.ranks[which].mirrored
+	k.carry(b, k.shares[w][which])
+	parallel.For(b.tiles(), k.workers, func(worker, i int) {
+		sums := &k.sums[worker]
+		lo, hi := b.tile(i)
+		clear(sums[:hi-lo])
+		gather(b, i, k.values, sums)
+		copy(k.mirrored[w][which][lo:hi], sums[:])
+	})
+}
+
+// addMirrored adds the sums of the mirrored hosts from lo to hi.
+func (k *kernel[T]) addMirrored(w, which, lo, hi int, sums *[1 << maxTileBits]int64) {
+	hosts, mirrored := k.mirrors.Hosts, k.mirrored[w][which]
+	i, _ := slices.BinarySearch(hosts, graph.Vertex(lo))
+	for ; i < len(hosts) && int(hosts[i]) < hi; i++ {
+		sums[int(hosts[i])-lo] += mirrored[i]
 	}
 }
 
@@ -112,23 +115,27 @@ func (p *part) add(o part) {
 
 // apply makes the new ranks and shares of the hosts from a place on of what came to them. It has
 // no branch on the degree, which would be mispredicted every other time: a host without links
-// gets a share that nobody reads, and a mask takes its rank for dangling.
+// gets a share that nobody reads, and a mask takes its rank for dangling. Another one leaves out
+// the hosts that count on another member.
 func (k *kernel[T]) apply(w, which int, u *update, lo int, sums []int64) (p part) {
 	seeds, base, scale, units := k.weights[w].seed, u.base[which], u.scale/k.units, k.units
 	ranks, shares := k.ranks[w][which][lo:][:len(sums)], k.shares[w][which][lo:][:len(sums)]
 	degrees := k.plan.ranks[which].degrees[lo:][:len(sums)]
+	owned := k.owned
 	for i, sum := range sums {
-		seed := 0
+		seed, counts := int64(0), int64(-1)
 		if seeds != nil {
-			x := lo + i
-			seed = int(seeds[x/64] >> (x % 64) & 1)
+			seed = seeds.bit(lo + i)
+		}
+		if owned != nil {
+			counts = -owned.bit(lo + i)
 		}
 		r := base[seed] + float64(scale*float64(sum))
-		p.delta += int64(math.Abs(r-ranks[i]) * finest)
+		p.delta += int64(math.Abs(r-ranks[i])*finest) & counts
 		ranks[i] = r
 		degree := int64(degrees[i])
 		shares[i] = whole[T](r/float64(max(degree, 1)), units)
-		p.dangling += int64(r*finest) & ((degree - 1) >> 63)
+		p.dangling += int64(r*finest) & ((degree - 1) >> 63) & counts
 	}
 	return p
 }

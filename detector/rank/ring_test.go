@@ -156,7 +156,7 @@ func TestBadMessages(t *testing.T) {
 			t.Errorf("round %d: got error %v, want one that names member 0", at, err)
 		}
 	}
-	for at := range 3 {
+	for at := range 9 { // up to the second superstep
 		f(at, func([]byte) []byte { return nil })
 		f(at, func(b []byte) []byte { return b[:len(b)-1] })
 		f(at, func(b []byte) []byte { return b[:len(b)/2] })

@@ -1,9 +1,8 @@
 package rank
 
 import (
-	"slices"
-
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/round"
 )
 
 // Weight is a W of equations 2 and 3: the share of every rank that each host gets
@@ -24,30 +23,31 @@ func (p Params) weights() []Weight {
 // weight is a W among the members.
 type weight struct {
 	lambda float64
-	seed   []uint64 // a bit for each own host, by place; nil if none is a seed
-	seeds  int      // of all members
+	seed   vertexSet // nil if lambda is 0
+	seeds  int       // of all members; until they have greeted, the owned ones
 }
 
-// newWeight returns a W with the own seeds.
-func newWeight(v *graph.View, own []graph.Vertex, given Weight) weight {
+// newWeight returns a W. A host is a seed if its owner says so. In a ring, a W that gives seeds anything
+// takes one round.
+func newWeight(v *graph.View, ring *round.Ring, given Weight) (weight, error) {
 	w := weight{lambda: given.Lambda}
-	seeds := slices.Clone(given.Seeds)
-	slices.Sort(seeds)
-	for _, x := range slices.Compact(seeds) {
-		place, is := int(x), true
-		if own != nil {
-			place, is = slices.BinarySearch(own, x)
-		}
-		if !is {
-			continue
-		}
-		if w.seed == nil {
-			w.seed = make([]uint64, v.Len()/64+1)
-		}
-		w.seed[place/64] |= 1 << (place % 64)
-		w.seeds++
+	if given.Lambda == 0 {
+		return w, nil
 	}
-	return w
+	w.seed = newVertexSet(v)
+	for _, x := range given.Seeds {
+		if v.Owns(x) && w.seed.bit(int(x)) == 0 {
+			w.seed.add(x)
+			w.seeds++
+		}
+	}
+	part := func(x graph.Vertex) graph.Sums { return graph.Sums{uint32(w.seed.bit(int(x)))} }
+	err := v.Sum(ring, part, func(x graph.Vertex, s graph.Sums) {
+		if s[0] > 0 {
+			w.seed.add(x)
+		}
+	})
+	return w, err
 }
 
 // parts returns W of other hosts and of seeds, given the hosts of all members.

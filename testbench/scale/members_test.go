@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// Members do each superstep together, and tell each other less than half of the ranks that
-// they need of each other's hosts.
+// Members do each superstep together, and tell each other fewer sums than they need of each
+// other's hosts: all clients of a server that have no other link share one.
 func TestMembers(t *testing.T) {
-	c := MembersConfig{Links: []int{200_000}, Members: []int{1, 3}, Seed: 1, Repetitions: 3, Progress: io.Discard}
+	c := MembersConfig{Links: []int{200_000}, Members: []int{1, 3}, Traffic: "isp", Seed: 1, Repetitions: 3, Progress: io.Discard}
 	results, err := Members(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -17,7 +17,7 @@ func TestMembers(t *testing.T) {
 	if one.Bytes != 0 || one.CPUSeconds == 0 || one.modelled(gigabit) != one.SlowestSeconds || one.ModelledSeconds != one.SlowestSeconds {
 		t.Errorf("one member: got %+v", one)
 	}
-	if three.Values < 20_000 || float64(three.Bytes) > .5*8*float64(three.Values) || three.SlowestSeconds > three.CPUSeconds {
+	if three.Values < 20_000 || float64(three.Bytes) > .75*4*float64(three.Values) || three.SlowestSeconds > three.CPUSeconds {
 		t.Errorf("three members: got %+v", three)
 	}
 }
