@@ -75,7 +75,7 @@ func NewMachine(cfg Config) (*Machine, error) {
 // Deprecated: use [Together].
 func (m *Machine) Step(e Event) (r Ready, err error) {
 	if e.Message != nil && !m.done {
-		if err := m.steps.Hear(e.Message.From, e.Message.Round, e.Message.Payload); err != nil {
+		if err := m.hear(e.Message); err != nil {
 			return r, fmt.Errorf("group: %w", err)
 		}
 	}
@@ -85,7 +85,7 @@ func (m *Machine) Step(e Event) (r Ready, err error) {
 			return r, err
 		}
 		if len(out) > 1 {
-			r.Send = &Message{From: m.self, Round: n, Payload: out[m.addressee()]}
+			r.Send = &Message{From: m.self, Round: n, Payload: joinMessages(out)}
 		}
 		r.More = !done && m.steps.Ready()
 	}
@@ -93,12 +93,25 @@ func (m *Machine) Step(e Event) (r Ready, err error) {
 	return r, nil
 }
 
-// addressee returns a node whose message will do for all. Node 0 is the leader, which is told everything.
-func (m *Machine) addressee() int {
-	if m.self == 0 {
-		return 1
+// joinMessages returns a payload for all nodes: a block with the message for each.
+func joinMessages(out [][]byte) (payload []byte) {
+	for _, message := range out {
+		payload = appendBlock(payload, func(b []byte) []byte { return append(b, message...) })
 	}
-	return 0
+	return payload
+}
+
+// hear takes this node's block of a message.
+func (m *Machine) hear(message *Message) error {
+	r := reader{rest: message.Payload}
+	var own []byte
+	for range m.self + 1 {
+		own = r.block(1)
+	}
+	if r.failed {
+		return fmt.Errorf("message of node %d: %w", message.From, errPayload)
+	}
+	return m.steps.Hear(message.From, message.Round, own)
 }
 
 // Result returns the groups. It panics before Ready.Done.

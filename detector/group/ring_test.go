@@ -175,10 +175,11 @@ func brief(g Group) string {
 func TestBadMessages(t *testing.T) {
 	v, _ := draw(t, "isp", botnet.Chord, 1000, 1)
 	contacts := contactsOf(v, 0)
+	const toLeader = 4 // the round of the hosts and links
 	f := func(at int, want string, change func(message []byte) []byte) {
 		t.Helper()
 		_, err := together(newMembers(2, contacts, nil, rand.New(rand.NewPCG(1, 1))), func(ring *round.Ring) {
-			if at == 1 { // only the leader gets the links
+			if at == toLeader {
 				ring.Leader = 1
 			}
 			exchange, n := ring.Exchange, 0
@@ -196,16 +197,24 @@ func TestBadMessages(t *testing.T) {
 	}
 	cut := func(b []byte) []byte { return b[:len(b)-1] }
 	long := func(b []byte) []byte { return append(b, 0, 0, 0, 0) }
-	f(0, "hosts of member 0: cut short", cut)
-	f(0, "hosts of member 0: cut short", long)
-	f(0, "hosts of member 0: cut short", func([]byte) []byte { return nil })
-	f(0, "hosts of member 0: shard", func(b []byte) []byte { b[4+totalsSize+4]--; return b })
-	f(1, "links of member 0: cut short", cut)
-	f(1, "links of member 0: cut short", long)
-	f(1, "links of member 0: host 134217727 of", func(b []byte) []byte { copy(b[4:], appendNumber(nil, uint32(graph.Out.At(1<<27-1)))); return b })
-	f(1, "links of member 0: layer 7 of 7", func(b []byte) []byte { copy(b[4:], "\xff\xff\xff\xff"); return b })
-	f(2, "member 0", cut)
-	f(3, "member 0", cut)
+	for at, what := range []string{"list", "answer", "sums", "sums", "links"} {
+		f(at, what+" of member 0", cut)
+		f(at, what+" of member 0", long)
+	}
+	const hosts = 4 + totalsSize + 4
+	firstPeer := func(p graph.Peer) func([]byte) []byte {
+		return func(b []byte) []byte {
+			copy(b[hosts+int(number(b[hosts-4:]))+4:], appendNumber(nil, uint32(p)))
+			return b
+		}
+	}
+	f(toLeader, "hosts of member 0: cut short", func([]byte) []byte { return nil })
+	f(toLeader, "hosts of member 0: not in canonical order", func(b []byte) []byte { b[hosts] = 200; return b })
+	f(toLeader, "links of member 0: host 134217727 of", firstPeer(graph.Out.At(1<<27-1)))
+	f(toLeader, "links of member 0: host 0 of", firstPeer(graph.Out))
+	f(toLeader, "links of member 0: layer 7 of 7", firstPeer(^graph.Peer(0)))
+	f(toLeader+1, "member 0", cut)
+	f(toLeader+2, "member 0", cut)
 }
 
 // Programs that carry the messages themselves find the same groups, also if messages come
