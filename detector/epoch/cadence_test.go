@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -15,7 +14,7 @@ var everySixth = Cadence{Every: 6}
 
 // computeAt returns the epoch of some contacts, and the result of the search that was due after it, if any.
 func computeAt(c Cadence, s flow.Slice, contacts []flow.Contact, owned flow.ShardSet, r Ring, earlier ...*Searched) (*Epoch, *Searched) {
-	g := graph.Of(owned, graph.DefaultConfig())
+	g := storeOf(owned)
 	g.Apply(1, contacts)
 	w := Window{View: g.Freeze(), Slice: s, Ring: r, Earlier: earlier, End: func(flow.Slice) time.Time { return time.Time{} }}
 	w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: edgeHost(0)}}}

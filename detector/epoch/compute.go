@@ -63,13 +63,17 @@ func (e *computation) run(clock func() time.Time) error {
 		e.Took[stage] += now.Sub(begin)
 		begin = now
 	}
-	search := e.newSearch()
 	if err := e.agree(); err != nil {
 		return err
 	}
 	if err := e.count(); err != nil {
 		return err
 	}
+	if err := e.findProbers(); err != nil {
+		return err
+	}
+	e.findWebPeers()
+	search := e.newSearch()
 	ruled, err := e.applyRules(search)
 	if err != nil {
 		return err
@@ -109,9 +113,3 @@ func (e *computation) indexSuspects() {
 		}
 	}
 }
-
-// owner returns the index of the node that owns a host.
-func (e *computation) owner(h flow.Host) int { return e.ring.Owner[h.Shard] }
-
-// isOwn reports whether this node owns a host.
-func (e *computation) isOwn(h flow.Host) bool { return e.owner(h) == e.ring.Self }

@@ -36,7 +36,7 @@ func BenchmarkContacts(b *testing.B) {
 	e.Ranks = rank.Result{Client: make([]float64, bots), Server: make([]float64, bots)}
 	observed := &observedGroup{draft: &draft{Group: all}, result: new(result.Group), needsEvidence: true}
 	for b.Loop() {
-		if members := e.ownMembers(observed); members[0].LastSent != 1 {
+		if members := e.ownMembers(observed); members[0].Value.LastSent != 1 {
 			b.Fatal("no contact")
 		}
 	}

@@ -12,10 +12,8 @@ import (
 
 // part is what a node says of the graph that it owns.
 type part struct {
-	Hosts, Links int // links that begin there
+	Hosts, Links int // links that it holds where they begin
 	Bots         []flow.Host
-	Probers      []prober
-	WebPeers     []flow.Host
 	League       wire.League // the newest round that the node has heard of
 	SearchedAt   flow.Slice  // of the newest search that it has for this epoch, 0 for none
 	MaxSuspects  int         // of the node's configuration
@@ -38,8 +36,6 @@ func (e *computation) count() error {
 		e.Owned = append(e.Owned, p.Hosts)
 		e.Bots = append(e.Bots, p.Bots...)
 		e.searchedAt = append(e.searchedAt, p.SearchedAt)
-		e.takeProbers(p.Probers)
-		e.takeWebPeers(p.WebPeers)
 		e.cfg.MaxSuspects = min(e.cfg.MaxSuspects, p.MaxSuspects)
 		if p.League.AtMS > e.League.AtMS {
 			e.League = p.League
@@ -49,22 +45,16 @@ func (e *computation) count() error {
 }
 
 func (e *computation) ownPart() part {
-	own := part{Probers: e.findProbers(), WebPeers: e.findWebPeers(), League: e.League, MaxSuspects: e.cfg.MaxSuspects}
+	own := part{League: e.League, MaxSuspects: e.cfg.MaxSuspects}
 	own.SearchedAt = e.ownEarlier().At
 	for _, x := range e.Seeds {
-		if e.owns(x) {
+		if e.View.Owns(x) {
 			own.Bots = append(own.Bots, e.View.Host(x))
 		}
 	}
-	if e.Ring.alone() {
-		own.Hosts = e.View.Len()
-		own.Links = e.View.Links()
-		return own
-	}
-	for x := range e.View.OwnedVertices() {
-		out, _ := e.View.Degrees(x)
+	own.Links = e.View.Links()
+	for range e.View.OwnedVertices() {
 		own.Hosts++
-		own.Links += int(out)
 	}
 	return own
 }

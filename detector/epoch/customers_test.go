@@ -31,7 +31,7 @@ func TestCustomers(t *testing.T) {
 			}
 		}
 		compute := func(owned flow.ShardSet, r Ring) *Epoch {
-			g := graph.Of(owned, graph.DefaultConfig())
+			g := storeOf(owned)
 			g.Apply(1, contacts)
 			return mustCompute(Window{View: g.Freeze(), Ring: r}, DefaultConfig())
 		}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -29,7 +28,7 @@ func TestFamiliesOfRing(t *testing.T) {
 	}
 	named := func(nodes int) []string {
 		epochs := inRing(inTurn(nodes), func(owned flow.ShardSet, r Ring) *Epoch {
-			g := graph.Of(owned, graph.DefaultConfig())
+			g := storeOf(owned)
 			aDay(g, calls)
 			w := Window{Ring: r, Families: []finding.Family{familyOf("emotet", 2, 50, 2002), familyOf("trickbot", 40, 0, 2001)}}
 			w.Freeze(g, nil)

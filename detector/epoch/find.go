@@ -13,9 +13,9 @@ import (
 
 // newSearch returns the search of the window, which takes over the chains.
 func (e *computation) newSearch() *Search {
-	chained := finding.Window{View: e.View, Chains: e.Chains, Activity: e.Activity, Usual: e.Usual, Ring: &e.ring}
+	search := &Search{slice: e.Slice, chains: e.Chains, hold: e.hold}
 	e.Chains = nil
-	return &Search{slice: e.Slice, chained: chained, hold: e.hold}
+	return search
 }
 
 // applyRules judges single hosts, once the members have agreed on the window. It hands the activity over to

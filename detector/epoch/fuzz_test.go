@@ -18,7 +18,6 @@ import (
 	"github.com/flowhound/flowhound/detector/finding/likeness"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/rank"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/fill"
@@ -32,14 +31,14 @@ import (
 func FuzzRingMessages(f *testing.F) {
 	withRules(f)
 	all.Rules = append(all.Rules, likeness.Rule)
-	recordings := []recording{recordRing(f, 0), recordRing(f, 1)}
-	for seed := range uint64(peer.Size(2, 1) * 2 * len(recordings[0].rounds)) {
+	recordings := []recording{recordRing(f, 0, mixedWindow), recordRing(f, 1, mixedWindow), recordRing(f, 0, customersWindow), recordRing(f, 1, customersWindow)}
+	for seed := range uint64(peer.Size(2, 1) * len(recordings) * len(recordings[0].rounds)) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		r := recordings[seed%2]
+		r := recordings[seed%4]
 		rng, w, told := rand.New(rand.NewPCG(seed, 0)), r.window, slices.Clone(r.messages)
-		at := r.rounds[seed/2%uint64(len(r.rounds))]
+		at := r.rounds[seed/4%uint64(len(r.rounds))]
 		told[at] = corrupt(rng, told[at])
 		w.Ring.Round = func([][]byte) ([][]byte, error) {
 			if len(told) == 0 {
@@ -66,8 +65,14 @@ type recording struct {
 	rounds   []int // worth corrupting: of the supersteps, which are all alike, only the first
 }
 
-// recordRing ranks an overlay, a star, a league's group and those of rules on two members.
-func recordRing(t testing.TB, leader flow.Slice) recording {
+// customersWindow has outside hosts whose links are on both members.
+func customersWindow(g *graph.Graph, r Ring) Window {
+	newEdge(1).store(allPrefixes, g)
+	return edgeWindow(g, r)
+}
+
+// mixedWindow has an overlay, a star, a league's group and those of rules, and knows no customers.
+func mixedWindow(g *graph.Graph, r Ring) (w Window) {
 	calls := star(12, 50, 2001, 1200, .03)
 	league := wire.LeagueGroup{Customers: 5, Operators: 2, All: 60, Links: 300, Expected: 3, Gain: 70}
 	for x := range 14 {
@@ -76,19 +81,26 @@ func recordRing(t testing.TB, leader flow.Slice) recording {
 			calls = append(calls, [4]float64{float64(400 + x), float64(400 + y), 40000, .3})
 		}
 	}
+	aDay(g, calls)
+	g.Apply(1, attacks(10_000, 3))
+	g.Apply(1, sharedPeers())
+	w.Families = []finding.Family{familyOf("emotet", 6, 50, 2001)}
+	w.Freeze(g, nil)
+	w.Slice, w.End = 6_000_288, func(flow.Slice) time.Time { return time.Time{} }
+	w.League = wire.League{AtMS: int64(1 + r.Self), Groups: []wire.LeagueGroup{league}}
+	w.Ring = r
+	w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(401)}, {Host: clockHost(30_000)}, {Host: clockHost(30_001)}, {Host: clockHost(30_002)}}}
+	return w
+}
+
+// recordRing ranks a window on two members. They lead in turn, so a later slice has the other leader.
+func recordRing(t testing.TB, later flow.Slice, window func(*graph.Graph, Ring) Window) recording {
 	var windows [2]Window
 	var messages [][]byte
 	epochs := inRing(inTurn(2), func(owned flow.ShardSet, r Ring) *Epoch {
-		g, w := graph.Of(owned, graph.DefaultConfig()), &windows[r.Self]
-		aDay(g, calls)
-		g.Apply(1, attacks(10_000, 3))
-		g.Apply(1, sharedPeers())
-		w.Families = []finding.Family{familyOf("emotet", 6, 50, 2001)}
-		w.Freeze(g, nil)
-		w.Slice, w.End = 6_000_288+leader, func(flow.Slice) time.Time { return time.Time{} }
-		w.League = wire.League{AtMS: int64(1 + r.Self), Groups: []wire.LeagueGroup{league}}
-		w.Ring = r
-		w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(401)}, {Host: clockHost(30_000)}, {Host: clockHost(30_001)}, {Host: clockHost(30_002)}}}
+		w := &windows[r.Self]
+		*w = window(storeOf(owned), r)
+		w.Slice += later
 		w.Ring.Round = func(out [][]byte) ([][]byte, error) {
 			if r.Self == 1 {
 				messages = append(messages, bytes.Clone(out[0]))
@@ -97,8 +109,8 @@ func recordRing(t testing.TB, leader flow.Slice) recording {
 		}
 		return mustCompute(*w, DefaultConfig())
 	})
-	if n := len(epochs[0].Groups); n < 6 {
-		t.Errorf("got %d groups, want 6 or more", n)
+	if n := len(epochs[0].Groups); n < 4 {
+		t.Errorf("got %d groups, want 4 or more", n)
 	}
 	r := recording{window: windows[0], messages: messages}
 	for i, m := range messages {
@@ -180,9 +192,18 @@ var messageTypes = []any{
 		Pairs []group.Pair
 	}{},
 	struct {
-		Hosts   int
-		Seeds   []int
-		Borders [2][2]rank.Mirrors
+		Hosts int
+		Seeds []int
+	}{},
+	[]struct {
+		Group, Pair int
+		Port        uint16
+	}{},
+	[]struct {
+		Centre, Other flow.Host
+		Port          uint16
+		Inbound       bool
+		State         [chain.Size]byte
 	}{},
 }
 

@@ -3,13 +3,13 @@ package epoch
 import (
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/finding/p2p"
 	"github.com/flowhound/flowhound/detector/graph"
-	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/internal/parallel"
@@ -23,9 +23,11 @@ func (e *computation) observeHost(x graph.Vertex) (o result.Observed) {
 	return o
 }
 
-// observeMember returns the facts of an own host in a group. Several goroutines call it at once.
-func (e *computation) observeMember(g *observedGroup, x graph.Vertex) result.Observed {
-	o := e.observeHost(x)
+// observeMember returns this node's part of the facts of a host in a group. Several goroutines call it at once.
+func (e *computation) observeMember(g *observedGroup, x graph.Vertex) (o result.Observed) {
+	if e.View.Owns(x) {
+		o = e.observeHost(x)
+	}
 	o.Partners = e.partners(g.draft, x)
 	o.ListedPeers = e.listedPeers(x)
 	o.Peering = e.peering(g, x)
@@ -33,6 +35,26 @@ func (e *computation) observeMember(g *observedGroup, x graph.Vertex) result.Obs
 		o.Flow, o.LastSent = e.evidence(g, x)
 	}
 	return o
+}
+
+// addObserved adds a node's part to the facts of a member. Only the host's owner sends ranks.
+func (e *computation) addObserved(sum *result.Observed, part result.Observed) {
+	sum.ClientRank += part.ClientRank
+	sum.ServerRank += part.ServerRank
+	sum.ClientShare += part.ClientShare
+	sum.ServerShare += part.ServerShare
+	sum.Customer = sum.Customer || part.Customer
+	sum.Partners += part.Partners
+	sum.ListedPeers += part.ListedPeers
+	if sum.Peering == result.OnePartner && part.Peering == result.OnePartner {
+		sum.Peering = result.ManyPartners
+	}
+	sum.Peering = max(sum.Peering, part.Peering)
+	sum.Flow = sum.Flow.Newer(part.Flow)
+	sum.LastSent = max(sum.LastSent, part.LastSent)
+	if sum.Flow.Known() && e.End != nil {
+		sum.LastSent = sum.Flow.Slice(e.End, e.Slice)
+	}
 }
 
 // partners counts the members of a group that a host is linked with.
@@ -55,7 +77,7 @@ func (e *computation) listedPeers(x graph.Vertex) (n int) {
 	return n
 }
 
-// peering returns how an own host takes part in a search's group without a centre.
+// peering returns how a host takes part in a search's group without a centre.
 func (e *computation) peering(g *observedGroup, x graph.Vertex) result.Peering {
 	if g.facts.IsRule() || g.Centre() != nil {
 		return 0
@@ -101,9 +123,9 @@ type observedGroup struct {
 	needsEvidence bool          // it may be reported
 }
 
-// membersMessage is what a node sends in the second round, of the hosts that it owns.
+// membersMessage is what a node sends in the second round.
 type membersMessage struct {
-	Groups [][]result.Observed // by group, then in the order of the group
+	Groups [][]placed[result.Observed] // by group
 	Listed []result.Member
 }
 
@@ -114,7 +136,7 @@ func (e *computation) gatherMembers(drafts []draft) error {
 	e.Entries = e.feeds
 	e.CustomersKnown = e.in.Customers() > 0
 	e.Groups = make([]result.Group, len(drafts))
-	own := membersMessage{Groups: make([][]result.Observed, len(drafts)), Listed: e.ownListed()}
+	own := membersMessage{Groups: make([][]placed[result.Observed], len(drafts)), Listed: e.ownListed()}
 	confirmed := e.confirmedBots()
 	for i := range drafts {
 		g := &drafts[i]
@@ -135,7 +157,7 @@ func (e *computation) gatherMembers(drafts []draft) error {
 		return err
 	}
 	for i := range e.Groups {
-		sent := column(messages, func(m membersMessage) []result.Observed { return m.Groups[i] })
+		sent := column(messages, func(m membersMessage) []placed[result.Observed] { return m.Groups[i] })
 		if err := e.takeMembers(&e.Groups[i], sent); err != nil {
 			return fmt.Errorf("members of group %d: %w", i+1, err)
 		}
@@ -169,22 +191,20 @@ func newGroup(g *draft) result.Group {
 	return r
 }
 
-// ownMembers observes the members of a group that this node owns.
-func (e *computation) ownMembers(g *observedGroup) []result.Observed {
-	own := slices.DeleteFunc(slices.Clone(g.Members), func(m group.Member) bool { return !e.isOwn(m.Host) })
-	observed := make([]result.Observed, len(own))
+// ownMembers observes the members of a group that this node has.
+func (e *computation) ownMembers(g *observedGroup) []placed[result.Observed] {
+	own := g.located(e.View)
+	observed := make([]placed[result.Observed], len(own))
 	parallel.For(len(own), runtime.GOMAXPROCS(0), func(_, i int) {
-		if x, ok := e.View.Find(own[i].Host); ok { // only a faulty node names a host that its owner lacks
-			observed[i] = e.observeMember(g, x)
-		}
+		observed[i] = placed[result.Observed]{own[i].Place, e.observeMember(g, own[i].Value)}
 	})
-	return observed
+	return slices.DeleteFunc(observed, func(o placed[result.Observed]) bool { return o.Value == result.Observed{} })
 }
 
 // ownListed observes the listed hosts that this node owns.
 func (e *computation) ownListed() (own []result.Member) {
 	for _, x := range e.Seeds {
-		if e.owns(x) {
+		if e.View.Owns(x) {
 			own = append(own, result.Member{Host: e.View.Host(x), Generation: e.View.Generation(x), Listed: true, Observed: e.observeHost(x)})
 		}
 	}
@@ -192,20 +212,23 @@ func (e *computation) ownListed() (own []result.Member) {
 }
 
 // takeMembers sets what each node observed of a group's members, and counts the customers.
-func (e *computation) takeMembers(g *result.Group, sent [][]result.Observed) error {
+func (e *computation) takeMembers(g *result.Group, sent [][]placed[result.Observed]) error {
+	observed := make([]result.Observed, len(g.Members))
+	if err := addUp(observed, sent, e.addObserved); err != nil {
+		return err
+	}
 	customers := 0
-	owner := func(i int) int { return e.owner(g.Members[i].Host) }
-	err := merge(sent, len(g.Members), owner, func(i int, o result.Observed) {
+	for i, o := range observed {
 		g.Members[i].Observed = o
 		if o.Customer {
 			customers++
 		}
-	})
+	}
 	if e.CustomersKnown {
 		g.SetCustomers(customers)
 		g.AllCustomers = e.in.Customers()
 	}
-	return err
+	return nil
 }
 
 func (e *computation) checkMembers(m membersMessage) error {
@@ -214,11 +237,11 @@ func (e *computation) checkMembers(m membersMessage) error {
 	}
 	isInvalid := func(o result.Observed) bool {
 		hasRanks := round.InBounds(o.ClientRank, o.ServerRank, o.ClientShare, o.ServerShare)
-		hasCounts := o.Partners >= 0 && o.ListedPeers >= 0
+		hasCounts := min(o.Partners, o.ListedPeers) >= 0 && max(o.Partners, o.ListedPeers) <= math.MaxInt32
 		return !hasRanks || !hasCounts || o.Peering > result.Serving || o.LastSent > e.Slice
 	}
 	for i, members := range m.Groups {
-		if slices.ContainsFunc(members, isInvalid) {
+		if slices.ContainsFunc(members, func(m placed[result.Observed]) bool { return isInvalid(m.Value) }) {
 			return fmt.Errorf("a member of group %d is out of bounds", i+1)
 		}
 	}

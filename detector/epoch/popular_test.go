@@ -28,7 +28,7 @@ func TestRingCountsVisitors(t *testing.T) {
 	}
 	seeds := map[string][]wire.Seed{"pop-1": {{Host: site, Role: wire.C2}, {Host: offline, Doubt: wire.Offline}}}
 	epochs := inRing(inTurn(nodes), func(owned flow.ShardSet, r Ring) *Epoch {
-		g := graph.Of(owned, graph.DefaultConfig())
+		g := storeOf(owned)
 		g.Apply(1, contacts)
 		w := Window{Ring: r}
 		w.Freeze(g, func(*graph.View) map[string][]wire.Seed { return seeds })

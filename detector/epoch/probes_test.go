@@ -56,7 +56,7 @@ func scannedEdge() (contacts []flow.Contact) {
 func TestProbesHideNothing(t *testing.T) {
 	contacts := scannedEdge()
 	compute := func(owned flow.ShardSet, r Ring) *Epoch {
-		g := graph.Of(owned, graph.DefaultConfig())
+		g := storeOf(owned)
 		g.Apply(1, contacts)
 		return mustCompute(Window{View: g.Freeze(), Ring: r}, DefaultConfig())
 	}

@@ -69,7 +69,7 @@ func attacks(first, n int) (contacts []flow.Contact) {
 }
 
 func epochOf(s flow.Slice, contacts []flow.Contact, owned flow.ShardSet, r Ring) *Epoch {
-	g := graph.Of(owned, graph.DefaultConfig())
+	g := storeOf(owned)
 	g.Apply(1, contacts)
 	w := Window{View: g.Freeze(), Slice: s, Ring: r, End: func(flow.Slice) time.Time { return time.Time{} }}
 	w.Ring.Seeds = map[string][]wire.Seed{"api": {{Host: clockHost(50_000)}}}

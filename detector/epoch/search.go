@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/profile"
@@ -30,7 +31,7 @@ func (s Searched) Check() error {
 // Search is the search of one window for groups. It holds the window's chains and activity until it has run.
 type Search struct {
 	slice    flow.Slice
-	chained  finding.Window // the view before the nodes agreed on it, with its chains
+	chains   []graph.Chain
 	in       finding.Window
 	subjects []finding.Subject
 	hold     func() (release func())
@@ -68,14 +69,15 @@ func (s *Search) run(clock func() time.Time) (*Searched, error) {
 
 // prepare lets the searches read the chains, and frees these.
 func (s *Search) prepare(searches []finding.Search) error {
+	s.in.Chains, s.chains = s.chains, nil
 	for _, search := range searches {
 		if p, ok := search.(finding.Preparer); ok {
-			if err := p.Prepare(&s.chained); err != nil {
+			if err := p.Prepare(&s.in); err != nil {
 				return err
 			}
 		}
 	}
-	s.chained = finding.Window{}
+	s.in.Chains = nil
 	return nil
 }
 

@@ -27,7 +27,10 @@ func TestFileSharing(t *testing.T) {
 		e := &computation{Epoch: &Epoch{Window: Window{View: g.Freeze()}, Hosts: 110}}
 		e.Ranks = rank.Result{Client: make([]float64, 110), Server: make([]float64, 110)}
 		e.in.View = e.View
-		groups := []group.Group{{Kind: group.Overlay, Hosts: []graph.Vertex{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, Members: make([]group.Member, 10)}}
+		groups := []group.Group{{Kind: group.Overlay, Hosts: []graph.Vertex{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}}}
+		for _, x := range groups[0].Hosts {
+			groups[0].Members = append(groups[0].Members, e.in.Member(x))
+		}
 		drafts, err := e.gatherFacts(groups)
 		if err != nil {
 			t.Fatal(err)

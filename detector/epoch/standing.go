@@ -82,10 +82,8 @@ func shares(nodes []standings, clientRank, serverRank float64, hosts int) (clien
 }
 
 // Shares returns which parts of the hosts have a client rank and a server rank at
-// least as high as x, in (0, 1]. In a ring they are those of this member's hosts: a
-// fair sample, for chance deals hosts to members.
+// least as high as an owned one, in (0, 1].
 func (e *Epoch) Shares(x graph.Vertex) (client, server float64) {
-	self := e.Ring.Self
 	clientRank, serverRank := e.Multiples(x)
-	return shares(e.standings[self:self+1], clientRank, serverRank, e.Owned[self])
+	return shares(e.standings, clientRank, serverRank, e.Hosts)
 }

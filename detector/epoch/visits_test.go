@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -51,7 +50,7 @@ func TestVisitsJoinNoGroup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			contacts := webEdge(isBotnet, oneIn)
 			compute := func(owned flow.ShardSet, r Ring) *Epoch {
-				g := graph.Of(owned, graph.DefaultConfig())
+				g := storeOf(owned)
 				g.Apply(1, contacts)
 				return mustCompute(Window{View: g.Freeze(), Ring: r}, DefaultConfig())
 			}

@@ -33,7 +33,7 @@ type Applied struct {
 	Groups   []group.Group // one for each case, the largest first
 }
 
-// Apply applies rules to all customers. The nodes of a ring must pass the same rules. They take three
+// Apply applies rules to all customers. The nodes of a ring must pass the same rules. They take four
 // rounds and those of [Rule.Prepare].
 func Apply(rules []Rule, w *Window) (Applied, error) {
 	if w.Activity == nil {
@@ -43,7 +43,7 @@ func Apply(rules []Rule, w *Window) (Applied, error) {
 	if err := w.survey(); err != nil {
 		return Applied{}, err
 	}
-	w.Activity = w.Activity.Settled(w.View, w.isVisit)
+	w.Activity = w.Activity.Settled(w.View, w.quickIsVisit())
 	if err := w.findOutages(); err != nil {
 		return Applied{}, err
 	}

@@ -23,8 +23,8 @@ import (
 // Window is all that a detection may read. It is the same for files and for the appliance, and
 // frozen, so that every detector of a log finds the same.
 //
-// A node of a ring has all links of the hosts that it [Window.Owns], and of other hosts only the
-// links with those.
+// A node of a ring has all links of the customers that it [Window.Owns], or of all its hosts if no customers
+// are known. The links of an outside host are spread over the nodes: see [graph.View.InRing].
 type Window struct {
 	// View is the host graph: [graph.Rows.Of] lists a host's peers, each with its directions and one
 	// [graph.Layer], that of the newest service they used. Ports and bytes are frozen
@@ -45,7 +45,7 @@ type Window struct {
 	Families []Family
 	Verdicts Verdicts // as far as this node knows them
 
-	// The nodes agree on these after Prepare.
+	// The nodes have agreed on these.
 	Hosts   int             // on all nodes
 	Seeds   []graph.Vertex  // the known bots in View, ascending
 	Bots    []flow.Host     // the known bots on all nodes
@@ -88,7 +88,7 @@ func (w *Window) Acquit(hosts map[flow.Host]bool) {
 }
 
 // Owns reports whether this node owns a host.
-func (w *Window) Owns(x graph.Vertex) bool { return w.View.Owned(w.View.ShardOf(x)) }
+func (w *Window) Owns(x graph.Vertex) bool { return w.View.Owns(x) }
 
 // Member returns a host as the member of a group.
 func (w *Window) Member(x graph.Vertex) group.Member {

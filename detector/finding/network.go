@@ -1,9 +1,6 @@
 package finding
 
 import (
-	"encoding/binary"
-	"fmt"
-	"math/bits"
 	"slices"
 	"time"
 
@@ -29,7 +26,7 @@ func (t *totals) add(o totals) {
 	*t = totals{t.Customers + o.Customers, t.TwoWay + o.TwoWay, t.OneWay + o.OneWay, t.Senders + o.Senders, t.Receivers + o.Receivers}
 }
 
-// server is what the owner of a host knows of it: its peers, up to mostPeers, and two bits.
+// server is what all nodes know of a host: its peers, up to mostPeers, and two bits.
 type server uint16
 
 const (
@@ -37,14 +34,6 @@ const (
 	oneWayBit server = 1 << 14 // many of its TCP links lack the replies
 	mostPeers        = oneWayBit - 1
 )
-
-// overview is what a node tells another one before rules are applied.
-type overview struct {
-	Totals totals
-	// Servers has a server for each host of the sender that is linked with one of the receiver, in
-	// canonical order. Those are the sender's hosts in the receiver's view.
-	Servers []byte
-}
 
 // Customers returns the number of customers in the window, 0 if no prefixes are known.
 func (w *Window) Customers() int { return int(w.totals.Customers) }
@@ -61,6 +50,19 @@ func (w *Window) IsVisit(p graph.Peer) bool { return w.isVisit(p.Vertex(), p.Lay
 
 func (w *Window) isVisit(x graph.Vertex, l graph.Layer) bool {
 	return graph.IsVisit(l, w.Peers(x), w.Serves(x))
+}
+
+// quickIsVisit returns isVisit for a pass over all links. It reads a bit for each server, which fits a cache.
+func (w *Window) quickIsVisit() func(graph.Vertex, graph.Layer) bool {
+	visited := make([]uint64, len(w.servers)/64+1)
+	for x := range graph.Vertex(len(w.servers)) {
+		if w.isVisit(x, graph.Web) {
+			visited[x/64] |= 1 << (x % 64)
+		}
+	}
+	return func(x graph.Vertex, l graph.Layer) bool {
+		return graph.IsVisit(l, graph.Popular, visited[x/64]>>(x%64)&1 != 0)
+	}
 }
 
 // Connections returns how many connections a link of a host had: each has a flow for each direction
@@ -90,33 +92,36 @@ func (w *Window) BusiestDay(links []graph.Outbound) []graph.Outbound {
 	return most
 }
 
-// survey lets the nodes tell each other of their hosts, in one round.
+// survey lets the nodes tell each other of their hosts, in two rounds.
 func (w *Window) survey() error {
 	w.servers = make([]server, w.View.Len())
-	own := make([]overview, max(1, w.Ring.Members))
-	var sum totals
-	for x := range w.View.OwnedVertices() {
-		w.servers[x] = w.surveyHost(x, &sum)
+	for x := range w.servers {
+		w.servers[x] = w.serverOf(graph.Vertex(x))
 	}
-	for node := range own {
-		own[node].Totals = sum
-	}
-	w.tellServers(own)
-	all, err := round.Tell(w.Ring, own)
+	oneWay := func(x graph.Vertex) graph.Sums { return graph.Sums{uint32(w.servers[x] & oneWayBit / oneWayBit)} }
+	err := w.View.Sum(w.Ring, oneWay, func(x graph.Vertex, s graph.Sums) {
+		if s[0] > 0 {
+			w.servers[x] |= oneWayBit
+		}
+	})
 	if err != nil {
 		return err
 	}
-	known := slices.ContainsFunc(all, func(o overview) bool { return o.Totals.Customers > 0 })
-	for _, o := range all {
-		if t := o.Totals; t.Customers > 0 || !known { // else it counted the links of outside hosts
+	all, err := round.Gather(w.Ring, w.ownTotals())
+	if err != nil {
+		return err
+	}
+	known := slices.ContainsFunc(all, func(t totals) bool { return t.Customers > 0 })
+	for _, t := range all {
+		if t.Customers > 0 || !known { // else it counted the links of outside hosts
 			w.totals.add(t)
 		}
 	}
-	return w.takeServers(all)
+	return nil
 }
 
-// surveyHost returns what is known of an owned host, and adds it to the totals.
-func (w *Window) surveyHost(x graph.Vertex, sum *totals) server {
+// serverOf returns what is known of a host. Only its owner knows the oneWayBit.
+func (w *Window) serverOf(x graph.Vertex) server {
 	s, c := server(min(w.Activity.Peers(w.View, x), int(mostPeers))), w.Activity.Counts(x)
 	if w.Activity.Serves(w.View, x) {
 		s |= servesBit
@@ -124,56 +129,22 @@ func (w *Window) surveyHost(x graph.Vertex, sum *totals) server {
 	if c.OneWay > 1 && manyOneWay(uint64(c.OneWay), uint64(c.TwoWay)) {
 		s |= oneWayBit
 	}
-	t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay)}
-	if w.View.Has(x, graph.Customer) {
-		t.Customers = 1
-	}
-	if w.Activity.Has(x) {
-		out, in := w.View.Degrees(x)
-		t.Senders, t.Receivers = uint64(min(1, out)), uint64(min(1, out, in))
-	}
-	sum.add(t)
 	return s
 }
 
-// tellServers sets Servers for each other node.
-func (w *Window) tellServers(to []overview) {
-	if w.Ring.Alone() {
-		return
-	}
-	owners := make([]uint8, w.View.Len())
-	for s := range flow.Shards {
-		for x, end := w.View.Shard(flow.Shard(s)); x < end; x++ {
-			owners[x] = uint8(w.Ring.Owner[s])
-		}
-	}
+// ownTotals returns the totals of the owned hosts.
+func (w *Window) ownTotals() (sum totals) {
 	for x := range w.View.OwnedVertices() {
-		var linked [flow.Shards / 64]uint64 // a bit for each node
-		for _, p := range w.View.Of(x) {
-			node := owners[p.Vertex()]
-			linked[node/64] |= 1 << (node % 64)
+		c := w.Activity.Counts(x)
+		t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay)}
+		if w.View.Has(x, graph.Customer) {
+			t.Customers = 1
 		}
-		for i, set := range linked {
-			for ; set != 0; set &= set - 1 {
-				if node := 64*i + bits.TrailingZeros64(set); node != w.Ring.Self {
-					to[node].Servers = binary.LittleEndian.AppendUint16(to[node].Servers, uint16(w.servers[x]))
-				}
-			}
+		if w.Activity.Has(x) {
+			out, in := w.View.Degrees(x)
+			t.Senders, t.Receivers = uint64(min(1, out)), uint64(min(1, out, in))
 		}
+		sum.add(t)
 	}
-}
-
-// takeServers takes what the other nodes told of their hosts.
-func (w *Window) takeServers(from []overview) error {
-	for s := range flow.Shards {
-		node := w.Ring.Owner[s]
-		for x, end := w.View.Shard(flow.Shard(s)); x < end && node != w.Ring.Self; x++ {
-			told := from[node].Servers
-			if len(told) < 2 {
-				return fmt.Errorf("member %d: reported too few hosts", node)
-			}
-			w.servers[x], from[node].Servers = server(binary.LittleEndian.Uint16(told)), told[2:]
-		}
-	}
-	return nil
+	return sum
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Member is a host of a group. Every node knows its first fields from the search or the rule that
-// found the group. The rest is observed by the node that owns the host.
+// found the group. The rest is observed by the nodes that have its links.
 type Member struct {
 	flow.Host
 	Generation flow.Generation
@@ -19,8 +19,8 @@ type Member struct {
 	Observed
 }
 
-// Observed is what only the node that owns a host can know of it, because only that node has all links
-// of the host. Package epoch sets the fields in members.go, and sends them to the other nodes.
+// Observed is what the links of a host show. Package epoch sets the fields in members.go, where each
+// node observes the links that it holds, and all add up the parts.
 //
 // A listed host outside all groups has only the ranks and Customer. A [Suspect] embeds the
 // fields of its first group. So a field with a JSON name appears in /api/v1/suspects, and needs an

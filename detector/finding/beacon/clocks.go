@@ -32,7 +32,7 @@ var (
 const leastPaced = 5
 
 // Prepare finds the stars and fans whose centres this member owns, and tells all
-// members of them. View is the one that has the Chains.
+// members of them.
 func (s *Search) Prepare(w *finding.Window) error {
 	s.Window = w
 	all, err := round.Gather(s.Ring, s.countPaces())
@@ -43,20 +43,26 @@ func (s *Search) Prepare(w *finding.Window) error {
 	for i := range all {
 		paces.Merge(&all[i])
 	}
+	var collected [2]*chains
+	for i, of := range [...]shape{stars, fans} {
+		if collected[i], err = s.collect(of); err != nil {
+			return err
+		}
+	}
 	var found [2][]group.Group
-	parallel.For(2, 2, func(_, i int) { found[i] = s.centres(paces, [...]shape{stars, fans}[i]) })
+	parallel.For(2, 2, func(_, i int) { found[i] = s.centres(paces, collected[i]) })
 	everybody, err := round.Gather(s.Ring, slices.Concat(found[:]...))
 	s.clocks = slices.Concat(everybody...)
 	return cmp.Or(err, round.CheckOthers(s.Ring, everybody, checkClocks))
 }
 
-// countPaces counts the pairs whose server this member owns.
+// countPaces counts the pairs that this member holds in the row of their server.
 func (s *Search) countPaces() (own chain.Paces) {
 	const step = 1 << 16
 	parts := make([]chain.Paces, runtime.GOMAXPROCS(0))
 	parallel.For((len(s.Chains)+step-1)/step, len(parts), func(worker, i int) {
 		for _, c := range s.Chains[i*step : min((i+1)*step, len(s.Chains))] {
-			if s.Owns(c.Server) {
+			if s.View.Holds(c.Server, c.Caller) {
 				parts[worker].Add(c.State)
 			}
 		}
@@ -68,21 +74,21 @@ func (s *Search) countPaces() (own chain.Paces) {
 }
 
 // centres returns the groups of a shape.
-func (s *Search) centres(paces *chain.Paces, of shape) []group.Group {
+func (s *Search) centres(paces *chain.Paces, of *chains) []group.Group {
 	// Chains are dealt to ranges of centres, so that all processors sort and judge them.
 	const ranges = 1 << 10
 	width := max(bits.Len(uint(s.View.Len()))-10, 0)
 	var next [ranges + 1]int // where the chains of each range go on
-	for i := range s.Chains {
-		centre, _ := of.ends(&s.Chains[i])
+	for i := range of.all {
+		centre, _ := of.ends(&of.all[i])
 		next[centre>>width+1]++
 	}
 	for i := range ranges {
 		next[i+1] += next[i]
 	}
-	begin, order := next, make([]uint64, len(s.Chains)) // centre in the upper half, place in the lower
-	for i := range s.Chains {
-		centre, _ := of.ends(&s.Chains[i])
+	begin, order := next, make([]uint64, len(of.all)) // centre in the upper half, place in the lower
+	for i := range of.all {
+		centre, _ := of.ends(&of.all[i])
 		order[next[centre>>width]] = uint64(centre)<<32 | uint64(i)
 		next[centre>>width]++
 	}
@@ -95,32 +101,30 @@ func (s *Search) centres(paces *chain.Paces, of shape) []group.Group {
 
 // inRange returns the groups of a range of 1<<width centres, whose chains are given in any
 // order.
-func (s *Search) inRange(paces *chain.Paces, of shape, width int, chains []uint64) (found []group.Group) {
+func (s *Search) inRange(paces *chain.Paces, of *chains, width int, order []uint64) (found []group.Group) {
 	pairs := make([]uint32, 1<<width)
 	place := func(c uint64) uint64 { return c >> 32 & (1<<width - 1) }
-	for _, c := range chains {
+	for _, c := range order {
 		pairs[place(c)]++
 	}
 	// Most hosts have too few pairs to be a centre.
-	chains = slices.DeleteFunc(chains, func(c uint64) bool { return pairs[place(c)] < leastPaced })
-	slices.Sort(chains)
-	for len(chains) > 0 {
-		n := pairs[place(chains[0])]
-		if s.Owns(graph.Vertex(chains[0] >> 32)) {
-			if g, ok := s.centre(paces, of, chains[:n]); ok {
-				found = append(found, g)
-			}
+	order = slices.DeleteFunc(order, func(c uint64) bool { return pairs[place(c)] < leastPaced })
+	slices.Sort(order)
+	for len(order) > 0 {
+		n := pairs[place(order[0])]
+		if g, ok := s.centre(paces, of, order[:n]); ok {
+			found = append(found, g)
 		}
-		chains = chains[n:]
+		order = order[n:]
 	}
 	return found
 }
 
 // centre returns the group of one host, whose chains have their places in the lower half.
-func (s *Search) centre(paces *chain.Paces, of shape, chains []uint64) (x group.Group, ok bool) {
-	states := make([]chain.State, len(chains))
-	for i, at := range chains {
-		states[i] = s.Chains[uint32(at)].State
+func (s *Search) centre(paces *chain.Paces, of *chains, order []uint64) (x group.Group, ok bool) {
+	states := make([]chain.State, len(order))
+	for i, at := range order {
+		states[i] = of.all[uint32(at)].State
 	}
 	g := paces.Group(states)
 	if !g.Alarming() {
@@ -128,42 +132,43 @@ func (s *Search) centre(paces *chain.Paces, of shape, chains []uint64) (x group.
 	}
 	var pairs []graph.Chain
 	for _, i := range g.Members {
-		pairs = append(pairs, s.Chains[uint32(chains[i])])
+		pairs = append(pairs, of.all[uint32(order[i])])
 	}
-	if isRandom(of, &g, pairs) || of.kind == Star && isBroadcast(s.View, pairs) {
+	if isRandom(of.shape, &g, pairs) || of.kind == Star && isBroadcast(s.View, pairs) {
 		return x, false
 	}
 	if of.kind == Fan && s.sweeps(pairs) {
-		s.noteProbes(pairs, true)
+		s.noteProbes(of, pairs, true)
 		return x, false
 	}
 	x = s.paced(of, &g, pairs)
-	x.Expected = g.Share * float64(len(chains))
+	x.Expected = g.Share * float64(len(order))
 	if of.kind == Fan {
-		list := walksList(s.View, pairs, x.Clock)
+		list := walksList(pairs, x.Clock, of.seesReplies(s.View, pairs[0].Caller))
 		if list {
 			s.lists.Store(x.Clock.Centre.Host, nil)
 		}
 		if len(pairs) >= leastSwept || !list && looksLikeProbes(pairs) {
-			s.noteProbes(pairs, false)
+			s.noteProbes(of, pairs, false)
 		}
 	}
 	return x, true
 }
 
 // paced returns the group of some pairs of one centre that share a pace.
-func (s *Search) paced(of shape, shared *chain.Group, pairs []graph.Chain) group.Group {
+func (s *Search) paced(of *chains, shared *chain.Group, pairs []graph.Chain) group.Group {
 	centre, _ := of.ends(&pairs[0])
-	hosts := []graph.Vertex{centre}
+	g := group.Group{Kind: of.kind, Links: len(pairs), Gain: shared.Evidence, Members: []group.Member{s.Member(centre)}}
 	for i := range pairs {
 		_, other := of.ends(&pairs[i])
-		hosts = append(hosts, other)
+		g.Members = append(g.Members, of.member(s.View, other))
 	}
-	slices.Sort(hosts)
-	place := func(x graph.Vertex) uint32 { i, _ := slices.BinarySearch(hosts, x); return uint32(i) }
-	g := group.Group{Kind: of.kind, Links: len(pairs), Gain: shared.Evidence}
-	for _, x := range hosts {
-		g.Members = append(g.Members, s.Member(x))
+	compare := func(a, b group.Member) int { return a.Compare(b.Host) }
+	slices.SortFunc(g.Members, compare)
+	g.Members = slices.Compact(g.Members) // a faulty node may send a chain twice
+	place := func(x graph.Vertex) uint32 {
+		i, _ := slices.BinarySearchFunc(g.Members, of.member(s.View, x), compare)
+		return uint32(i)
 	}
 	for i := range pairs {
 		c := &pairs[i]

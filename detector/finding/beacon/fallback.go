@@ -28,7 +28,7 @@ const popular = 20
 var webPorts = []uint16{80, 443, 8080, 8443}
 
 // walksList reports whether the service and the interval of a fan are those of a C2 list.
-func walksList(v *graph.View, pairs []graph.Chain, c *group.Clock) bool {
+func walksList(pairs []graph.Chain, c *group.Clock, seesReplies bool) bool {
 	web, own, dead, byPort := 0, 0, 0, make(map[uint16]int)
 	for i := range pairs {
 		p := &pairs[i]
@@ -46,17 +46,11 @@ func walksList(v *graph.View, pairs []graph.Chain, c *group.Clock) bool {
 		}
 	}
 	most := func(n int) bool { return 2*n > len(pairs) }
-	failing, polls := most(dead) && seesReplies(v, pairs[0].Caller), scheduled(c.Period(), c.Jitter)
+	failing, polls := most(dead) && seesReplies, scheduled(c.Period(), c.Jitter)
 	if most(web) {
 		return failing || !polls
 	}
 	return most(web+own) && failing && !polls
-}
-
-// seesReplies reports whether a host has a link in both directions. Without one, as with asymmetric
-// routing, nobody knows whether its servers answer.
-func seesReplies(v *graph.View, x graph.Vertex) bool {
-	return slices.ContainsFunc(v.Of(x), func(p graph.Peer) bool { return p.Has(graph.Out) && p.Has(graph.In) })
 }
 
 // schedules are the intervals that people choose, in seconds.

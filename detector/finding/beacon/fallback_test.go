@@ -10,7 +10,7 @@ import (
 
 func TestWalksList(t *testing.T) {
 	const udp, dead, alive = 17, false, true
-	view := graph.FromLinks(2, []uint32{0, 1}, []uint32{1, 0})
+	seesReplies := true
 	f := func(what string, proto uint8, port func(int) uint16, answered bool, seconds, jitter float64, want bool) {
 		t.Helper()
 		pairs := make([]graph.Chain, 12)
@@ -18,7 +18,7 @@ func TestWalksList(t *testing.T) {
 			pairs[i].Proto, pairs[i].Port = proto, port(i)
 			pairs[i].Add(chain.Call{At: 1, Answered: answered})
 		}
-		if got := walksList(view, pairs, &group.Clock{Least: seconds, Most: seconds, Jitter: jitter}); got != want {
+		if got := walksList(pairs, &group.Clock{Least: seconds, Most: seconds, Jitter: jitter}, seesReplies); got != want {
 			t.Errorf("%s: got %v, want %v", what, got, want)
 		}
 	}
@@ -38,6 +38,6 @@ func TestWalksList(t *testing.T) {
 	f("BitTorrent", tcp, on(6881), dead, 76, .3, false)
 	f("peers on ports of their own", tcp, func(i int) uint16 { return uint16(20_000 + i) }, dead, 76, .3, false)
 	f("a sync tool whose peers are off", tcp, on(22_000), dead, 60, .02, false)
-	view = graph.FromLinks(2, []uint32{0}, []uint32{1})
+	seesReplies = false
 	f("a monitor whose replies take another way", tcp, on(443), dead, 300, .01, false)
 }

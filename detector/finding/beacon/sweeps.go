@@ -25,7 +25,8 @@ func (s *Search) sweeps(pairs []graph.Chain) bool {
 			inbound++
 		}
 	}
-	return s.View.Probing(pairs[0].Caller) == graph.Scanner || unanswered >= leastSwept && 2*unanswered > len(pairs) || 2*inbound > len(pairs)
+	isScanner := s.Probing != nil && s.Probing[pairs[0].Caller] == graph.Scanner
+	return isScanner || unanswered >= leastSwept && 2*unanswered > len(pairs) || 2*inbound > len(pairs)
 }
 
 // leastProbed is the number of targets from which a listed host's fan may be a sweep. The scan rule
@@ -50,10 +51,10 @@ type probes struct {
 	sure    bool        // whether or not the client is listed
 }
 
-func (s *Search) noteProbes(pairs []graph.Chain, sure bool) {
+func (s *Search) noteProbes(of *chains, pairs []graph.Chain, sure bool) {
 	p := &probes{sure: sure}
 	for i := range pairs {
-		p.targets = append(p.targets, s.View.Host(pairs[i].Server))
+		p.targets = append(p.targets, of.member(s.View, pairs[i].Server).Host)
 	}
 	slices.SortFunc(p.targets, flow.Host.Compare)
 	s.probes.Store(s.View.Host(pairs[0].Caller), p)

@@ -154,6 +154,11 @@ func ownUsage(w *finding.Window) []usage {
 			sums.add(u)
 		}
 	}
+	for _, x := range w.ListedHosts {
+		if folded := w.Activity.FoldedClients(w.View, x); folded > 0 && w.Owns(x) {
+			sums.add(usage{Socket: socket{Host: w.View.Host(x)}, Folded: folded})
+		}
+	}
 	own := make([]usage, 0, len(sums))
 	for _, u := range sums {
 		u.Reviewed = slices.Contains(w.Verdicts.Targets[popularName], u.Socket.Host.Pseudonym)
@@ -165,9 +170,6 @@ func ownUsage(w *finding.Window) []usage {
 func shardUsage(w *finding.Window, s flow.Shard) usages {
 	sums := usages{}
 	for x, end := w.View.Shard(s); x < end; x++ {
-		if folded := w.Activity.FoldedClients(w.View, x); folded > 0 && w.IsListed(x) {
-			sums.add(usage{Socket: socket{Host: w.View.Host(x)}, Folded: folded})
-		}
 		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
 			continue
 		}

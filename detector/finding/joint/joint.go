@@ -41,7 +41,7 @@ type search struct {
 }
 
 // seen is what a member of the ring has of a group: hosts, by their places in the message, and
-// the pairs of them whose first one it owns.
+// the pairs of them that are in its row of the first one.
 type seen struct {
 	Hosts []uint32
 	Pairs []group.Pair
@@ -95,10 +95,12 @@ func (s *search) see(hosts []wire.Host) (own seen) {
 	}
 	for i, h := range hosts {
 		x, ok := s.View.Find(h.Host)
-		if !ok || !s.Owns(x) || place[x] != uint32(i) { // a host that is listed twice counts once
+		if !ok || place[x] != uint32(i) { // a host that is listed twice counts once
 			continue
 		}
-		own.Hosts = append(own.Hosts, uint32(i))
+		if s.Owns(x) {
+			own.Hosts = append(own.Hosts, uint32(i))
+		}
 		for _, p := range s.View.Of(x) {
 			if y := p.Vertex(); y > x {
 				if j, in := place[y]; in {
