@@ -69,7 +69,7 @@ func (a *API) tellContacts(ctx context.Context, e *epoch.Epoch, known *cases.Cas
 		if i == e.Ring.Self {
 			continue
 		}
-		if answer, err := a.ask(ctx, m, askContacts, x.Number); err == nil {
+		if answer, err := a.ask(ctx, m, maxContactsBytes, askContacts, x.Number); err == nil {
 			_ = json.Unmarshal(answer, &elsewhere) // what it has of a broken answer is right
 		}
 	}

@@ -2,7 +2,7 @@ package api
 
 import (
 	"cmp"
-	"io"
+	"iter"
 	"net/http"
 	"slices"
 	"strconv"
@@ -73,29 +73,31 @@ func newCaseMember(e *epoch.Epoch, all customers, x *cases.Case, m cases.Member)
 	return c
 }
 
-// linksOnly returns what writeLinks needs of an epoch.
+// linksOnly returns what linkLines needs of an epoch.
 func linksOnly(e *epoch.Epoch) *epoch.Epoch {
 	return &epoch.Epoch{Window: epoch.Window{View: e.View, Close: e.Close, Ring: e.Ring}}
 }
 
-// writeLinks writes a line for each link that begins at a host of a shard, with what is
+// linkLines yields a line for each link of this member that begins at a host of a shard, with what is
 // known of it now. Links that have left the window since the epoch are left out.
-func writeLinks(w io.Writer, e *epoch.Epoch, _ *score.Lists, s flow.Shard) error {
-	var line []byte
-	for x, end := e.View.Shard(s); x < end; x++ {
-		from := e.Pseudonym(x)
-		for y := range e.View.Out(x) {
-			l, ok := e.View.Link(x, y)
-			if !ok {
-				continue
-			}
-			line = appendLink(line[:0], from, e.Pseudonym(y), l)
-			if _, err := w.Write(line); err != nil {
-				return err
+func linkLines(e *epoch.Epoch, _ *score.Lists, s flow.Shard) iter.Seq[line] {
+	return func(yield func(line) bool) {
+		var text []byte
+		for x, end := e.View.Shard(s); x < end; x++ {
+			p := e.View.Host(x).Pseudonym
+			from := e.Pseudonym(x)
+			for y := range e.View.Out(x) {
+				l, ok := e.View.Link(x, y)
+				if !ok {
+					continue
+				}
+				text = appendLink(text[:0], from, e.Pseudonym(y), l)
+				if !yield(line{newLineKey(p, e.View.Host(y)), text}) {
+					return
+				}
 			}
 		}
 	}
-	return nil
 }
 
 // appendLink appends the line of one link.

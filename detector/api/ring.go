@@ -17,11 +17,11 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Every member of a ring has all groups and suspects, but the ranks and links of its
-// own hosts only. For those of others it asks them:
+// Every member of a ring has all groups and suspects, but only a part of the ranks and links: see
+// [graph.View.InRing]. For the rest it asks the others:
 //
-//	scores CLOSE SHARD      lines of /api/v1/scores
-//	links CLOSE SHARD       lines of /api/v1/links
+//	scores CLOSE SHARD      its lines of /api/v1/scores, each after its [lineKey]
+//	links CLOSE SHARD       its lines of /api/v1/links, likewise
 //	host PSEUDONYM PEERS    the answer of /api/v1/hosts, nothing if it is another's host
 //	contacts CASE           the contacts of its hosts in a case, by pseudonym
 //
@@ -32,9 +32,6 @@ const (
 	askContacts = "contacts %d"
 	askLeave    = "leave"
 )
-
-// askTimeout bounds one question to another member.
-const askTimeout = 10 * time.Second
 
 // Member is a detector of the ring.
 type Member struct {
@@ -72,25 +69,10 @@ func (a *API) postDrain(w http.ResponseWriter, r *http.Request) error {
 	case !slices.ContainsFunc(all, func(m Member) bool { return m.Name != name && !m.Heard.IsZero() && m.Missed.IsZero() }):
 		return &apiError{http.StatusConflict, "no other detector is reachable to take over the shards of " + name}
 	}
-	if _, err := a.ask(r.Context(), wire.Member{Name: name, Address: all[at].Address}, askLeave); err != nil {
+	if _, err := a.ask(r.Context(), wire.Member{Name: name, Address: all[at].Address}, 0, askLeave); err != nil {
 		return &apiError{http.StatusServiceUnavailable, "detector " + name + " does not answer"}
 	}
 	return writeJSON(w, all[at])
-}
-
-// ask returns the whole answer of another member.
-func (a *API) ask(ctx context.Context, m wire.Member, question string, of ...any) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	answer, err := a.detector.Ask(ctx, m, fmt.Appendf(nil, question, of...))
-	if err != nil {
-		return nil, err
-	}
-	b, err := io.ReadAll(answer)
-	if err != nil {
-		return nil, err // a part of an answer is none
-	}
-	return b, nil
 }
 
 // Answer answers the question of another member.
@@ -136,7 +118,7 @@ func (a *API) askForHost(ctx context.Context, e *epoch.Epoch, pseudonym string, 
 		if i == e.Ring.Self {
 			continue
 		}
-		answer, failure := a.ask(ctx, m, askHost, pseudonym, peers)
+		answer, failure := a.ask(ctx, m, maxHostBytes, askHost, pseudonym, peers)
 		if failure == nil && len(answer) > 0 {
 			return bytes.TrimSpace(answer), nil
 		}

@@ -1,7 +1,7 @@
 package api
 
 import (
-	"io"
+	"iter"
 	"strconv"
 
 	"github.com/flowhound/flowhound/detector/epoch"
@@ -10,16 +10,21 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// writeScores writes the lines of a shard's hosts.
-func writeScores(w io.Writer, e *epoch.Epoch, lists *score.Lists, s flow.Shard) error {
-	var line []byte
-	for x, end := e.View.Shard(s); x < end; x++ {
-		line = appendScore(line[:0], e, x, lists.Of(e.View.Host(x).Pseudonym).Score)
-		if _, err := w.Write(line); err != nil {
-			return err
+// scoreLines yields the lines of the hosts of a shard that this member owns: only it has their ranks.
+func scoreLines(e *epoch.Epoch, lists *score.Lists, s flow.Shard) iter.Seq[line] {
+	return func(yield func(line) bool) {
+		var text []byte
+		for x, end := e.View.Shard(s); x < end; x++ {
+			if !e.View.Owns(x) {
+				continue
+			}
+			p := e.View.Host(x).Pseudonym
+			text = appendScore(text[:0], e, x, lists.Of(p).Score)
+			if !yield(line{newLineKey(p, flow.Host{}), text}) {
+				return
+			}
 		}
 	}
-	return nil
 }
 
 // appendScore appends the line of one host, numbers with all their digits.

@@ -7,13 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"net/http"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -27,15 +28,15 @@ var errStreams = &apiError{http.StatusServiceUnavailable, "too many concurrent d
 // stream tells something of all hosts as JSON Lines, in the hosts' canonical order.
 type stream struct {
 	name string // the path below /api/v1/, and the question to other members
-	// part returns what write needs of an epoch: a slow reader must not hold the rest.
+	// part returns what lines needs of an epoch: a slow reader must not hold the rest.
 	part func(e *epoch.Epoch) *epoch.Epoch
-	// write writes the lines of a shard's hosts.
-	write func(w io.Writer, e *epoch.Epoch, lists *score.Lists, s flow.Shard) error
+	// lines yields this member's lines of a shard's hosts, ascending.
+	lines func(e *epoch.Epoch, lists *score.Lists, s flow.Shard) iter.Seq[line]
 }
 
 var streams = []stream{
-	{"scores", (*epoch.Epoch).RanksOnly, writeScores},
-	{"links", linksOnly, writeLinks},
+	{"scores", (*epoch.Epoch).RanksOnly, scoreLines},
+	{"links", linksOnly, linkLines},
 }
 
 // getStream returns the handler of a stream. The header Flowhound-Slice names the epoch. If
@@ -75,28 +76,27 @@ type Missing struct {
 	Members []string `json:"missing"` // that did not answer
 }
 
-// send writes a stream until its reader goes away.
+// send writes a stream until its reader goes away. Any member may have lines of any shard, so it merges
+// those of all, a shard at a time.
 func (a *API) send(ctx context.Context, w io.Writer, all stream, e *epoch.Epoch) {
 	b := bufio.NewWriterSize(w, 64<<10)
 	lists := a.detector.Scores()
+	answering := otherMembers(e)
 	var missing []string
 	for i := range flow.Shards {
 		s := flow.Shard(i)
-		if e.View.Owned(s) {
-			if all.write(b, e, lists, s) != nil {
-				return
+		theirs, silent := askAll(answering, func(m wire.Member) (keyedLines, error) {
+			answer, err := a.ask(ctx, m, maxShardBytes, askShard, all.name, e.Close, s)
+			if err != nil {
+				return nil, err
 			}
-			continue
+			return answer, keyedLines(answer).check()
+		})
+		missing = append(missing, silent...)
+		answering = slices.DeleteFunc(answering, func(m wire.Member) bool { return slices.Contains(silent, m.Name) })
+		if writeMerged(b, all.lines(e, lists, s), theirs) != nil {
+			return
 		}
-		owner := e.Ring.Members[e.Ring.Owners[s]]
-		if slices.Contains(missing, owner.Name) {
-			continue
-		}
-		lines, err := a.ask(ctx, owner, askShard, all.name, e.Close, s)
-		if err != nil {
-			missing = append(missing, owner.Name)
-		}
-		_, _ = b.Write(lines)
 	}
 	if len(missing) > 0 {
 		slices.Sort(missing)
@@ -105,26 +105,18 @@ func (a *API) send(ctx context.Context, w io.Writer, all stream, e *epoch.Epoch)
 	_ = b.Flush()
 }
 
-// answerShard answers another member with a shard's lines. It waits for the epoch of a
-// Close: members publish one after the other.
+// answerShard answers another member with this one's lines of a shard, in the epoch of a Close.
 func (a *API) answerShard(ctx context.Context, name string, at uint64, s flow.Shard, w io.Writer) error {
 	i := slices.IndexFunc(streams, func(x stream) bool { return x.name == name })
 	if i < 0 {
 		return fmt.Errorf("this release does not know the stream %q", name)
 	}
-	for {
-		e, _ := a.detector.Epoch()
-		switch {
-		case e != nil && e.Close == at:
-			b := bufio.NewWriterSize(w, 64<<10)
-			return errors.Join(streams[i].write(b, e, a.detector.Scores(), s), b.Flush())
-		case e != nil && e.Close > at:
-			return errors.New("it has a newer epoch")
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(10 * time.Millisecond):
-		}
+	e, err := a.awaitEpoch(ctx, at)
+	if err != nil {
+		return err
 	}
+	if e.Close > at {
+		return errors.New("it has a newer epoch")
+	}
+	return writeKeyed(w, streams[i].lines(e, a.detector.Scores(), s))
 }
