@@ -1,8 +1,12 @@
 package api
 
 import (
+	"bytes"
 	"context"
+	"encoding/gob"
+	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"sync"
 	"time"
@@ -39,6 +43,16 @@ func (a *API) ask(ctx context.Context, m wire.Member, most int64, question strin
 	return b, nil
 }
 
+// askFor returns the answer of another member that is a value in gob.
+func askFor[T any](ctx context.Context, a *API, m wire.Member, most int64, question string, of ...any) (value T, err error) {
+	answer, err := a.ask(ctx, m, most, question, of...)
+	if err != nil {
+		return value, err
+	}
+	err = gob.NewDecoder(bytes.NewReader(answer)).Decode(&value)
+	return value, err
+}
+
 // askAll asks some members at the same time. It returns the answers, and the names of the members for
 // which ask failed.
 func askAll[T any](members []wire.Member, ask func(wire.Member) (T, error)) (answers []T, silent []string) {
@@ -67,6 +81,20 @@ func otherMembers(e *epoch.Epoch) (others []wire.Member) {
 		}
 	}
 	return others
+}
+
+// errDivision refuses a question for a part that the asker could not add to its own.
+var errDivision = errors.New("it has an epoch in which the ring is divided differently")
+
+// divisionOf returns a checksum of who owns which shard. While it stays the same, the parts of the members
+// neither overlap nor leave a gap, even if one of them has published the next epoch already.
+func divisionOf(e *epoch.Epoch) uint32 {
+	sum := crc32.NewIEEE()
+	_, _ = sum.Write(e.Ring.Owners)
+	for _, m := range e.Ring.Members {
+		_, _ = fmt.Fprintln(sum, m.Name)
+	}
+	return sum.Sum32()
 }
 
 // awaitEpoch returns the newest epoch, once it is that of a Close or a later one: members publish one

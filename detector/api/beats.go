@@ -1,10 +1,14 @@
 package api
 
 import (
-	"github.com/flowhound/flowhound/detector/epoch"
+	"cmp"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/chain"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/beacon"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // HostBeat says that a host calls another on a clock, or is called. Many harmless programs
@@ -26,34 +30,78 @@ const (
 	lookedAt  = 10_000 // peers of a host
 )
 
-// beats returns the clocks of a host's pairs as they are now, the surest first.
-func beats(e *epoch.Epoch, x graph.Vertex) []HostBeat {
-	var chains []graph.Chain
-	row := e.View.Of(x)
-	for _, p := range row[:min(len(row), lookedAt)] {
-		from, to := x, p.Vertex()
-		l, ok := e.View.Link(from, to)
-		if !ok {
-			from, to = to, from
-			l, _ = e.View.Link(from, to)
-		}
-		if !l.Called {
-			from, to = to, from
-		}
-		if l.Chain.Recurs() {
-			chains = append(chains, graph.Chain{Caller: from, Server: to, Port: l.Port, Proto: l.Proto, State: l.Chain})
-		}
+// clock is the access chain of a pair that recurs.
+type clock struct {
+	Chain chainState
+	// MayBeacon says that the chain is a beacon if it is its caller's only one. More chains only lower its score.
+	MayBeacon bool
+}
+
+// chainState is a chain that can be sent. Decoding refuses one that no calls lead to.
+type chainState struct{ chain.State }
+
+// MarshalBinary implements [encoding.BinaryMarshaler].
+func (s chainState) MarshalBinary() ([]byte, error) { return s.AppendBinary(nil) }
+
+// clockOf returns the clock of a link from x to a peer, nil if the pair does not recur.
+func clockOf(v *graph.View, x, peer graph.Vertex, l graph.Link) *clock {
+	if !l.Chain.Recurs() {
+		return nil
 	}
-	found, singles := []HostBeat{}, beacon.Singles(e.View, chains)
-	for _, b := range singles[:min(len(singles), mostBeats)] {
-		peer := b.Client
-		if peer == x {
-			peer = b.Server
-		}
+	c := graph.Chain{Caller: x, Server: peer, Port: l.Port, Proto: l.Proto, State: l.Chain}
+	if !l.Called {
+		c.Caller, c.Server = peer, x
+	}
+	alone := beacon.Singles(v, []graph.Chain{c})
+	return &clock{Chain: chainState{l.Chain}, MayBeacon: len(alone) > 0}
+}
+
+// beatingPair is a pair with a clear clock.
+type beatingPair struct {
+	pair
+	beat           chain.Beat
+	client, server flow.Host
+}
+
+// beats returns the clocks of a host's pairs as they are now, the surest first.
+func beats(host flow.Host, pairs []pair) []HostBeat {
+	beating := beatingPairs(host, first(lookedAt, pairs))
+	slices.SortFunc(beating, func(a, b beatingPair) int {
+		return cmp.Or(cmp.Compare(b.beat.Score, a.beat.Score), a.client.Compare(b.client), a.server.Compare(b.server))
+	})
+	found := []HostBeat{}
+	for _, p := range first(mostBeats, beating) {
+		b := p.beat
 		found = append(found, HostBeat{
-			Peer: e.Pseudonym(peer), Calls: b.Client == x, Port: b.Port, Proto: b.Proto,
+			Peer: p.Peer.Pseudonym.Text(p.Generation), Calls: p.Called, Port: p.Port, Proto: p.Proto,
 			PeriodSeconds: b.Pause, Jitter: b.Jitter, Strength: b.Score, Score: b.Score, Says: finding.Every(b.Pause, b.Jitter),
 		})
 	}
 	return found
+}
+
+// beatingPairs returns the pairs that [beacon.Singles] would find in a view that had them all.
+func beatingPairs(host flow.Host, pairs []pair) (beating []beatingPair) {
+	var hostIsOn chain.Hours
+	for _, p := range pairs {
+		if p.Clock != nil && p.Called {
+			hostIsOn |= p.Clock.Chain.Hours()
+		}
+	}
+	for _, p := range pairs {
+		if p.Clock == nil || !p.Clock.MayBeacon {
+			continue
+		}
+		b := beatingPair{pair: p, client: host, server: p.Peer}
+		clientIsOn := hostIsOn
+		if !p.Called {
+			b.client, b.server = p.Peer, host
+			clientIsOn = p.Clock.Chain.Hours()
+		}
+		b.beat = p.Clock.Chain.Beat(clientIsOn)
+		if b.beat.Score >= chain.Clear {
+			beating = append(beating, b)
+		}
+	}
+	return beating
 }

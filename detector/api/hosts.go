@@ -1,10 +1,7 @@
 package api
 
 import (
-	"cmp"
-	"encoding/json"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
@@ -97,8 +94,6 @@ type Peer struct {
 	Bytes     uint64    `json:"bytes"`
 	Port      uint16    `json:"port"`
 	Proto     uint8     `json:"proto"`
-
-	vertex graph.Vertex
 }
 
 func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
@@ -114,12 +109,20 @@ func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
 	if e == nil {
 		return errNoEpoch
 	}
-	if x, ok := e.View.FindPseudonym(p); ok && e.View.Owned(e.View.ShardOf(x)) {
-		return writeJSON(w, a.explain(e, x, limit))
+	x, isHere := e.View.FindPseudonym(p)
+	if isHere && e.View.Owns(x) {
+		return a.explainWhole(r.Context(), e, x, limit).write(w)
 	}
-	elsewhere, err := a.askForHost(r.Context(), e, r.PathValue("pseudonym"), limit)
-	if len(elsewhere) > 0 {
-		return writeJSON(w, json.RawMessage(elsewhere))
+	candidates := otherMembers(e)
+	if isHere {
+		candidates = ownerFirst(e, x)
+	}
+	elsewhere, err := a.askForHost(r.Context(), candidates, r.PathValue("pseudonym"), limit)
+	if elsewhere != nil {
+		return elsewhere.write(w)
+	}
+	if isHere && err != nil { // it must not look like a host that has left the window
+		return err
 	}
 	h := Host{Pseudonym: r.PathValue("pseudonym"), Slice: e.Slice, Beats: []HostBeat{}, Peers: []Peer{}}
 	h.findCase(a, e, p)
@@ -159,8 +162,8 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 }
 
 // explain says everything that an epoch knows of a host, with its strongest
-// peers: those of its group first, then by gain.
-func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
+// peers: those of its group first, then by gain. This member owns the host, and links are those of all.
+func (a *API) explain(e *epoch.Epoch, x graph.Vertex, links hostPart) Host {
 	n := float64(e.Hosts)
 	h := Host{
 		Pseudonym: e.Pseudonym(x), Slice: e.Slice, Gain: e.Score(x), Score: e.Score(x),
@@ -170,7 +173,7 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 	h.setScore(a, e, e.View.Host(x).Pseudonym)
 	h.ClientRank, h.ServerRank = e.Multiples(x)
 	h.ClientShare, h.ServerShare = e.Shares(x)
-	h.Out, h.In = e.View.Degrees(x)
+	h.Out, h.In = links.Out, links.In
 	if seeded := e.Seeded(); seeded.Client != nil {
 		client, server := n*seeded.Client[x], n*seeded.Server[x]
 		h.SeededClientRank, h.SeededServerRank = &client, &server
@@ -179,63 +182,15 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, limit int) Host {
 		s := a.detector.Cases().Annotate(&e.Result, e.Suspects[i])[0]
 		h.Suspect = &SuspectHost{Place: i + 1, Since: s.Since, Group: e.Group(s.Group), Evidence: s.Evidence}
 	}
-	h.Customer, h.Beats, h.Services = e.View.Has(x, graph.Customer), beats(e, x), services(e, x)
-	all := peers(e, x)
-	h.PeersTotal = len(all)
-	h.Peers = all[:min(limit, len(all))]
+	h.Customer = e.View.Has(x, graph.Customer)
+	h.Beats = beats(e.View.Host(x), links.Pairs)
+	h.Services = services(e, links.Pairs)
+	h.PeersTotal = int(links.Peers)
+	h.Peers = make([]Peer, len(links.Strongest))
 	lists := a.detector.Scores()
-	for i := range h.Peers {
-		p := &h.Peers[i]
-		p.describe(e, x)
-		p.BotScore = lists.Of(e.View.Host(p.vertex).Pseudonym).Score
+	for i, p := range links.Strongest {
+		h.Peers[i] = p.Peer
+		h.Peers[i].BotScore = lists.Of(p.Host.Pseudonym).Score
 	}
 	return h
-}
-
-// groupOf returns the number of a suspect's group, 0 for none.
-func groupOf(e *epoch.Epoch, x graph.Vertex) int {
-	if i, ok := e.Place(x); ok {
-		return e.Suspects[i].Group
-	}
-	return 0
-}
-
-// peers returns the peers of x, the strongest first, without what their links are.
-func peers(e *epoch.Epoch, x graph.Vertex) []Peer {
-	row, own := e.View.Of(x), groupOf(e, x)
-	peers := make([]Peer, len(row))
-	for i, p := range row {
-		y := p.Vertex()
-		_, suspect := e.Place(y)
-		c := groupOf(e, y)
-		peers[i] = Peer{vertex: y, Gain: e.Score(y), Score: e.Score(y), Suspect: suspect, SameGroup: c > 0 && c == own, Seed: e.IsSeed(y)}
-	}
-	slices.SortStableFunc(peers, func(a, b Peer) int {
-		switch {
-		case a.SameGroup == b.SameGroup:
-			return cmp.Compare(b.Gain, a.Gain)
-		case a.SameGroup:
-			return -1
-		}
-		return 1
-	})
-	return peers
-}
-
-// describe fills in what the graph knows of the links between x and a peer.
-func (p *Peer) describe(e *epoch.Epoch, x graph.Vertex) {
-	p.Pseudonym, p.Feeds = e.Pseudonym(p.vertex), e.Feeds(e.View.Host(p.vertex))
-	out, isOut := e.View.Link(x, p.vertex)
-	in, isIn := e.View.Link(p.vertex, x)
-	p.Out, p.In = isOut, isIn
-	p.Answered = out.Answered || in.Answered
-	if newest := max(out.LastSeen, in.LastSeen); newest > 0 {
-		p.LastSeen = e.End(newest)
-	}
-	// Both directions of a pair share these numbers.
-	known := out
-	if !isOut {
-		known = in
-	}
-	p.Flows, p.Bytes, p.Port, p.Proto = known.Flows, known.Bytes, known.Port, known.Proto
 }

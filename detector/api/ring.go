@@ -1,9 +1,7 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +10,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -22,13 +19,16 @@ import (
 //
 //	scores CLOSE SHARD      its lines of /api/v1/scores, each after its [lineKey]
 //	links CLOSE SHARD       its lines of /api/v1/links, likewise
-//	host PSEUDONYM PEERS    the answer of /api/v1/hosts, nothing if it is another's host
+//	host PSEUDONYM PEERS    a [hostAnswer], nothing unless it owns the host
+//	peers PSEUDONYM PEERS CLOSE DIVISION
+//	                        its [hostPart]; the owner of the host asks this
 //	contacts CASE           the contacts of its hosts in a case, by pseudonym
 //
 // One who is to be stopped is told to leave the ring.
 const (
 	askShard    = "%s %d %d"
 	askHost     = "host %s %d"
+	askPeers    = "peers %s %d %d %d"
 	askContacts = "contacts %d"
 	askLeave    = "leave"
 )
@@ -89,42 +89,16 @@ func (a *API) Answer(ctx context.Context, question []byte, w io.Writer) error {
 	}
 	var pseudonym string
 	var peers int
-	if n, _ := fmt.Sscanf(string(question), askHost, &pseudonym, &peers); n == 2 && peers >= 0 {
-		return a.answerHost(pseudonym, peers, w)
+	if n, _ := fmt.Sscanf(string(question), askHost, &pseudonym, &peers); n == 2 {
+		return a.answerHost(ctx, pseudonym, peers, w)
+	}
+	var division uint32
+	if n, _ := fmt.Sscanf(string(question), askPeers, &pseudonym, &peers, &at, &division); n == 4 {
+		return a.answerPeers(ctx, pseudonym, peers, at, division, w)
 	}
 	var number uint32
 	if n, _ := fmt.Sscanf(string(question), askContacts, &number); n == 1 {
 		return a.answerContacts(number, w)
 	}
 	return errors.New("this release does not support the query")
-}
-
-func (a *API) answerHost(pseudonym string, peers int, w io.Writer) error {
-	p, _, err := flow.ParsePseudonym(pseudonym)
-	e, _ := a.detector.Epoch()
-	if err != nil || e == nil {
-		return errors.Join(err, errNoEpoch)
-	}
-	if x, ok := e.View.FindPseudonym(p); ok && e.View.Owned(e.View.ShardOf(x)) {
-		return json.NewEncoder(w).Encode(a.explain(e, x, peers))
-	}
-	return nil
-}
-
-// askForHost asks the other members for a host. An error says who does not answer, if
-// none of the others has it.
-func (a *API) askForHost(ctx context.Context, e *epoch.Epoch, pseudonym string, peers int) (answer []byte, err error) {
-	for i, m := range e.Ring.Members {
-		if i == e.Ring.Self {
-			continue
-		}
-		answer, failure := a.ask(ctx, m, maxHostBytes, askHost, pseudonym, peers)
-		if failure == nil && len(answer) > 0 {
-			return bytes.TrimSpace(answer), nil
-		}
-		if failure != nil {
-			err = &apiError{http.StatusServiceUnavailable, "detector " + m.Name + " does not answer, and no other detector has the host"}
-		}
-	}
-	return nil, err
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -48,21 +47,22 @@ type service struct {
 }
 
 // serviceOf returns the service of a link that a host has, and which may be inbound.
-func serviceOf(l graph.Link) service {
+func serviceOf(l pair) service {
 	return service{proto: l.Proto, port: l.Port, inbound: !l.Called}
 }
 
 // services returns the traffic of a host by service, the one with the most flows first: a scan has many, and
 // so has a beacon to one server.
-func services(e *epoch.Epoch, x graph.Vertex) []HostService {
-	links, flows := pairs(e, x), map[service]uint64{}
+func services(e *epoch.Epoch, pairs []pair) []HostService {
+	links := slices.DeleteFunc(slices.Clone(pairs), pair.isGone)
+	flows := map[service]uint64{}
 	for _, l := range links {
 		flows[serviceOf(l)] += uint64(max(1, l.Flows))
 	}
 	named := first(mostServices, slices.SortedFunc(maps.Keys(flows), func(a, b service) int {
 		return cmp.Or(cmp.Compare(flows[b], flows[a]), cmp.Compare(a.port, b.port), cmp.Compare(a.proto, b.proto), compareBools(a.inbound, b.inbound))
 	}))
-	groups := map[service][]graph.Link{}
+	groups := map[service][]pair{}
 	for _, l := range links {
 		s := serviceOf(l)
 		if !slices.Contains(named, s) {
@@ -84,24 +84,8 @@ func compareBools(a, b bool) int {
 	return order[a] - order[b]
 }
 
-// pairs returns one link for each peer of x, as if it led there, with the newest contact of both directions.
-func pairs(e *epoch.Epoch, x graph.Vertex) (links []graph.Link) {
-	for _, p := range first(summedPeers, e.View.Of(x)) {
-		l, isOut := e.View.Link(x, p.Vertex())
-		if in, isIn := e.View.Link(p.Vertex(), x); isIn && !isOut {
-			l, l.Called = in, !in.Called
-		} else {
-			l.LastSeen = max(l.LastSeen, in.LastSeen)
-		}
-		if l.LastSeen > 0 { // it has not left the window since the epoch
-			links = append(links, l)
-		}
-	}
-	return links
-}
-
 // sum adds up the links of a service.
-func (s service) sum(links []graph.Link, end func(flow.Slice) time.Time) HostService {
+func (s service) sum(links []pair, end func(flow.Slice) time.Time) HostService {
 	sum := HostService{Proto: s.proto, Port: s.port, Inbound: s.inbound, Other: s.other, Peers: len(links)}
 	bySlice := map[flow.Slice]int{}
 	for _, l := range links {
