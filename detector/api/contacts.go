@@ -3,14 +3,15 @@ package api
 import (
 	"cmp"
 	"context"
-	"encoding/json"
+	"encoding/gob"
+	"fmt"
 	"io"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -58,176 +59,74 @@ func (c *Contact) dateByFlow() {
 	}
 }
 
-// tellContacts fills in the contacts of hosts of a case. In a ring others know those of
-// their hosts; one who does not answer leaves them out.
+// tellContacts fills in the contacts of hosts of a case. In a ring it adds up the parts of all members. If one
+// does not answer, the hosts of which it may hold links are left out.
 func (a *API) tellContacts(ctx context.Context, e *epoch.Epoch, known *cases.Cases, x *cases.Case, lists ...[]CaseMember) {
-	if x.Key != "" && x.Centre == (flow.Pseudonym{}) {
+	hasCentre := x.Centre != (flow.Pseudonym{})
+	if x.Key != "" && !hasCentre {
 		return // scanners may hit each other, but that is not why they are in the case
 	}
-	elsewhere := map[string]Contact{}
-	for i, m := range e.Ring.Members {
-		if i == e.Ring.Self {
-			continue
-		}
-		if answer, err := a.ask(ctx, m, maxContactsBytes, askContacts, x.Number); err == nil {
-			_ = json.Unmarshal(answer, &elsewhere) // what it has of a broken answer is right
+	parts, silent := askAll(otherMembers(e), func(m wire.Member) (casePart, error) {
+		return askFor[casePart](ctx, a, m, maxContactsBytes, askContacts, x.Number, divisionOf(e))
+	})
+	var listed []*CaseMember
+	var names []flow.Pseudonym
+	for _, list := range lists {
+		for i := range list {
+			p, _, _ := flow.ParsePseudonym(list[i].Pseudonym) // it was made from one
+			listed = append(listed, &list[i])
+			names = append(names, p)
 		}
 	}
 	others := newCompany(e, known, x)
-	for _, list := range lists {
-		for i := range list {
-			known, owned := others.contact(list[i].Pseudonym)
-			if !owned {
-				known = elsewhere[list[i].Pseudonym]
-			}
-			list[i].update(known)
-		}
+	parts = append(parts, others.part(names))
+	byName := addUpContacts(parts, hasCentre, len(silent) > 0)
+	for i, m := range listed {
+		m.update(others.contact(names[i], byName))
 	}
 }
 
-// answerContacts tells another member of the ring what the hosts of a case did that this
-// one owns.
-func (a *API) answerContacts(number uint32, w io.Writer) error {
+// addUpContacts returns the contacts under each name. hasCentre says that the case has a centre, and
+// isIncomplete that the part of a member is missing.
+func addUpContacts(parts []casePart, hasCentre, isIncomplete bool) map[flow.Pseudonym]contacts {
+	// A member without the centre has counted all links within the case. That is right only if the centre
+	// has left the window.
+	centreIsKnown := slices.ContainsFunc(parts, func(p casePart) bool { return p.HasCentre })
+	centreMayBeInWindow := centreIsKnown || hasCentre && isIncomplete
+	byName := map[flow.Pseudonym]contacts{}
+	for _, part := range parts {
+		if centreMayBeInWindow && !part.HasCentre {
+			continue
+		}
+		for _, h := range part.Hosts {
+			if h.IsSpread && isIncomplete {
+				continue
+			}
+			sum := byName[h.Name]
+			sum.add(h.Contacts)
+			byName[h.Name] = sum
+		}
+	}
+	return byName
+}
+
+// answerContacts tells another member of the ring this one's part of the contacts in a case.
+func (a *API) answerContacts(number, division uint32, w io.Writer) error {
 	e, _ := a.detector.Epoch()
 	if e == nil {
 		return errNoEpoch
 	}
-	found := map[string]Contact{}
+	if divisionOf(e) != division {
+		return errDivision
+	}
 	known := a.detector.Cases()
-	if x := known.Find(number); x != nil {
-		others := newCompany(e, known, x)
-		for _, list := range [][]cases.Member{x.Members, x.Former} {
-			for _, m := range list {
-				name := m.Host.Pseudonym.Text(m.Generation)
-				if c, _ := others.contact(name); c.Partners > 0 {
-					found[name] = c
-				}
-			}
-		}
+	x := known.Find(number)
+	if x == nil {
+		return fmt.Errorf("it has no case %d", number)
 	}
-	return json.NewEncoder(w).Encode(found)
-}
-
-// company are the hosts of a case that are in the window.
-type company struct {
-	*epoch.Epoch
-	former map[flow.Pseudonym][]flow.Pseudonym // see [cases.Cases.Former]
-	vertex map[flow.Pseudonym]graph.Vertex     // of the members and former members, under all their names
-	in     map[graph.Vertex]bool
-	centre map[graph.Vertex]bool // the server of a star or the caller of a fan
-}
-
-func newCompany(e *epoch.Epoch, known *cases.Cases, x *cases.Case) *company {
-	c := &company{Epoch: e, former: known.Former(), in: make(map[graph.Vertex]bool, len(x.Members)), centre: map[graph.Vertex]bool{}}
-	c.locate(slices.Concat[[]cases.Member](x.Members, x.Former))
-	for _, m := range x.Members {
-		for _, v := range c.vertices(m.Host.Pseudonym) {
-			c.in[v] = true
-			if x.Role(m) != "" {
-				c.centre[v] = true
-			}
-		}
-	}
-	return c
-}
-
-// locate sets vertex for some hosts.
-func (c *company) locate(members []cases.Member) {
 	var names []flow.Pseudonym
-	for _, m := range members {
+	for _, m := range slices.Concat[[]cases.Member](x.Members, x.Former) {
 		names = append(names, m.Host.Pseudonym)
-		names = append(names, c.former[m.Host.Pseudonym]...)
 	}
-	c.vertex = make(map[flow.Pseudonym]graph.Vertex, len(names))
-	for _, v := range c.View.FindPseudonyms(names) {
-		c.vertex[c.View.Host(v).Pseudonym] = v
-	}
-}
-
-// vertices returns what a host is in the graph: nothing if it has left the window, and
-// several while it has contacts under names of earlier keys.
-func (c *company) vertices(p flow.Pseudonym) (found []graph.Vertex) {
-	for _, name := range append([]flow.Pseudonym{p}, c.former[p]...) {
-		if v, ok := c.vertex[name]; ok {
-			found = append(found, v)
-		}
-	}
-	return found
-}
-
-// counts reports whether contacts of two hosts make them belong to the case: in a star or fan
-// only those with its centre do.
-func (c *company) counts(x, y graph.Vertex) bool {
-	return c.in[y] && (len(c.centre) == 0 || c.centre[x] || c.centre[y])
-}
-
-// contact returns the contacts of a host with the others, and whether this detector is
-// the one that knows it.
-func (c *company) contact(pseudonym string) (found Contact, owned bool) {
-	p, _, err := flow.ParsePseudonym(pseudonym)
-	if err != nil {
-		return found, false
-	}
-	var n contacts
-	for _, x := range c.vertices(p) {
-		if !c.View.Owned(c.View.ShardOf(x)) {
-			continue
-		}
-		owned = true
-		partners := 0
-		for _, peer := range c.View.Of(x) {
-			y := peer.Vertex()
-			if !c.counts(x, y) {
-				continue
-			}
-			partners++
-			if l, ok := c.View.Link(x, y); ok {
-				n.take(l, !l.Called)
-				n.takeSent(l)
-			}
-			if l, ok := c.View.Link(y, x); ok {
-				n.take(l, l.Called)
-			}
-		}
-		n.Partners = max(n.Partners, partners) // under each of its names it has the same ones
-	}
-	if n.last > 0 {
-		n.FirstContact, n.LastContact = c.ended(n.first), c.ended(n.last)
-	}
-	return n.Contact, owned
-}
-
-// ended returns the end of a slice, or the present time if the slice has not ended.
-func (c *company) ended(s flow.Slice) time.Time {
-	if now := time.Now(); c.End(s).After(now) {
-		return now.UTC().Truncate(time.Second)
-	}
-	return c.End(s)
-}
-
-// contacts sums up the links that it took.
-type contacts struct {
-	Contact
-	first, last flow.Slice // of the oldest and the newest link from the host
-	called      flow.Slice // of the newest in which the host was called
-}
-
-// take takes what is known of a link. Its port is the host's own, or the other's.
-func (n *contacts) take(l graph.Link, own bool) {
-	if own && l.LastSeen > n.called {
-		n.called, n.OwnPort = l.LastSeen, l.Port
-	}
-}
-
-// takeSent takes the times of a link from the host.
-func (n *contacts) takeSent(l graph.Link) {
-	if l.Refusals {
-		return
-	}
-	if n.first == 0 || l.LastSeen < n.first {
-		n.first = l.LastSeen
-	}
-	if l.LastSeen > n.last {
-		n.last, n.Port, n.Proto = l.LastSeen, l.Port, l.Proto
-	}
+	return gob.NewEncoder(w).Encode(newCompany(e, known, x).part(names))
 }

@@ -22,14 +22,14 @@ import (
 //	host PSEUDONYM PEERS    a [hostAnswer], nothing unless it owns the host
 //	peers PSEUDONYM PEERS CLOSE DIVISION
 //	                        its [hostPart]; the owner of the host asks this
-//	contacts CASE           the contacts of its hosts in a case, by pseudonym
+//	contacts CASE DIVISION  its [casePart]
 //
 // One who is to be stopped is told to leave the ring.
 const (
 	askShard    = "%s %d %d"
 	askHost     = "host %s %d"
 	askPeers    = "peers %s %d %d %d"
-	askContacts = "contacts %d"
+	askContacts = "contacts %d %d"
 	askLeave    = "leave"
 )
 
@@ -97,8 +97,8 @@ func (a *API) Answer(ctx context.Context, question []byte, w io.Writer) error {
 		return a.answerPeers(ctx, pseudonym, peers, at, division, w)
 	}
 	var number uint32
-	if n, _ := fmt.Sscanf(string(question), askContacts, &number); n == 1 {
-		return a.answerContacts(number, w)
+	if n, _ := fmt.Sscanf(string(question), askContacts, &number, &division); n == 2 {
+		return a.answerContacts(number, division, w)
 	}
 	return errors.New("this release does not support the query")
 }
