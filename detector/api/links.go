@@ -35,10 +35,7 @@ func (a *API) getCaseLinks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	seeds := map[flow.Pseudonym]bool{}
-	for _, s := range e.Seeds {
-		seeds[e.View.Host(s).Pseudonym] = true
-	}
+	seeds := knownBots(e)
 	places, pairs := x.Part(maxLinked)
 	all := a.customers()
 	answer := CaseLinks{Hosts: make([]LinkedHost, len(places)), Links: pairs}

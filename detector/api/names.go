@@ -15,9 +15,9 @@ type Names struct {
 	Hosts []string `json:"hosts"`
 }
 
-func (a *API) getNames(w http.ResponseWriter, _ *http.Request) error {
+func (a *API) getNames(w http.ResponseWriter, r *http.Request) error {
 	answer := Names{[]string{}}
-	for _, s := range a.listSeeds() {
+	for _, s := range a.listSeeds(r.Context()) {
 		if s.Source == apiSource || s.InGraph {
 			answer.Hosts = append(answer.Hosts, s.Pseudonym)
 		}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,7 @@ import (
 //	peers PSEUDONYM PEERS CLOSE DIVISION
 //	                        its [hostPart]; the owner of the host asks this
 //	contacts CASE DIVISION  its [casePart]
+//	find NAMES              those of the hosts that it has; each name is 16 bytes
 //
 // One who is to be stopped is told to leave the ring.
 const (
@@ -30,6 +32,7 @@ const (
 	askHost     = "host %s %d"
 	askPeers    = "peers %s %d %d %d"
 	askContacts = "contacts %d %d"
+	askFind     = "find "
 	askLeave    = "leave"
 )
 
@@ -80,6 +83,9 @@ func (a *API) Answer(ctx context.Context, question []byte, w io.Writer) error {
 	if string(question) == askLeave {
 		a.detector.Leave()
 		return nil
+	}
+	if names, ok := bytes.CutPrefix(question, []byte(askFind)); ok {
+		return a.answerFind(names, w)
 	}
 	var name string
 	var at uint64

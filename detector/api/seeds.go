@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -21,29 +20,29 @@ type seedsBody struct {
 	Hosts []string `json:"hosts"`
 }
 
-func (a *API) getSeeds(w http.ResponseWriter, _ *http.Request) error {
-	return writeJSON(w, map[string]any{"seeds": a.listSeeds()})
+func (a *API) getSeeds(w http.ResponseWriter, r *http.Request) error {
+	return writeJSON(w, map[string]any{"seeds": a.listSeeds(r.Context())})
 }
 
 // listSeeds returns the seeds of all sources, and whether the last epoch knows
 // the hosts.
-func (a *API) listSeeds() []Seed {
+func (a *API) listSeeds(ctx context.Context) []Seed {
 	list := append([]Seed{}, a.detector.Seeds()...)
-	if e, _ := a.detector.Epoch(); e != nil {
-		for i, s := range list {
-			list[i].InGraph = slices.ContainsFunc(append(s.Others, s.Host), func(h flow.Host) bool { return hasHost(e, h) })
-		}
+	e, _ := a.detector.Epoch()
+	if e == nil {
+		return list
+	}
+	var hosts []flow.Host
+	for _, s := range list {
+		hosts = append(hosts, s.Host)
+		hosts = append(hosts, s.Others...)
+	}
+	found := a.findHosts(ctx, e, hosts)
+	inGraph := func(h flow.Host) bool { return found[h.Pseudonym] }
+	for i, s := range list {
+		list[i].InGraph = inGraph(s.Host) || slices.ContainsFunc(s.Others, inGraph)
 	}
 	return list
-}
-
-// hasHost reports whether an epoch has a host, whose shard may be unknown.
-func hasHost(e *epoch.Epoch, h flow.Host) bool {
-	_, known := e.View.Find(h)
-	if !known {
-		_, known = e.View.FindPseudonym(h.Pseudonym)
-	}
-	return known || slices.Contains(e.Bots, h) // another member may have it
 }
 
 func (a *API) postSeeds(w http.ResponseWriter, r *http.Request) error {
