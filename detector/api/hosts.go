@@ -121,7 +121,7 @@ func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
 	if elsewhere != nil {
 		return elsewhere.write(w)
 	}
-	if isHere && err != nil { // it must not look like a host that has left the window
+	if err != nil && (isHere || isInGroup(e, p)) { // it must not look like a host that has left the window
 		return err
 	}
 	h := Host{Pseudonym: r.PathValue("pseudonym"), Slice: e.Slice, Beats: []HostBeat{}, Peers: []Peer{}}
@@ -134,6 +134,19 @@ func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return &apiError{http.StatusNotFound, "host " + r.PathValue("pseudonym") + " is not in the window"}
+}
+
+// isInGroup reports whether a host is in a group of an epoch. All members know that.
+func isInGroup(e *epoch.Epoch, p flow.Pseudonym) bool {
+	for i := range e.Groups {
+		members := e.Groups[i].Members
+		for k := range members {
+			if members[k].Host.Pseudonym == p {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // findCase says which case the host is in, or was in last.
