@@ -2876,7 +2876,7 @@ components:
       required: [missing]
       properties:
         missing:
-          description: The detectors that did not respond. Their hosts are missing from the download.
+          description: The detectors that did not respond. The hosts and links that they hold are missing from the download.
           type: array
           items: {type: string}
 
