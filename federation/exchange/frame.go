@@ -32,8 +32,8 @@ func (m *Message) header() []byte {
 }
 
 // readMessage reads the next message. The error is io.EOF between two messages
-// and io.ErrUnexpectedEOF within one.
-func readMessage(r io.Reader) (Message, error) {
+// and io.ErrUnexpectedEOF within one. largest is the size of the largest payload that the stream has had.
+func readMessage(r io.Reader, largest int) (Message, error) {
 	var h [headerBytes]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
 		return Message{}, err
@@ -44,8 +44,8 @@ func readMessage(r io.Reader) (Message, error) {
 		return Message{}, fmt.Errorf("%w: %d bytes in round %d, want at most %d", errLarge, size, m.Round, maxPayload)
 	}
 	for n := 0; n < size; n = len(m.Payload) {
-		// Memory grows with what has come: a size that lies costs a frame.
-		more := min(size-n, max(n, maxFrame))
+		// Memory grows with what has come: a size that lies costs a frame, or the largest payload.
+		more := min(size-n, max(n, largest, maxFrame))
 		m.Payload = slices.Grow(m.Payload, more)[:n+more]
 		if _, err := io.ReadFull(r, m.Payload[n:]); err != nil {
 			if err == io.EOF {

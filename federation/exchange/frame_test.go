@@ -22,7 +22,7 @@ func FuzzReadMessage(f *testing.F) {
 		var again []byte
 		r := bytes.NewReader(b)
 		for {
-			m, err := readMessage(r)
+			m, err := readMessage(r, 0)
 			if err != nil {
 				if whole := len(again) == len(b); whole != (err == io.EOF) {
 					t.Fatalf("%x: got error %v after %d bytes of %d", b, err, len(again), len(b))
@@ -42,7 +42,7 @@ func TestLyingSize(t *testing.T) {
 	b := binary.LittleEndian.AppendUint32(make([]byte, headerBytes-4), maxPayload)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	_, err := readMessage(bytes.NewReader(b))
+	_, err := readMessage(bytes.NewReader(b), 0)
 	runtime.ReadMemStats(&after)
 	if got := after.TotalAlloc - before.TotalAlloc; err != io.ErrUnexpectedEOF || got > 4*maxFrame {
 		t.Errorf("got error %v after %d bytes of memory, want %v after at most %d", err, got, io.ErrUnexpectedEOF, 4*maxFrame)

@@ -83,8 +83,9 @@ func (m *Meeting) admit(name string) (int, error) {
 // read puts the messages of a member into the inbox until that member finishes.
 func (m *Meeting) read(from int, s grpc.ServerStream) error {
 	r := &reader{stream: s}
+	largest := 0
 	for {
-		message, err := readMessage(r)
+		message, err := readMessage(r, largest)
 		if err == io.EOF {
 			return nil
 		}
@@ -93,6 +94,7 @@ func (m *Meeting) read(from int, s grpc.ServerStream) error {
 			m.fail(from, err)
 			return err
 		}
+		largest = max(largest, len(message.Payload))
 		select {
 		case m.inbox <- received{from, message}:
 		case <-m.ctx.Done():
