@@ -43,16 +43,7 @@ type candidate struct {
 // comes first, then the highest sum of client rank and server rank.
 func (r *Result) TopSuspects(limit int) (suspects []Suspect, leftOut int) {
 	all := r.candidates()
-	slices.SortFunc(all, func(a, b candidate) int {
-		if a.score != b.score {
-			return cmp.Compare(b.score, a.score)
-		}
-		if order := cmp.Compare(b.ClientRank+b.ServerRank, a.ClientRank+a.ServerRank); order != 0 {
-			return order
-		}
-		return a.Compare(b.Host)
-	})
-	for _, c := range all[:min(limit, len(all))] {
+	for _, c := range strongest(all, limit) {
 		suspects = append(suspects, Suspect{
 			Pseudonym: c.Pseudonym.Text(c.Generation), Host: c.Host, Seed: c.Listed,
 			Gain: c.score, Score: c.score, Group: c.group, Observed: c.Observed, Evidence: r.evidence(c),
@@ -61,9 +52,47 @@ func (r *Result) TopSuspects(limit int) (suspects []Suspect, leftOut int) {
 	return suspects, len(all) - len(suspects)
 }
 
+// compare puts the stronger candidate first.
+func (c candidate) compare(other candidate) int {
+	if c.score != other.score {
+		return cmp.Compare(other.score, c.score)
+	}
+	if order := cmp.Compare(other.ClientRank+other.ServerRank, c.ClientRank+c.ServerRank); order != 0 {
+		return order
+	}
+	return c.Compare(other.Host)
+}
+
+// strongest returns the first candidates in order, at most limit. Most of a large graph's are weaker than
+// the last of those kept so far, and are never sorted.
+func strongest(all []candidate, limit int) (kept []candidate) {
+	limit = min(limit, len(all))
+	if limit == 0 {
+		return nil
+	}
+	var weakest *candidate
+	for _, c := range all {
+		if weakest != nil && c.compare(*weakest) > 0 {
+			continue
+		}
+		if kept = append(kept, c); len(kept) == 2*limit {
+			slices.SortFunc(kept, candidate.compare)
+			kept = kept[:limit]
+			weakest = &kept[limit-1]
+		}
+	}
+	slices.SortFunc(kept, candidate.compare)
+	return kept[:limit]
+}
+
 // candidates returns each suspect once, as a member of the first group that has it.
 func (r *Result) candidates() (all []candidate) {
-	index := map[flow.Host]int{}
+	most := len(r.Listed)
+	for i := range r.Groups {
+		most += len(r.Groups[i].Members)
+	}
+	all = make([]candidate, 0, most)
+	index := make(map[flow.Host]int, most)
 	add := func(c candidate) {
 		if i, isKnown := index[c.Host]; isKnown {
 			all[i].score = max(all[i].score, c.score)
