@@ -95,6 +95,12 @@ func (r *ring) feed(ctx context.Context, n *traffic.Network, slice flow.Slice) e
 		if c.Answered {
 			k.Bits |= flow.BitIn | flow.BitAnswered
 		}
+		if n.Subscriber(c.Client) {
+			k.Bits |= flow.BitCustomer
+		}
+		if n.Subscriber(c.Server) {
+			k.Bits |= flow.BitRemoteCustomer
+		}
 		f.Contacts = append(f.Contacts, k)
 	}
 	if err := r.collector.write(ctx, f); err != nil {
