@@ -29,6 +29,7 @@ type Table struct {
 	Page string // Accuracy or Performance
 
 	hasHeadline bool // README.md has markers of this name too
+	isLong      bool // it is measured only if it is named
 	measure     func(context.Context, Setup) (result, error)
 }
 
@@ -49,6 +50,7 @@ var Tables = []Table{
 	{Name: "appliance", Page: Performance, measure: measureAppliance},
 	{Name: "edge", Page: Performance, hasHeadline: true, measure: measureEdge},
 	{Name: "ring", Page: Performance, measure: measureRing},
+	{Name: "million", Page: Performance, isLong: true, measure: measureMillion},
 	{Name: "detect", Page: Performance, measure: measureDetect},
 }
 
@@ -67,13 +69,14 @@ type result struct {
 }
 
 // Select returns the tables that have one of the names or are on a page of that name. No names select all.
+// A table that takes very long must be named itself.
 func Select(names []string) ([]Table, error) {
 	known := []string{Accuracy, Performance}
 	var chosen []Table
 	for _, t := range Tables {
 		known = append(known, t.Name)
-		isNamed := slices.Contains(names, t.Name) || slices.Contains(names, t.Page)
-		if isNamed || len(names) == 0 {
+		isOnNamedPage := slices.Contains(names, t.Page) || len(names) == 0
+		if slices.Contains(names, t.Name) || isOnNamedPage && !t.isLong {
 			chosen = append(chosen, t)
 		}
 	}

@@ -13,8 +13,6 @@ import (
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/edge"
 	"github.com/flowhound/flowhound/testbench/load"
-	"github.com/flowhound/flowhound/testbench/report"
-	"github.com/flowhound/flowhound/testbench/ring"
 )
 
 // program returns the path of flowhound.
@@ -112,44 +110,6 @@ func measureEdge(ctx context.Context, _ Setup) (result, error) {
 	headline := fmt.Sprintf("%s subscribers need %s of memory, %s of disk for the contact log, and %s of CPU time per epoch.",
 		number(c.Subscribers), megabytes(day.PeakBytes), megabytes(day.LogBytes), seconds(day.EpochSeconds))
 	return result{blocks: []string{table.String()}, headline: headline}, nil
-}
-
-func measureRing(ctx context.Context, s Setup) (result, error) {
-	program, err := s.program()
-	if err != nil {
-		return result{}, err
-	}
-	c := ring.DefaultCapacityConfig()
-	c.Subscribers = 10_000
-	c.Slices = 3
-	c.Detector = []string{program, "detector", "--config"}
-	measured, err := ring.MeasureCapacity(ctx, c)
-	if err != nil {
-		return result{}, err
-	}
-	table := grid{{"nodes", "CPU time per slice", "with idle time", "peak memory", "share of all links", "same results as one node"}}
-	single := measured.Sizes[0]
-	for _, size := range measured.Sizes {
-		cpu := firstAndOthers(size.Nodes, func(n ring.Node) float64 { return n.CPUSeconds }, "%.1f s")
-		withIdle := firstAndOthers(size.Nodes, func(n ring.Node) float64 { return n.CPUSeconds + n.IdleCPUSeconds }, "%.1f s")
-		memory := firstAndOthers(size.Nodes, func(n ring.Node) float64 { return float64(n.PeakBytes) / 1e6 }, "%.0f MB")
-		links := firstAndOthers(size.Nodes, func(n ring.Node) float64 { return 100 * float64(n.Links) / float64(single.Nodes[0].Links) }, "%.0f %%")
-		table.add(number(len(size.Nodes)), cpu, withIdle, memory, links, report.Met(size.Answers == single.Answers))
-	}
-	return result{blocks: []string{table.String()}}, nil
-}
-
-// firstAndOthers returns a figure of the first node, and the highest of the other nodes if there are any.
-func firstAndOthers(nodes []ring.Node, figure func(ring.Node) float64, format string) string {
-	first := fmt.Sprintf(format, figure(nodes[0]))
-	if len(nodes) == 1 {
-		return first
-	}
-	highest := 0.0
-	for _, n := range nodes[1:] {
-		highest = max(highest, figure(n))
-	}
-	return first + "; " + fmt.Sprintf(format, highest)
 }
 
 func measureDetect(ctx context.Context, s Setup) (result, error) {
