@@ -33,10 +33,9 @@ const (
 	rareServers    = 10_000
 )
 
-const (
-	edgeBegin  flow.Slice = 6_000_000
-	edgeSlices            = 72
-)
+const edgeBegin flow.Slice = 6_000_000
+
+const edgeSlices = 72
 
 func edgeEnd(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }
 
