@@ -111,7 +111,7 @@ func (g *Graph) refresh(l *lookup) bool {
 		return false
 	}
 	if p.isOtherUse(l.contact) {
-		ps.keepUse(l.place, g.oldest)
+		g.keepUse(makeRef(l.lo.Shard, l.place))
 	}
 	g.notePort(p, l)
 	g.note(makeRef(l.lo.Shard, l.place), l)
@@ -138,7 +138,7 @@ func (g *Graph) note(r ref, l *lookup) {
 		p.add(uint64(c.Out.Flows)+uint64(c.In.Flows), satAdd(c.Out.Bytes, c.In.Bytes))
 		g.pairs[r.shard()].chains.note(p, r.local(), c)
 		if p.ends&detailBit != 0 || c.HasCounts() || c.Traits.Amplifier != 0 {
-			g.pairs[r.shard()].noteDetail(r.local(), l)
+			g.noteDetail(r, l)
 		}
 	}
 }
@@ -197,7 +197,7 @@ func (g *Graph) link(l *lookup, gen flow.Generation) {
 		return
 	}
 	if p.isOtherUse(l.contact) {
-		g.pairs[r.shard()].keepUse(r.local(), g.oldest)
+		g.keepUse(r)
 	}
 	g.notePort(p, l)
 	added := l.bits &^ p.bits

@@ -36,7 +36,7 @@ type Scan struct {
 const (
 	// detailBytes is the memory of a detail with its place in a map.
 	detailBytes = uint64(unsafe.Sizeof(Detail{})) + 32
-	// maxDetails bounds those of a shard: 300 MB in all. A slice begins with keptDetails at most.
+	// maxDetails bounds those with one home: 300 MB in all. A slice begins with keptDetails at most.
 	maxDetails, keptDetails = 1 << 12, 1 << 11
 	// leastPacket is the size of a bare TCP ACK.
 	leastPacket = 40
@@ -67,18 +67,37 @@ func (ps *pairs) removeDetail(local uint32) {
 	}
 }
 
-// noteDetail enters a contact into the detail of the pair at a place, which has it already.
-func (ps *pairs) noteDetail(local uint32, l *lookup) {
+// home returns the shard against whose bound the detail of a pair counts: that of its customer. One node has
+// all pairs of these customers with outside hosts, so a ring keeps the details that a single node keeps.
+func (p *pair) home() flow.Shard {
+	if isOutside(p.ends, loEnd) {
+		return p.hi.shard()
+	}
+	return p.lo.shard()
+}
+
+// admitDetail gives a pair without a detail a copy of one, and returns that; nil if there is no room.
+func (g *Graph) admitDetail(r ref, d Detail) *Detail {
+	home := g.pairEntry(r).home()
+	if g.details[home] >= maxDetails {
+		return nil
+	}
+	g.details[home]++
+	return g.pairs[r.shard()].addDetail(r.local(), d)
+}
+
+// noteDetail enters a contact into the detail of a pair, which has the contact already.
+func (g *Graph) noteDetail(r ref, l *lookup) {
 	c := *l.contact
 	if l.lo != &l.contact.Local {
 		c = c.Flip()
 	}
-	d := ps.detail(local)
+	d := g.pairs[r.shard()].detail(r.local())
+	if d == nil && !inbound(&c) {
+		d = g.admitDetail(r, newDetail(g.pairEntry(r), &c))
+	}
 	if d == nil {
-		if inbound(&c) || len(ps.details) >= maxDetails {
-			return
-		}
-		d = ps.addDetail(local, newDetail(&ps.entries[local], &c))
+		return
 	}
 	d.Packets = [2]uint64{satAdd(d.Packets[forward], c.Out.Packets), satAdd(d.Packets[backward], c.In.Packets)}
 	if c.Proto == tcp {
@@ -144,7 +163,18 @@ func newDetail(p *pair, c *flow.Contact) (d Detail) {
 	return d
 }
 
-// expireDetails forgets the details and bursts that ended before a slice.
+// expireDetails forgets the details and bursts that ended before the window, and makes room for the next slice.
+func (g *Graph) expireDetails() {
+	for s := range g.pairs {
+		g.pairs[s].expireDetails(g.oldest)
+	}
+	g.countDetails()
+	if slices.Max(g.details[:]) > keptDetails {
+		g.evictDetails()
+		g.countDetails()
+	}
+}
+
 func (ps *pairs) expireDetails(oldest flow.Slice) {
 	for local, d := range ps.details {
 		if d.Slice < oldest {
@@ -153,26 +183,45 @@ func (ps *pairs) expireDetails(oldest flow.Slice) {
 			d.Largest = Burst{}
 		}
 	}
-	switch n := len(ps.details); {
-	case n == 0:
+	if len(ps.details) == 0 {
 		ps.details = nil // a map keeps its memory
-	case n > keptDetails:
-		ps.evictDetails()
 	}
 }
 
-// evictDetails makes room for the next slice: where one direction is exported, every upload and video
-// call has a detail. Those of equal worth go together, so that the store's layout does not matter.
-func (ps *pairs) evictDetails() {
-	worths := make([]uint64, 0, len(ps.details))
-	for _, d := range ps.details {
-		worths = append(worths, d.worth())
+// allDetails yields each detail with its pair.
+func (g *Graph) allDetails(yield func(ref, *Detail) bool) {
+	for s := range g.pairs {
+		for local, d := range g.pairs[s].details {
+			if !yield(makeRef(flow.Shard(s), local), d) {
+				return
+			}
+		}
 	}
-	slices.Sort(worths)
-	most := worths[len(worths)-keptDetails-1]
-	for local, d := range ps.details {
-		if d.worth() <= most {
-			ps.removeDetail(local)
+}
+
+func (g *Graph) countDetails() {
+	clear(g.details[:])
+	for r := range g.allDetails {
+		g.details[g.pairEntry(r).home()]++
+	}
+}
+
+// evictDetails leaves each home keptDetails at most: where one direction is exported, every upload and video
+// call has a detail. Those of equal worth go together, so that the store's layout does not matter.
+func (g *Graph) evictDetails() {
+	var worths [flow.Shards][]uint64 // of the homes that have too many
+	for r, d := range g.allDetails {
+		if home := g.pairEntry(r).home(); g.details[home] > keptDetails {
+			worths[home] = append(worths[home], d.worth())
+		}
+	}
+	for _, all := range worths {
+		slices.Sort(all)
+	}
+	for r, d := range g.allDetails {
+		all := worths[g.pairEntry(r).home()]
+		if len(all) > 0 && d.worth() <= all[len(all)-keptDetails-1] {
+			g.pairs[r.shard()].removeDetail(r.local())
 		}
 	}
 }

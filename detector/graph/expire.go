@@ -26,9 +26,9 @@ func (g *Graph) Expire(oldest flow.Slice) {
 	for g.taken() > 1 && g.oldest < g.newest {
 		g.expire(g.oldest+1, &g.stats.Drops[LinkLimit])
 	}
+	g.expireDetails()
 	for s := range g.pairs {
 		ps := &g.pairs[s]
-		ps.expireDetails(g.oldest)
 		ps.free, ps.dropped = append(ps.free, ps.dropped...), ps.dropped[:0]
 	}
 	g.shrink()

@@ -28,6 +28,7 @@ type Graph struct {
 	capped  map[ref]*cappedSource
 	waiting []waiting                              // see unsolicited.go
 	folded  [flow.Shards]map[flow.Pseudonym]Folded // of the owned shards
+	details [flow.Shards]int                       // by home: those at the last Expire, and the new ones since
 	// oldest is the oldest slice kept, newest the newest seen. Until the
 	// first contact or Expire, started is false and both are 0.
 	oldest, newest flow.Slice

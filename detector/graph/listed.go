@@ -21,18 +21,22 @@ func (p *pair) isOtherUse(c *flow.Contact) bool {
 	return c.Listed && p.bits&liveBits != 0 && !isSame && !goesOn(c)
 }
 
-// keepUse saves the service of the pair at a place, before a contact may replace it.
-func (ps *pairs) keepUse(local uint32, oldest flow.Slice) {
+// keepUse saves the service of a pair, before a contact may replace it.
+func (g *Graph) keepUse(r ref) {
+	ps, local := &g.pairs[r.shard()], r.local()
 	p := &ps.entries[local]
 	dir := p.calling()
-	d := ps.detail(local)
-	if !p.live(dir) || d == nil && len(ps.details) >= maxDetails {
+	if !p.live(dir) {
 		return
 	}
+	d := ps.detail(local)
 	if d == nil {
-		d = ps.addDetail(local, Detail{})
+		d = g.admitDetail(r, Detail{})
 	}
-	l := p.outbound(dir, 0, oldest)
+	if d == nil {
+		return
+	}
+	l := p.outbound(dir, 0, g.oldest)
 	use := Use{Slice: l.Last, Port: l.Port, Proto: l.Proto, Backward: dir == backward, Opened: l.Opened, Answered: l.Answered}
 	if f := ps.flows.of(linkAt(local, dir)); f.Proto == use.Proto && f.DstPort == use.Port {
 		use.Flow = f

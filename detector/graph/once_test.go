@@ -112,3 +112,29 @@ func TestReplyOnTheOutsideNode(t *testing.T) {
 	f(outside.Shard, 0)
 	f(customer.Shard, 1)
 }
+
+// Customers of two nodes stream to outside hosts of one shard. Each node keeps the details that a single one keeps.
+func TestDetailsAreBoundedByCustomer(t *testing.T) {
+	cfg := DefaultConfig()
+	cfg.PairsOnce = true
+	customers := []flow.Host{{Shard: 200}, {Shard: 201}}
+	stored := func(owned flow.ShardSet) *Graph {
+		g := Of(owned, cfg)
+		for i := range keptDetails + 100 {
+			for _, customer := range customers {
+				c := stream(i, 100, 3000+uint64(i))
+				c.Local, c.Remote.Shard = customer, 0
+				g.Apply(1, []flow.Contact{c, c.Flip()})
+			}
+		}
+		g.Expire(100)
+		return g
+	}
+	single := stored(flow.AllShards())
+	for _, customer := range customers {
+		got, want := sentTo(stored(flow.SomeShards(customer.Shard)), customer), sentTo(single, customer)
+		if len(got) != keptDetails || len(want) != keptDetails {
+			t.Errorf("shard %d: got %d details on its node and %d on a single one, want %d", customer.Shard, len(got), len(want), keptDetails)
+		}
+	}
+}

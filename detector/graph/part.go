@@ -127,6 +127,7 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	added.chain = g.pairs[r.shard()].chains.add(from.pairs[other.shard()].chains.state(p.chain))
 	if d := from.pairs[other.shard()].detail(other.local()); d != nil {
 		g.pairs[r.shard()].addDetail(r.local(), *d)
+		g.details[added.home()]++
 	}
 	for dir := forward; dir <= backward; dir++ {
 		if added.live(dir) {

@@ -284,6 +284,7 @@ func (r *Restorer) Graph() (*Graph, error) {
 	if g.cfg.PairsOnce && g.dropUnowned() { // releases until 0.5.0 stored every pair with both hosts
 		g.compact()
 	}
+	g.countDetails()
 	return g, nil
 }
 
