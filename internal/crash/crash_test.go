@@ -3,6 +3,7 @@ package crash
 import (
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -11,6 +12,10 @@ import (
 
 // secret is an address as a number and as text: 203.0.113.77.
 const secret = uint32(0xcb00714d)
+
+// The kernel gives SIGABRT to the main thread, and the runtime prints no stack for a goroutine that
+// runs on another one. A call from init keeps the main goroutine on the main thread.
+func init() { runtime.LockOSThread() }
 
 // TestMain lets the tests run this binary as a program that dies, and as its filter.
 func TestMain(m *testing.M) {
