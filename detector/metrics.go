@@ -133,7 +133,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 }
 
 func (m *metrics) collectState(out emitter, s *status) {
-	out.gauge(descLag, float64(s.Lag))
+	out.gauge(descLag, float64(s.lag()))
 	out.counter(descSkipped, s.Ingest.Missing, "missing")
 	out.counter(descSkipped, s.Ingest.Cut, "cut")
 	out.counter(descSkipped, s.Ingest.Unreadable, "unreadable")

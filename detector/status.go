@@ -26,7 +26,8 @@ import (
 type status struct {
 	Following        bool
 	Start            startPoint
-	At, Lag          uint64 // the last message that took effect, and how many follow
+	At               uint64 // the last message that took effect
+	Newest           uint64 // the log's last message, when it was last asked
 	Closed           flow.Slice
 	Ingest           ingest.Stats
 	Graph            graph.Stats
@@ -47,11 +48,14 @@ type status struct {
 	OldestThatFits   flow.Slice    // see [wire.Greeting.Oldest]
 }
 
+// lag returns how many messages of the log are known to follow.
+func (s *status) lag() uint64 { return s.Newest - min(s.Newest, s.At) }
+
 // refresh copies the state for readers.
 func (d *Detector) refresh() {
 	m := d.state.Log
 	s := &status{
-		Following: true, Start: d.start, At: m.At, Lag: d.status.Load().Lag, Closed: m.Closed,
+		Following: true, Start: d.start, At: m.At, Newest: d.status.Load().Newest, Closed: m.Closed,
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
@@ -108,7 +112,7 @@ func (d *Detector) measureLag(ctx context.Context) {
 	defer cancel()
 	if _, last, err := d.deps.Log.Bounds(ctx); err == nil {
 		s := *d.status.Load()
-		s.Lag = last - min(last, d.state.Log.At)
+		s.Newest = last
 		d.status.Store(&s)
 	}
 }
@@ -174,7 +178,7 @@ func (d *Detector) Status() api.Status {
 		Hosts: s.Graph.Hosts, Links: s.Graph.Links, Contacts: s.Ingest.Contacts, Late: s.Ingest.Late,
 		Missing: s.Ingest.Missing, WindowIncomplete: s.WindowIncomplete,
 		WindowLimited: s.WindowLimited, WindowHeldSeconds: s.WindowHeld.Seconds(), WindowVisitsSeconds: s.WindowVisits.Seconds(),
-		Position: s.At, Lag: s.Lag, Collectors: s.Collectors, Seeds: s.countSeeds(),
+		Position: s.At, Lag: s.lag(), Collectors: s.Collectors, Seeds: s.countSeeds(),
 		Gaps: s.Ingest.Missing, Positions: map[string]uint64{"log": s.At},
 	}
 	if err != nil {

@@ -290,7 +290,8 @@ func (n *network) recovery() {
 	n.bad.restart(n.t)
 	for _, a := range []*appliance{n.good, n.bad} {
 		a.wait(n.t, "all collectors to be back", func(sum func(string) float64) bool {
-			return sum("flowhound_detector_epochs_total") > 0 && sum(`flowhound_detector_collectors{state="left_out"}`) == 0
+			hasCaughtUp := sum("flowhound_detector_epochs_total") > 0 && sum("flowhound_detector_log_lag_messages") == 0
+			return hasCaughtUp && sum(`flowhound_detector_collectors{state="left_out"}`) == 0
 		})
 	}
 	n.minutes(11, func() { n.edge.export(n.clients[:200]) })
