@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -143,5 +144,56 @@ func TestLoginsMakeNoGroup(t *testing.T) {
 	}
 	if e := f(true); len(e.Groups) != 1 || len(e.Groups[0].Members) != open+outside {
 		t.Errorf("calls both ways: got %d groups, want one of %d hosts", len(e.Groups), open+outside)
+	}
+}
+
+// Sampling leaves one packet of a login, of either side, and multiplies its size. The scanners' targets are
+// no group then either. Bots that call each other are one.
+func TestSampledLoginsMakeNoGroup(t *testing.T) {
+	const open, outside, rate = 100, 150, 1000
+	groups := func(calls int, mutual bool) []result.Group {
+		rng := rand.New(rand.NewPCG(7, 7))
+		g := graph.New(graph.DefaultConfig())
+		sample := func(client, server int, port uint16) {
+			packet := flow.Counters{Flows: 1, Packets: rate, Bytes: 180 * rate}
+			c := flow.Contact{
+				Local: edgeHost(client), Remote: edgeHost(server), Slice: 9, Proto: 6, Flags: flow.TCPAck, Port: port,
+				Rate: flow.RateOf(rate), Bits: flow.BitCustomer,
+			}
+			if server < edgeCustomers {
+				c.Bits = flow.BitRemoteCustomer
+			}
+			if isRequest := rng.IntN(2) == 0; isRequest {
+				c.Bits |= flow.BitOut
+				c.Out = packet
+			} else {
+				c.Bits |= flow.BitIn
+				c.In = packet
+			}
+			g.Apply(1, []flow.Contact{c, c.Flip()})
+		}
+		for x := range edgeCustomers {
+			for range 20 {
+				sample(x, 2000+rng.IntN(50_000), 5222)
+			}
+		}
+		for s := range outside {
+			for i, x := range rng.Perm(open)[:calls] {
+				if mutual && i%2 == 0 {
+					sample(x, edgeCustomers+s, 7547)
+				} else {
+					sample(edgeCustomers+s, x, 7547)
+				}
+			}
+		}
+		return mustCompute(Window{View: g.Freeze()}, DefaultConfig()).Groups
+	}
+	for _, calls := range []int{6, 20} {
+		if got := groups(calls, false); len(got) > 0 {
+			t.Errorf("%d logins per scanner: got a group of %d hosts, want none", calls, len(got[0].Members))
+		}
+	}
+	if got := groups(20, true); len(got) != 1 || len(got[0].Members) < 9*(open+outside)/10 {
+		t.Errorf("calls both ways: got %d groups, want one with most of the %d hosts", len(got), open+outside)
 	}
 }

@@ -29,10 +29,12 @@ const marksShift = servesShift - 4
 func (p *pair) marks() mark {
 	m := mark(p.refused())
 	flows, bytes := p.unpack()
+	// A sampled packet counts many times, but may be all that its connection carried.
+	mayBeBrief := bytes <= briefBytes*uint64(flows)*p.sampling().N()
 	switch {
 	case bytes == 0 && p.bits&answeredBit != 0 && p.bits&liveBits != liveBits: // see flow.Contact.Uncounted
 		return m | unseen
-	case bytes == 0 || bytes > briefBytes*uint64(flows) || p.proto == udp && LayerOf(udp, p.port) == Open:
+	case bytes == 0 || !mayBeBrief || p.proto == udp && LayerOf(udp, p.port) == Open:
 		return m
 	case p.bits&loServesBit != 0:
 		return m | briefIn
