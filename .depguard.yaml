@@ -90,6 +90,7 @@ pure:
     - "**/collector/transition/*.go"
     - "**/collector/visit/*.go"
     - "**/federation/wire/*.go"
+    - "**/internal/bitset/*.go"
     - "**/internal/cover/*.go"
     - "**/internal/flow/*.go"
     - "**/internal/parallel/*.go"
@@ -118,6 +119,7 @@ pure:
     github.com/flowhound/flowhound/collector/template/lru$,
     github.com/flowhound/flowhound/collector/transition$,
     github.com/flowhound/flowhound/federation/wire$,
+    github.com/flowhound/flowhound/internal/bitset$,
     github.com/flowhound/flowhound/internal/cover$,
     github.com/flowhound/flowhound/internal/flow$,
     github.com/flowhound/flowhound/internal/huge$, # its one system call is advice on pages

@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -54,14 +55,14 @@ func (w *Window) isVisit(x graph.Vertex, l graph.Layer) bool {
 
 // quickIsVisit returns isVisit for a pass over all links. It reads a bit for each server, which fits a cache.
 func (w *Window) quickIsVisit() func(graph.Vertex, graph.Layer) bool {
-	visited := make([]uint64, len(w.servers)/64+1)
+	visited := bitset.New[graph.Vertex](len(w.servers))
 	for x := range graph.Vertex(len(w.servers)) {
 		if w.isVisit(x, graph.Web) {
-			visited[x/64] |= 1 << (x % 64)
+			visited.Add(x)
 		}
 	}
 	return func(x graph.Vertex, l graph.Layer) bool {
-		return graph.IsVisit(l, graph.Popular, visited[x/64]>>(x%64)&1 != 0)
+		return graph.IsVisit(l, graph.Popular, visited.Has(x))
 	}
 }
 

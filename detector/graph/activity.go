@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/chain"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -20,8 +21,8 @@ const tcp, udp = 6, 17
 // has [Popular] peers or more. The view's rows have them.
 type Activity struct {
 	view    *View
-	watched hostSet      // links to these are no visits
-	hosts   placeNumbers // of the vertices whose activity it is: most are outside hosts
+	watched bitset.Set[Vertex] // links to these are no visits
+	hosts   placeNumbers       // of the vertices whose activity it is: most are outside hosts
 	links   byHost[Outbound]
 	chains  byHost[Recurring]
 	details map[Vertex][]Sent
@@ -34,7 +35,7 @@ type Activity struct {
 
 // newActivity returns one of some vertices, without their links.
 func newActivity(v *View, hosts iter.Seq[Vertex]) *Activity {
-	a := &Activity{view: v, watched: newHostSet(v.Len()), hosts: make(placeNumbers, v.Len()/64+1), details: map[Vertex][]Sent{}}
+	a := &Activity{view: v, watched: bitset.New[Vertex](v.Len()), hosts: make(placeNumbers, v.Len()/64+1), details: map[Vertex][]Sent{}}
 	a.inboxes = map[Vertex][]Inbound{}
 	for x := range hosts {
 		a.hosts.add(uint32(x))
@@ -187,14 +188,14 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 	kept.links, kept.chains, kept.flows = a.links.emptied(), a.chains.emptied(), a.flows
 	for x := range Vertex(v.Len()) {
 		was := a.vertexOf(v, x)
-		if a.watched.has(was) {
-			kept.watched.add(x)
+		if a.watched.Has(was) {
+			kept.watched.Add(x)
 		}
 		if !kept.hosts.has(uint32(x)) {
 			continue
 		}
 		stays := func(l *Outbound) bool {
-			watched := a.watched.has(l.Peer)
+			watched := a.watched.Has(l.Peer)
 			return a.renumber(l, x, v) && (watched || !isVisit(l.Peer, LayerOf(l.Proto, l.Port)))
 		}
 		kept.links.push(a.Links(was), stays)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/huge"
 )
@@ -54,7 +55,7 @@ func (v *View) factsOf(x Vertex) (f hostFacts) {
 
 func (v *View) setFacts(x Vertex, f *hostFacts) {
 	for h := range habits {
-		v.habits[h][x/32] |= uint32(f[0]>>h&1) << (x % 32)
+		v.habits[h].AddIf(x, f[0]>>h&1 != 0)
 	}
 	v.roles[x] = roles(f[1:])
 	v.clients[x] = f.clients()
@@ -102,9 +103,7 @@ func (v *View) listHosts(ring *round.Ring) [][]byte {
 	return lists
 }
 
-func (v *View) hasCustomers() bool {
-	return slices.ContainsFunc(v.habits[Customer], func(some uint32) bool { return some != 0 })
-}
+func (v *View) hasCustomers() bool { return v.habits[Customer].Count() > 0 }
 
 // directory has what the members listed of this node's shards.
 type directory struct {
@@ -229,12 +228,12 @@ func (d *directory) ownerAmong(holders []uint8, name sortKey) uint8 {
 func (v *View) takeAnswers(ring *round.Ring, answers [][]byte, knowsCustomers bool) (*View, error) {
 	part := *v
 	for h := range part.habits {
-		part.habits[h] = newHostSet(v.Len())
+		part.habits[h] = bitset.New[Vertex](v.Len())
 	}
 	part.roles = huge.Make[roles](v.Len())
 	part.clients = huge.Make[uint16](v.Len())
 	part.unlinked = nil
-	part.ring = &placement{self: ring.Self, owners: huge.Make[uint8](v.Len()), owned: newHostSet(v.Len())}
+	part.ring = &placement{self: ring.Self, owners: huge.Make[uint8](v.Len()), owned: bitset.New[Vertex](v.Len())}
 	part.ring.mirrors = Mirrors{Tell: make([][]uint32, ring.Members), Hear: make([][]uint32, ring.Members)}
 	for s, member := range ring.Owner {
 		for x := v.bounds[s]; x < v.bounds[s+1]; x++ {
@@ -284,7 +283,7 @@ func (p *placement) place(x Vertex, a answer, isSplit bool) {
 	p.owners[x] = a.owner
 	isOwned := int(a.owner) == p.self
 	if isOwned {
-		p.owned.add(x)
+		p.owned.Add(x)
 	}
 	if len(a.others) == 0 {
 		return

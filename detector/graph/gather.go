@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -15,7 +16,7 @@ type gatherer struct {
 	*Activity
 	numbers *numbers
 	oldest  flow.Slice
-	visited hostSet // servers to which a link may be a visit
+	visited bitset.Set[Vertex] // servers to which a link may be a visit
 
 	chosen [flow.Shards][]uint64 // a bit for each pair that is a link
 	links  dealer[Outbound]
@@ -41,12 +42,12 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 	a.flows = g.freezeFlows(v, n)
 	g.freezeFolded(a, n)
 	for _, x := range watched {
-		a.watched.add(x)
+		a.watched.Add(x)
 	}
-	in := &gatherer{Activity: a, numbers: n, oldest: g.oldest, visited: newHostSet(v.Len())}
+	in := &gatherer{Activity: a, numbers: n, oldest: g.oldest, visited: bitset.New[Vertex](v.Len())}
 	for x := range Vertex(v.Len()) {
-		if IsVisit(Web, a.Peers(v, x), a.Serves(v, x)) && !in.watched.has(x) {
-			in.visited.add(x)
+		if IsVisit(Web, a.Peers(v, x), a.Serves(v, x)) && !in.watched.Has(x) {
+			in.visited.Add(x)
 		}
 	}
 	inParallel(flow.Shards, func(s int) { in.choose(s, &g.pairs[s]) })
@@ -85,7 +86,7 @@ func (in *gatherer) choose(s int, ps *pairs) {
 			continue
 		}
 		in.counts[in.hosts.of(x)].addWays(p)
-		if !p.live(dir) || IsVisit(LayerOf(p.proto, p.port), Popular, in.visited.has(peer)) {
+		if !p.live(dir) || IsVisit(LayerOf(p.proto, p.port), Popular, in.visited.Has(peer)) {
 			continue
 		}
 		in.chosen[s][i/64] |= 1 << (i % 64)

@@ -1,8 +1,9 @@
 package graph
 
 import (
-	"math/bits"
 	"sync/atomic"
+
+	"github.com/flowhound/flowhound/internal/bitset"
 )
 
 // Habit is something that a host does, as all of its links show.
@@ -31,12 +32,12 @@ const many = 100
 
 // Has reports whether the host of vertex x has a habit. For those that take 100 hosts, one node
 // must store all these links, as it does for a customer.
-func (v *View) Has(x Vertex, h Habit) bool { return v.habits[h] != nil && v.habits[h].has(x) }
+func (v *View) Has(x Vertex, h Habit) bool { return v.habits[h] != nil && v.habits[h].Has(x) }
 
 // calls counts the hosts that each vertex called. Many may add at the same time.
 type calls struct {
 	unanswered, syns, mail []uint32
-	serves                 hostSet
+	serves                 bitset.Set[Vertex]
 }
 
 // add counts a pair of hosts.
@@ -56,42 +57,18 @@ func (c calls) add(p *pair, lo, hi Vertex) {
 		}
 		return
 	}
-	c.serves.add(server)
+	c.serves.AddAtomic(server)
 	if IsSMTP(p.port) {
 		atomic.AddUint32(&c.mail[caller], 1)
 	}
 }
 
-// hostSet is a set of vertices, a bit each. Many may add at the same time.
-type hostSet []uint32
-
-func newHostSet(n int) hostSet { return make(hostSet, n/32+1) }
-
-func (s hostSet) add(x Vertex) {
-	if bit := uint32(1) << (x % 32); atomic.LoadUint32(&s[x/32])&bit == 0 { // a load costs less
-		atomic.OrUint32(&s[x/32], bit)
-	}
-}
-
-func (s hostSet) has(x Vertex) bool { return s[x/32]>>(x%32)&1 != 0 }
-
-// all yields the vertices of the set, ascending.
-func (s hostSet) all(yield func(Vertex) bool) {
-	for i, word := range s {
-		for ; word != 0; word &= word - 1 {
-			if !yield(Vertex(32*i + bits.TrailingZeros32(word))) {
-				return
-			}
-		}
-	}
-}
-
 // withMany returns the vertices that called many hosts.
-func withMany(called []uint32) hostSet {
-	s := newHostSet(len(called))
+func withMany(called []uint32) bitset.Set[Vertex] {
+	s := bitset.New[Vertex](len(called))
 	for x, n := range called {
 		if n >= many {
-			s.add(Vertex(x))
+			s.Add(Vertex(x))
 		}
 	}
 	return s

@@ -1,6 +1,9 @@
 package graph
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"github.com/flowhound/flowhound/internal/bitset"
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Keep returns the view with those links only that keep lets be, and without hosts
 // that have none then. It is asked for each peer of each vertex, and returns which of
@@ -9,7 +12,7 @@ import "github.com/flowhound/flowhound/internal/flow"
 func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 	kept := &View{graph: v.graph, owned: v.owned, unlinked: v.unlinked}
 	for h := range kept.habits {
-		kept.habits[h] = newHostSet(v.Len())
+		kept.habits[h] = bitset.New[Vertex](v.Len())
 	}
 	number := make([]Vertex, v.Len())
 	rows := Rows{Start: []uint32{0}}
@@ -27,7 +30,7 @@ func (v *View) Keep(keep func(x Vertex, p Peer) Peer) *View {
 				rows.Start = append(rows.Start, end)
 				for h := range kept.habits {
 					if v.Has(x, Habit(h)) {
-						kept.habits[h].add(number[x])
+						kept.habits[h].Add(number[x])
 					}
 				}
 				if v.folded != nil {

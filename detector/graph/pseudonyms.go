@@ -3,6 +3,7 @@ package graph
 import (
 	"encoding/binary"
 
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -24,14 +25,14 @@ func (v *View) FindPseudonyms(pseudonyms []flow.Pseudonym) (found []Vertex) {
 // scanFor finds pseudonyms in one pass over the hosts.
 func (v *View) scanFor(pseudonyms []flow.Pseudonym) (found []Vertex) {
 	wanted := make(map[flow.Pseudonym]bool, len(pseudonyms))
-	maybe := newHostSet(filterBits) // spares most hosts the map
+	maybe := bitset.New[Vertex](filterBits) // spares most hosts the map
 	for i := range pseudonyms {
 		wanted[pseudonyms[i]] = true
-		maybe.add(filterBit(&pseudonyms[i]))
+		maybe.Add(filterBit(&pseudonyms[i]))
 	}
 	for x := range Vertex(v.Len()) {
 		p := v.pseudonym(x)
-		if maybe.has(filterBit(&p)) && wanted[p] {
+		if maybe.Has(filterBit(&p)) && wanted[p] {
 			found = append(found, x)
 		}
 	}

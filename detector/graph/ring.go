@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/huge"
 )
 
@@ -14,9 +15,9 @@ import (
 // placement says where the hosts and links of a view are in its ring.
 type placement struct {
 	self    int
-	owners  []uint8  // by vertex
-	owned   hostSet  // those that self owns; unlike owners it fits a cache
-	degrees []uint32 // by vertex, its peers on all nodes
+	owners  []uint8            // by vertex
+	owned   bitset.Set[Vertex] // those that self owns; unlike owners it fits a cache
+	degrees []uint32           // by vertex, its peers on all nodes
 	mirrors Mirrors
 }
 

@@ -4,21 +4,13 @@ import (
 	"math/bits"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/bitset"
 )
 
-// hostSet is a set of hosts, a bit each.
-type hostSet []uint64
-
-func newHostSet(n int) hostSet { return make(hostSet, n/64+1) }
-
-func (s hostSet) add(x graph.Vertex) { s[x/64] |= 1 << (x % 64) }
-
-func (s hostSet) has(x graph.Vertex) bool { return s[x/64]>>(x%64)&1 != 0 }
-
-// among returns how many of some peers are in the set.
-func (s hostSet) among(peers []graph.Peer) (n uint64) {
+// peersIn returns how many of some peers are in a set.
+func peersIn(s bitset.Set[graph.Vertex], peers []graph.Peer) (n int64) {
 	for _, p := range peers {
-		n += s[p.Vertex()/64] >> (p.Vertex() % 64) & 1
+		n += s.Bit(p.Vertex())
 	}
 	return n
 }

@@ -30,7 +30,7 @@ func (s *scanner) scanOpen() []Group {
 // than Open.
 func (s *scanner) mixed() bool {
 	for x := range graph.Vertex(s.len()) {
-		if s.taken.has(x) {
+		if s.taken.Has(x) {
 			continue
 		}
 		for _, t := range s.layers.of(x) {
@@ -46,7 +46,7 @@ func (s *scanner) mixed() bool {
 // untaken returns the number of a host's peers in a layer that are in no group.
 func (s *scanner) untaken(x graph.Vertex, layer graph.Layer) (n uint32) {
 	for _, p := range s.Of(x) {
-		if p.Layer() == layer && !s.taken.has(p.Vertex()) {
+		if p.Layer() == layer && !s.taken.Has(p.Vertex()) {
 			n++
 		}
 	}
@@ -61,7 +61,7 @@ func (s *scanner) open() (open scanner, hosts []graph.Vertex) {
 	hosts = make([]graph.Vertex, 0, s.len())
 	for x := range graph.Vertex(s.len()) {
 		had := s.layers.peers(x)
-		if s.taken.has(x) || had.all[graph.Open] == 0 || s.Degree(x) == 0 { // no links here: of another world
+		if s.taken.Has(x) || had.all[graph.Open] == 0 || s.Degree(x) == 0 { // no links here: of another world
 			continue
 		}
 		far, near := had.all[graph.Open]-had.near[graph.Open], uint32(0)

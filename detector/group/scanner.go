@@ -2,16 +2,17 @@ package group
 
 import (
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/parallel"
 )
 
 // scanner finds groups that have no host in common.
 type scanner struct {
 	network
-	chance                // of what is not taken
-	taken  hostSet        // hosts that are in a group already
-	ties   []ties         // by host, those with the group that grows; empty between calls, nil before the first
-	around []graph.Vertex // hosts that have, or had, a peer in the group that grows
+	chance                          // of what is not taken
+	taken  bitset.Set[graph.Vertex] // hosts that are in a group already
+	ties   []ties                   // by host, those with the group that grows; empty between calls, nil before the first
+	around []graph.Vertex           // hosts that have, or had, a peer in the group that grows
 
 	workers int
 	levels  int           // of groups inside groups
@@ -21,14 +22,14 @@ type scanner struct {
 func newScanner(n network, c *chance, workers, levels int) *scanner {
 	return &scanner{
 		network: n, chance: *c, workers: workers, levels: levels,
-		taken: newHostSet(n.len()), beside: make(chan struct{}, max(0, workers-1)),
+		taken: bitset.New[graph.Vertex](n.len()), beside: make(chan struct{}, max(0, workers-1)),
 	}
 }
 
 // take makes the hosts of a group no part of the network any more.
 func (s *scanner) take(group []graph.Vertex) {
 	for _, x := range group {
-		s.taken.add(x)
+		s.taken.Add(x)
 		s.excludeHost(&s.network, x)
 		for _, t := range s.layers.of(x) {
 			s.volume[t.layer] -= uint64(t.all)
@@ -36,7 +37,7 @@ func (s *scanner) take(group []graph.Vertex) {
 			s.near[t.layer] -= uint64(t.near)
 		}
 		for _, peer := range s.Of(x) {
-			if !s.taken.has(peer.Vertex()) {
+			if !s.taken.Has(peer.Vertex()) {
 				s.within[peer.Layer()] -= 2
 			}
 		}
@@ -51,9 +52,9 @@ func (c *chance) found(hosts []graph.Vertex, now *sums) Group {
 // weigh counts the links of some hosts, and returns them as a group.
 func (s *scanner) weigh(n network, hosts []graph.Vertex) Group {
 	const step = 1 << 10
-	in := newHostSet(n.len())
+	in := bitset.New[graph.Vertex](n.len())
 	for _, x := range hosts {
-		in.add(x)
+		in.Add(x)
 	}
 	parts := make([]sums, len(hosts)/step+1)
 	parallel.Ranges(len(hosts), step, s.workers, func(lo, hi int) {
@@ -63,7 +64,7 @@ func (s *scanner) weigh(n network, hosts []graph.Vertex) Group {
 		}
 		for _, x := range hosts[lo:hi] {
 			for _, p := range n.Of(x) {
-				if p.Vertex() < x && in.has(p.Vertex()) {
+				if p.Vertex() < x && in.Has(p.Vertex()) {
 					part.link(p)
 				}
 			}

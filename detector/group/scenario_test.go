@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
@@ -218,12 +219,12 @@ func TestOneLinkIsNoMember(t *testing.T) {
 		}
 		v := graph.FromLinks(n.hosts, n.src, n.dst)
 		for _, g := range Find(Input{View: v}).Groups {
-			in := newHostSet(v.Len())
+			in := bitset.New[graph.Vertex](v.Len())
 			for _, x := range g.Hosts {
-				in.add(x)
+				in.Add(x)
 			}
 			for _, x := range g.Hosts {
-				if links := in.among(v.Of(x)); links < 2 {
+				if links := peersIn(in, v.Of(x)); links < 2 {
 					t.Errorf("seed %d: host %d has %d links into its group of %d hosts, want 2 or more", seed, x, links, len(g.Hosts))
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/huge"
 	"github.com/flowhound/flowhound/internal/parallel"
 )
@@ -44,9 +45,9 @@ type bins struct {
 // links says which links go into bins: those by which a rank comes to some hosts.
 type links struct {
 	graph.Rows
-	entering  graph.Peer     // the directions by which the rank comes
-	receivers []graph.Vertex // by place; nil if every vertex receives in its own place
-	except    vertexSet      // of these, the ones that receive nothing; nil for none
+	entering  graph.Peer               // the directions by which the rank comes
+	receivers []graph.Vertex           // by place; nil if every vertex receives in its own place
+	except    bitset.Set[graph.Vertex] // of these, the ones that receive nothing; nil for none
 }
 
 // of returns the peers of the receiver in a place.
@@ -54,7 +55,7 @@ func (l *links) of(place int) []graph.Peer {
 	switch {
 	case l.receivers != nil:
 		return l.Of(l.receivers[place])
-	case l.except != nil && l.except.bit(place) == 1:
+	case l.except != nil && l.except.Has(graph.Vertex(place)):
 		return nil
 	}
 	return l.Of(graph.Vertex(place))

@@ -125,10 +125,10 @@ func (k *kernel[T]) apply(w, which int, u *update, lo int, sums []int64) (p part
 	for i, sum := range sums {
 		seed, counts := int64(0), int64(-1)
 		if seeds != nil {
-			seed = seeds.bit(lo + i)
+			seed = seeds.Bit(graph.Vertex(lo + i))
 		}
 		if owned != nil {
-			counts = -owned.bit(lo + i)
+			counts = -owned.Bit(graph.Vertex(lo + i))
 		}
 		r := base[seed] + float64(scale*float64(sum))
 		p.delta += int64(math.Abs(r-ranks[i])*finest) & counts

@@ -3,6 +3,7 @@ package rank
 import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/bitset"
 )
 
 // Weight is a W of equations 2 and 3: the share of every rank that each host gets
@@ -23,8 +24,8 @@ func (p Params) weights() []Weight {
 // weight is a W among the members.
 type weight struct {
 	lambda float64
-	seed   vertexSet // nil if lambda is 0
-	seeds  int       // of all members; until they have greeted, the owned ones
+	seed   bitset.Set[graph.Vertex] // nil if lambda is 0
+	seeds  int                      // of all members; until they have greeted, the owned ones
 }
 
 // newWeight returns a W. A host is a seed if its owner says so. In a ring, a W that gives seeds anything
@@ -34,17 +35,17 @@ func newWeight(v *graph.View, ring *round.Ring, given Weight) (weight, error) {
 	if given.Lambda == 0 {
 		return w, nil
 	}
-	w.seed = newVertexSet(v)
+	w.seed = bitset.New[graph.Vertex](v.Len())
 	for _, x := range given.Seeds {
-		if v.Owns(x) && w.seed.bit(int(x)) == 0 {
-			w.seed.add(x)
+		if v.Owns(x) && !w.seed.Has(x) {
+			w.seed.Add(x)
 			w.seeds++
 		}
 	}
-	part := func(x graph.Vertex) graph.Sums { return graph.Sums{uint32(w.seed.bit(int(x)))} }
+	part := func(x graph.Vertex) graph.Sums { return graph.Sums{uint32(w.seed.Bit(x))} }
 	err := v.Sum(ring, part, func(x graph.Vertex, s graph.Sums) {
 		if s[0] > 0 {
-			w.seed.add(x)
+			w.seed.Add(x)
 		}
 	})
 	return w, err

@@ -7,6 +7,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -61,8 +62,8 @@ func (l *link) layer() int {
 type collection struct {
 	*finding.Window
 	*seeds
-	near   vertexSet
-	shared vertexSet // see [peerSets]
+	near   bitset.Set[graph.Vertex]
+	shared bitset.Set[graph.Vertex] // see [peerSets]
 }
 
 // links returns a customer's links that may lead to peers of a P2P program, appended to room.
@@ -92,7 +93,7 @@ func (c *collection) links(x graph.Vertex, room []link) []link {
 
 // shareable reports whether other customers may have a link's peer too.
 func (c *collection) shareable(l *link) bool {
-	return c.shared.has(graph.Vertex(l.Peer))
+	return c.shared.Has(graph.Vertex(l.Peer))
 }
 
 // knowsCustomers reports whether those who are judged are customers. Without prefixes that holds if
@@ -113,7 +114,7 @@ func (c *collection) client(x graph.Vertex, links []link) (k client, searched [l
 		unseen = k.Partial || c.LacksReturnPaths()
 		k.Port, hasPort = ownPort(links)
 	}
-	isNear := c.near.has(x)
+	isNear := c.near.Has(x)
 	searched = [layers]bool{open: unseen || hasPort || isNear, web: isNear}
 	bulk, more := 0, leastPartners
 	for _, l := range links {

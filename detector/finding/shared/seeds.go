@@ -10,6 +10,7 @@ import (
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/rank"
 	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -100,7 +101,7 @@ const (
 
 // near returns the own customers that PageRank from the seeds reaches best, for their degree. The walk
 // ignores the direction of links, or it would end at the first outside peer.
-func (s *seeds) near(w *finding.Window, peers *peerSets) (vertexSet, error) {
+func (s *seeds) near(w *finding.Window, peers *peerSets) (bitset.Set[graph.Vertex], error) {
 	var from [2][]graph.Vertex // what people say, and what the rules do
 	for x, set := range s.of {
 		if set.has(listed) || set.has(confirmed) {
@@ -114,7 +115,7 @@ func (s *seeds) near(w *finding.Window, peers *peerSets) (vertexSet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seeds: %w", err)
 	}
-	near := newVertexSet(w.View)
+	near := bitset.New[graph.Vertex](w.View.Len())
 	var v *graph.View
 	for i, own := range from {
 		if sum(all, i) < leastSeeds {
@@ -162,7 +163,7 @@ func binOf(w *finding.Window, x graph.Vertex, rank float64, links int) int {
 
 // addNearest adds the customers with the highest rank for each link, until all nodes together have
 // about nearLinks links. The nodes agree on the limit by a histogram of these ranks.
-func addNearest(near vertexSet, w *finding.Window, v *graph.View, ranks []float64) error {
+func addNearest(near bitset.Set[graph.Vertex], w *finding.Window, v *graph.View, ranks []float64) error {
 	bin := make([]uint8, v.Len())
 	links := make([]int, bins+1)
 	for x := range v.OwnedVertices() {
@@ -179,7 +180,7 @@ func addNearest(near vertexSet, w *finding.Window, v *graph.View, ranks []float6
 		isAbove := int(bin[x]) < limit.bin
 		isDrawn := int(bin[x]) == limit.bin && limit.draws(v.Host(x).Pseudonym)
 		if isAbove || isDrawn {
-			near.add(x)
+			near.Add(x)
 		}
 	}
 	return nil
