@@ -1,7 +1,5 @@
 package graph
 
-import "slices"
-
 // A mark says what in the links between a row's host and a peer looks like a port scan.
 type mark uint8
 
@@ -15,14 +13,12 @@ const (
 	// unseen says that one host sent, and its exporter would not have shown an answer. Only one
 	// of two hosts called, so both bits together are free for it.
 	unseen = briefOut | briefIn
+
+	allMarks = refusesOut | refusesIn | briefOut | briefIn
 )
 
 // briefBytes is what a flow of a banner grab or a failed login carries at most, on average.
 const briefBytes = 2048
-
-// marksShift is where marks are beside a peer in a row (see inRow), between the row's vertex and
-// servesShift.
-const marksShift = servesShift - 4
 
 // marks returns the marks of a pair as lo sees them. UDP on unassigned ports is never brief: that is
 // how peers of an overlay talk.
@@ -54,29 +50,4 @@ func (v *View) marksOf(x Vertex, i int) mark {
 		return 0
 	}
 	return v.marks[int(v.Start[x])+i]
-}
-
-// takeMarks takes the marks out of peers that were dealt to rows, and returns those that had some.
-func takeMarks(dealt []uint64) (marked []uint64) {
-	const mask = 15 << marksShift
-	for i, d := range dealt {
-		if d&mask != 0 {
-			marked = append(marked, d&^(1<<servesShift))
-			dealt[i] = d &^ mask
-		}
-	}
-	return marked
-}
-
-// putMarks enters what takeMarks returned, once the rows are filled. Row hi, which another goroutine
-// fills, begins at place end.
-func (r *Rows) putMarks(marks []mark, marked []uint64, hi Vertex, end uint32) {
-	for _, d := range marked {
-		x, rowEnd := Vertex(d>>32)&(maxVertices-1), end
-		if x+1 < hi {
-			rowEnd = r.Start[x+1]
-		}
-		i, _ := slices.BinarySearch(r.Peers[r.Start[x]:rowEnd], Peer(d))
-		marks[int(r.Start[x])+i] = mark(d >> marksShift)
-	}
 }
