@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/input/udp"
 	"github.com/flowhound/flowhound/collector/repeat"
@@ -41,11 +42,20 @@ type Source interface {
 // none while its log and its collector start.
 func Listen(cfg Config, files []*os.File) (Input, error) {
 	s, err := udp.Open(udp.Config{Addresses: cfg.Listen, Workers: cfg.Workers,
-		ReceiveBuffer: cfg.ReceiveBuffer, Files: files})
+		ReceiveBuffer: cfg.ReceiveBuffer, Files: files, Gather: gatherFor(cfg)})
 	if err != nil {
 		return nil, err
 	}
 	return sockets{s}, nil
+}
+
+// gatherFor returns how long datagrams may gather between two reads. Their copies leave as one burst, which
+// must fit the buffer of the collector that they are repeated to.
+func gatherFor(cfg Config) time.Duration {
+	if len(cfg.Repeat) > 0 {
+		return time.Millisecond
+	}
+	return 10 * time.Millisecond
 }
 
 // sockets makes udp's sockets an Input.

@@ -1,6 +1,7 @@
 package udp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -65,7 +66,7 @@ func Open(cfg Config) (*Sockets, error) {
 		return nil, err
 	}
 	for i := range cfg.Workers {
-		w, err := newWorker(i, s.sockets)
+		w, err := newWorker(i, s.sockets, cmp.Or(cfg.Gather, time.Millisecond))
 		if err != nil {
 			_ = s.Close()
 			return nil, err

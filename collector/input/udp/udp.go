@@ -44,6 +44,9 @@ type Config struct {
 	// address allowed. They are duplicated; the caller may close them. An
 	// address whose port they have is not opened again.
 	Files []*os.File
+	// Gather is how long datagrams may gather between two reads, if the buffer has room for them. A
+	// wake-up costs more than decoding a datagram. 0 means a millisecond.
+	Gather time.Duration
 }
 
 // Packet is one received datagram.

@@ -64,14 +64,14 @@ const slotSize = maxMessage + 1536
 // datagram in a buffer (768 bytes on amd64).
 const smallestQueued = 512
 
-func newWorker(i int, sockets []*socket) (*Worker, error) {
+func newWorker(i int, sockets []*socket, gather time.Duration) (*Worker, error) {
 	event, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
 	if err != nil {
 		return nil, fmt.Errorf("udp: eventfd: %w", err)
 	}
 	w := &Worker{
 		event:    event,
-		interval: time.Millisecond,
+		interval: gather,
 		polls:    []unix.PollFd{{Fd: int32(event), Events: unix.POLLIN}},
 		headers:  make([]mmsghdr, BatchSize),
 		iovecs:   make([]unix.Iovec, BatchSize),
@@ -152,17 +152,15 @@ func (w *Worker) Receive(ctx context.Context, handle func(batch []Packet)) error
 	return nil
 }
 
-// intervalFor returns how long datagrams may gather in a buffer between two reads. A wake-up costs
-// more than decoding a datagram, so a worker that keeps up should not wake for each. It is a
-// millisecond at most, and none if 10 Gbit/s would fill a quarter of the buffer sooner than a timer
-// can tell.
+// intervalFor returns how long a buffer lets datagrams gather between two reads: until 10 Gbit/s would fill
+// a quarter of it, and not at all if that is sooner than a timer can tell.
 func intervalFor(buffer int) time.Duration {
 	const bytesPerMicrosecond, timerSlack = 1250, 100 * time.Microsecond
 	d := time.Duration(buffer/4/bytesPerMicrosecond) * time.Microsecond
 	if d < timerSlack {
 		return 0
 	}
-	return min(d, time.Millisecond)
+	return d
 }
 
 // wake makes Receive look whether it is to end.
