@@ -23,8 +23,9 @@ func newFiguresCommand() *cobra.Command {
 		Short: "measure the figures of the README and the docs, and write them into these pages",
 		Long: `Measures the tables of docs/accuracy.md and docs/performance.md, and their rows in README.md.
 Each table is written between its markers as soon as it is measured. Without arguments it measures
-all tables but "million", which takes about half an hour on two cores. That table takes as long
-again, needs 14 GB of memory, and is measured only if it is named. Run it in the root of a checkout.
+all tables but "regional" and "million", which takes about half an hour on two cores. Each of
+those two takes nearly as long again, and is measured only if it is named. "million" needs 14 GB
+of memory. Run it in the root of a checkout.
 
 Measure the page "performance" as root, which allows large receive buffers, on an idle machine.
 It needs nfcapd. The real captures are in the folder that FLOWHOUND_DATA names, by default in

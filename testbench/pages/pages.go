@@ -50,6 +50,7 @@ var Tables = []Table{
 	{Name: "appliance", Page: Performance, measure: measureAppliance},
 	{Name: "edge", Page: Performance, hasHeadline: true, measure: measureEdge},
 	{Name: "ring", Page: Performance, measure: measureRing},
+	{Name: "regional", Page: Performance, isLong: true, measure: measureRegional},
 	{Name: "million", Page: Performance, isLong: true, measure: measureMillion},
 	{Name: "detect", Page: Performance, measure: measureDetect},
 }
@@ -124,11 +125,11 @@ func (t Table) files() []string {
 // origin says what was measured, and where if that matters. Each table has its own, because it can
 // be updated alone.
 func (t Table) origin() string {
-	release, _, _ := strings.Cut(metric.BuildInfo().Version, "+") // make adds the commit
+	version := metric.BuildInfo().Version // make adds the commit
 	if t.Page == Performance {
-		return fmt.Sprintf("*Table `%s`, release %s, on %s.*", t.Name, release, report.ThisMachine())
+		return fmt.Sprintf("*Table `%s`, version %s, on %s.*", t.Name, version, report.ThisMachine())
 	}
-	return fmt.Sprintf("*Table `%s`, release %s.*", t.Name, release)
+	return fmt.Sprintf("*Table `%s`, version %s.*", t.Name, version)
 }
 
 // capture returns the path of a file or folder of real traffic.

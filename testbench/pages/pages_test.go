@@ -118,9 +118,9 @@ func TestSelect(t *testing.T) {
 	}
 	f("ring hosts ring", "hosts ring")
 	f("performance edge", "collector appliance edge ring detect")
-	f("million", "million")
-	if all, err := Select(nil); err != nil || len(all) != len(Tables)-1 {
-		t.Errorf("no names: got %d tables and %v, want all %d but the long one", len(all), err, len(Tables))
+	f("million regional", "regional million")
+	if all, err := Select(nil); err != nil || len(all) != len(Tables)-2 {
+		t.Errorf("no names: got %d tables and %v, want all %d but the two long ones", len(all), err, len(Tables))
 	}
 	if _, err := Select([]string{"hosts", "speed"}); err == nil || !strings.Contains(err.Error(), `"speed"`) {
 		t.Errorf("an unknown name: got %v, want an error that names it", err)

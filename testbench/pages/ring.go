@@ -3,10 +3,38 @@ package pages
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"github.com/flowhound/flowhound/testbench/edge"
 	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/ring"
 )
+
+func measureRegional(ctx context.Context, s Setup) (result, error) {
+	c := ring.DefaultCapacityConfig()
+	c.Nodes = []int{1}
+	c.Subscribers = 130_000
+	c.Hours = 24
+	c.Memory = "8GiB"
+	measured, err := s.measureCapacity(ctx, c)
+	if err != nil {
+		return result{}, err
+	}
+	size := measured.Sizes[0]
+	if size.Incomplete {
+		return result{}, fmt.Errorf("a day of %d subscribers does not fit into %s", c.Subscribers, c.Memory)
+	}
+	node := size.Nodes[0]
+	table := grid{{"subscribers", "CPU time per slice", "with idle time", "peak memory", "longest time to a slice's results"}}
+	table.add(
+		number(c.Subscribers),
+		fmt.Sprintf("%.1f s", node.CPUSeconds),
+		fmt.Sprintf("%.1f s", node.CPUSeconds+node.IdleCPUSeconds),
+		fmt.Sprintf("%.0f MB", float64(node.PeakBytes)/1e6),
+		fmt.Sprintf("%.1f s", slices.Max(size.ResultSeconds)),
+	)
+	return result{blocks: []string{table.String(), onTheLists(size.Listed)}}, nil
+}
 
 func measureRing(ctx context.Context, s Setup) (result, error) {
 	c := ring.DefaultCapacityConfig()
@@ -31,11 +59,14 @@ func measureMillion(ctx context.Context, s Setup) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	listed := measured.Sizes[0].Listed
-	found := fmt.Sprintf("On the infected list or the watch list are %s P2P bots and %s single bots. Benign customers: %s infected, %s on the watch list.",
+	return result{blocks: []string{capacityTable(measured), onTheLists(measured.Sizes[0].Listed)}}, nil
+}
+
+// onTheLists says who is on a detector's lists.
+func onTheLists(listed edge.Listed) string {
+	return fmt.Sprintf("On the infected list or the watch list are %s P2P bots and %s single bots. Benign customers: %s infected, %s on the watch list.",
 		outOf(listed.P2P.Infected+listed.P2P.Watch, listed.P2P.Hosts), outOf(listed.Singles.Infected+listed.Singles.Watch, listed.Singles.Hosts),
 		number(listed.Benign.Infected), number(listed.Benign.Watch))
-	return result{blocks: []string{capacityTable(measured), found}}, nil
 }
 
 // measureCapacity measures rings of the program.
