@@ -25,13 +25,15 @@ func measureRegional(ctx context.Context, s Setup) (result, error) {
 		return result{}, fmt.Errorf("a day of %d subscribers does not fit into %s", c.Subscribers, c.Memory)
 	}
 	node := size.Nodes[0]
-	table := grid{{"subscribers", "CPU time per slice", "with idle time", "peak memory", "longest time to a slice's results"}}
+	// Slices follow without a pause here, so the longest waits are for the search of the slice before.
+	waits := slices.Sorted(slices.Values(size.ResultSeconds))
+	table := grid{{"subscribers", "CPU time per slice", "with idle time", "peak memory", "time to a slice's results"}}
 	table.add(
 		number(c.Subscribers),
 		fmt.Sprintf("%.1f s", node.CPUSeconds),
 		fmt.Sprintf("%.1f s", node.CPUSeconds+node.IdleCPUSeconds),
 		fmt.Sprintf("%.0f MB", float64(node.PeakBytes)/1e6),
-		fmt.Sprintf("%.1f s", slices.Max(size.ResultSeconds)),
+		fmt.Sprintf("%.1f s", waits[len(waits)/2]),
 	)
 	return result{blocks: []string{table.String(), onTheLists(size.Listed)}}, nil
 }
