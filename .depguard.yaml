@@ -54,9 +54,24 @@ epoch:
 readers:
   files: ["**/detector/result/*.go", "**/detector/cases/*.go", "**/detector/score/*.go", "**/detector/roster/*.go"]
   deny: {github.com/flowhound/flowhound/detector/epoch: later steps read only the result}
+desk:
+  files: ["**/cmd/internal/desk/**", "**/cmd/internal/backup/*.go", "**/cmd/internal/defaults/*.go"]
+  listMode: lax
+  deny:
+    github.com/flowhound/flowhound/cmd/: the appliance and the commands are higher layers
+    github.com/flowhound/flowhound/testbench: the testbench is a higher layer
+  allow:
+    - github.com/flowhound/flowhound/cmd/internal/desk/
 appliance:
   files: ["**/cmd/flowhound/*/*.go"]
-  deny: {github.com/flowhound/flowhound/testbench: the testbench is a higher layer}
+  listMode: lax
+  deny:
+    github.com/flowhound/flowhound/cmd/internal/: the commands are a higher layer
+    github.com/flowhound/flowhound/testbench: the testbench is a higher layer
+  allow:
+    - github.com/flowhound/flowhound/cmd/internal/desk/
+    - github.com/flowhound/flowhound/cmd/internal/backup$
+    - github.com/flowhound/flowhound/cmd/internal/defaults$
 commands:
   files: ["**/cmd/flowhound/*.go", "**/cmd/internal/**"]
   listMode: lax
@@ -177,7 +192,7 @@ protobuf:
   files: ["!**/collector/input/kafka/*.go"]
   deny: {google.golang.org/protobuf: see .depguard.yaml}
 prometheus:
-  files: ["!**/internal/metric/*.go", "!**/cmd/flowhound/app/*.go", "!**/cmd/internal/report/*.go", "!**/collector/*.go", "!**/detector/*.go", "!**/federation/log/*.go", "!**/testbench/*.go", "!**/testbench/load/*.go", "!**/testbench/internal/cost/*.go"]
+  files: ["!**/internal/metric/*.go", "!**/cmd/flowhound/app/*.go", "!**/cmd/internal/desk/report/*.go", "!**/collector/*.go", "!**/detector/*.go", "!**/federation/log/*.go", "!**/testbench/*.go", "!**/testbench/load/*.go", "!**/testbench/internal/cost/*.go"]
   deny: {github.com/prometheus/client_golang: see .depguard.yaml}
 prometheus-model:
   files: ["!**/internal/metric/*.go"]

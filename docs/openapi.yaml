@@ -1316,6 +1316,9 @@ components:
         confirmed:
           description: True if the case has the verdict `botnet`.
           type: boolean
+        reviewed:
+          description: True if that verdict covers this host, so that its notice needs no review of its own.
+          type: boolean
         family:
           description: The malware family that the verdict names.
           type: string

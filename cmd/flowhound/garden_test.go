@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/cmd/internal/report/notice"
-	"github.com/flowhound/flowhound/cmd/internal/report/output"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	table "github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/getkin/kin-openapi/openapi3"
 
-	"github.com/flowhound/flowhound/cmd/internal/reveal"
+	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/detector/api"

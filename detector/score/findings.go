@@ -81,5 +81,6 @@ func (p *Part) setCase(x *cases.Case) {
 	p.Case = x.Number
 	if x.Verdict.Is == cases.Botnet {
 		p.Confirmed, p.Family, p.Weight = true, x.Verdict.Family, max(confirmedWeight, (100+p.Weight)/2)
+		p.Reviewed = true
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
-	"github.com/flowhound/flowhound/cmd/internal/report"
-	"github.com/flowhound/flowhound/cmd/internal/reveal"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
+	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/federation/identity"

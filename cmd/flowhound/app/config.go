@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
-	"github.com/flowhound/flowhound/cmd/internal/report"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/detector/finding/all"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/cmd/internal/report/output"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/internal/lifecycle"
 	"github.com/flowhound/flowhound/internal/peer"
 )

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/flowhound/flowhound/cmd/internal/reveal"
+	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 )
 
 // newRevealHandler returns the key holder's routes.

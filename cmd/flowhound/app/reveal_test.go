@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/cmd/internal/reveal"
+	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/peer"
 )

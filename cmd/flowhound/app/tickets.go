@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/flowhound/flowhound/cmd/internal/report"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
 )

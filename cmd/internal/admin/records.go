@@ -7,8 +7,8 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
-	"github.com/flowhound/flowhound/cmd/internal/report"
 	"github.com/flowhound/flowhound/internal/escape"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
-	"github.com/flowhound/flowhound/cmd/internal/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"

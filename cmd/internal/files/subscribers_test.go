@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
-	"github.com/flowhound/flowhound/cmd/internal/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/detector/score"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/flowhound/flowhound/cmd/internal/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 )
 
 // parseAt reads the value of --at. It refuses a time without a zone: a wrong guess names another subscriber.

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"strings"
@@ -104,6 +105,11 @@ type refusal struct {
 }
 
 func (r *refusal) Error() string { return r.text }
+
+// Is lets packages that do not know this one recognise status 404.
+func (r *refusal) Is(target error) bool {
+	return target == fs.ErrNotExist && r.status == http.StatusNotFound
+}
 
 // IsMissing reports whether the appliance answered that it does not know what was asked for.
 func IsMissing(err error) bool {

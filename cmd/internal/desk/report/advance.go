@@ -1,0 +1,87 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/detector/api"
+)
+
+// progress is what one reading of the list brought.
+type progress struct {
+	events  []notice.Event
+	skipped map[string]int // listed hosts without a notice, by reason
+	watched time.Duration
+	blind   string // why no time counts as watched
+	stopped bool   // the limit was exceeded just now
+}
+
+// advance reads the list and steps the state. It writes nothing.
+func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix, lines *subscribers.Reader) (p progress, err error) {
+	r, err := read(ctx, a)
+	if errors.Is(err, errListChanged) { // the next epoch is a slice away
+		r, err = read(ctx, a)
+	}
+	if err != nil {
+		return p, err
+	}
+	table, err := lines.Read(keys.Keys) // after the list, so that it knows all that the collector knew
+	if err != nil {
+		return p, err
+	}
+	listed, skipped := keys.customers(r.list.Hosts, customers)
+	if keys.err != nil {
+		return p, keys.err // the hosts that it cannot name would seem quiet
+	}
+	var v notice.View
+	v, skipped[disputed] = hindsight{keys, table, st.Customers, r.list.Epoch.End}.attribute(listed)
+	v.Now, v.WindowStart = time.Now(), r.list.Epoch.End.Add(-r.window)
+	w := withdrawals{a, keys, &v}
+	w.addHints(r.list.Hosts)
+	if err := w.read(ctx, &st.State); err != nil {
+		return p, err
+	}
+	skipped[noFlow], skipped[unconfirmed] = v.WithoutFlow()
+	v.Watched = st.Clock.advance(r, cfg.Interval)
+	v.Outage = r.outage.lastActivity(r.slice)
+	running := st.Stopped.IsZero()
+	p.events = st.Step(v, cfg.rules())
+	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
+	return p, nil
+}
+
+// Preview is what the service would do now.
+type Preview struct {
+	Events  []notice.Event `json:"events"`  // that it would deliver
+	Held    []notice.Event `json:"held"`    // notices that the limit would hold back
+	Skipped map[string]int `json:"skipped"` // listed hosts without a notice, by reason
+	Review  []api.Ticket   `json:"review"`  // customers who would wait for a person
+}
+
+// DryRun reads the list once. It changes no file, and reveals no address.
+func DryRun(ctx context.Context, cfg Config, deps Deps) (*Preview, error) {
+	if len(deps.Customers) == 0 {
+		return nil, errNoCustomers
+	}
+	keys, err := openKeyring(deps.KeyFile)
+	if err != nil {
+		return nil, err
+	}
+	defer keys.Wipe()
+	st, _, err := deps.Store.load()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := keys.adopt(st); err != nil {
+		return nil, err
+	}
+	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, subscribers.NewReader(deps.SubscribersFile))
+	if err != nil {
+		return nil, err
+	}
+	return &Preview{append([]notice.Event{}, p.events...), append([]notice.Event{}, st.Held()...), p.skipped, reviewQueue(st)}, nil
+}

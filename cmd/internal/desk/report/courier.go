@@ -1,0 +1,126 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
+	"github.com/flowhound/flowhound/internal/again"
+)
+
+const (
+	// batchSize bounds the events that a crash makes an output get twice.
+	batchSize = 100
+	// Pauses between attempts double from firstRetry to lastRetry, unless the receiver asks for more.
+	firstRetry = time.Second
+	lastRetry  = time.Minute
+)
+
+// courier delivers the queue to one output, in order. It never gives an event up.
+type courier struct {
+	*Service
+	name   string
+	out    *output.Output
+	cursor atomic.Uint64 // sequence number of the last event that was delivered
+	wake   chan struct{}
+}
+
+func (c *courier) pending() []queued { return after(*c.queue.Load(), c.cursor.Load()) }
+
+// notify says that the queue may have changed.
+func (c *courier) notify() {
+	c.metrics.pending.WithLabelValues(c.name).Set(float64(len(c.pending())))
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (c *courier) run(ctx context.Context) error {
+	for {
+		for len(c.pending()) > 0 {
+			if err := c.insist(ctx); err != nil {
+				return err
+			}
+		}
+		select {
+		case <-c.wake:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// insist tries until a whole batch is delivered, or ctx ends.
+func (c *courier) insist(ctx context.Context) error {
+	seldom := again.Every(10 * time.Minute)
+	first := min(firstRetry, c.cfg.Interval)
+	backoff := first
+	for failures := 0; ; failures++ {
+		sent, err := c.deliver(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		c.health.noteDelivery(c.name, err)
+		if err == nil {
+			if failures > 0 {
+				c.deps.Logger.Info("events delivered again", "output", c.name, "failures", failures)
+			}
+			return nil
+		}
+		c.metrics.errors.WithLabelValues(c.name).Inc()
+		refusal := refusalOf(err)
+		if refusal.Gone() {
+			c.deps.Logger.Error("receiver is gone, its events stay queued until a restart", "output", c.name, "pending", len(c.pending()), "err", err)
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		if sent > 0 {
+			backoff = first
+		}
+		pause := max(jitter(backoff), refusal.RetryAfter)
+		if seldom.Due() {
+			c.deps.Logger.Warn("events not delivered, will retry", "output", c.name, "pending", len(c.pending()), "pause", pause, "err", err)
+		}
+		if err := again.Sleep(ctx, pause); err != nil {
+			return err
+		}
+		backoff = min(2*backoff, lastRetry)
+	}
+}
+
+// refusalOf returns the answer of a webhook that an error is about, the zero value for any other error.
+func refusalOf(err error) *output.Refusal {
+	if refusal, ok := errors.AsType[*output.Refusal](err); ok {
+		return refusal
+	}
+	return new(output.Refusal)
+}
+
+// jitter returns a pause between half of d and d, so that the senders of a receiver that was down
+// do not all return at once.
+func jitter(d time.Duration) time.Duration { return d - rand.N(d/2+1) }
+
+// deliver sends one batch, and returns how many of its events arrived.
+func (c *courier) deliver(ctx context.Context) (int, error) {
+	keys, err := openKeyring(c.deps.KeyFile)
+	if err != nil {
+		return 0, err
+	}
+	batch := c.pending()
+	batch = batch[:min(len(batch), batchSize)]
+	events, err := keys.reveal(batch)
+	if keys.Wipe(); err != nil {
+		return 0, err
+	}
+	sent, err := c.out.Send(ctx, events)
+	if sent > 0 {
+		c.cursor.Store(batch[sent-1].Seq)
+		err = errors.Join(err, c.deps.Store.setCursor(c.name, batch[sent-1].Seq))
+		c.notify()
+	}
+	return sent, err
+}

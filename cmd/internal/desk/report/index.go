@@ -1,0 +1,191 @@
+package report
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// index is what it takes to select tickets from one version of the state file. The tickets of a page
+// are read from the file. An index does not change.
+type index struct {
+	file fs.FileInfo
+
+	keys       string          // fingerprint of the key file
+	generation flow.Generation // of all pseudonyms
+	stopped    time.Time
+	clock      clock
+	seq        uint64
+	queue      []uint64 // the sequence numbers of the queued events
+	entries    []entry  // in the order of [api.Tickets]
+}
+
+// entry is a customer in an index.
+type entry struct {
+	name    string
+	state   string
+	since   int64 // Unix time
+	cases   []uint32
+	sources []string // pseudonyms of the addresses of a subscriber's flows
+	queued  uint64   // sequence number of its newest queued event, or 0
+	// from and to are the offsets of the customer in the file, with the colon before it.
+	from, to int64
+}
+
+// isOf reports whether the index is that of a file. The service replaces the file, and never changes it.
+func (x *index) isOf(file fs.FileInfo) bool {
+	return os.SameFile(x.file, file) && x.file.Size() == file.Size() && x.file.ModTime().Equal(file.ModTime())
+}
+
+// readIndex reads a state file customer by customer, so that the state is never in memory whole.
+func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
+	x := &index{file: file}
+	d := json.NewDecoder(r)
+	version := 0
+	newest := map[string]uint64{}
+	values := map[string]any{"version": &version, "keys": &x.keys, "stopped": &x.stopped, "clock": &x.clock, "seq": &x.seq}
+	err := readObject(d, func(key string) error {
+		switch {
+		case key == "customers":
+			return readObject(d, func(name string) error { return x.readCustomer(d, name) })
+		case key == "queue":
+			return readElements(d, '[', func() error { return x.readEvent(d, newest) })
+		case values[key] != nil:
+			return d.Decode(values[key])
+		}
+		return d.Decode(new(json.RawMessage))
+	})
+	if err != nil {
+		return nil, err
+	}
+	if version != stateVersion {
+		return nil, fmt.Errorf("version %d, want %d", version, stateVersion)
+	}
+	for i := range x.entries {
+		x.entries[i].queued = newest[x.entries[i].name]
+	}
+	slices.SortFunc(x.entries, compareEntries)
+	if len(x.entries) > 0 {
+		_, x.generation, _ = flow.ParsePseudonym(x.entries[0].name)
+	}
+	return x, nil
+}
+
+// readElements calls element for each one of the array or object that comes next. null has none.
+func readElements(d *json.Decoder, opening json.Delim, element func() error) error {
+	token, err := d.Token()
+	if err != nil || token == nil {
+		return err
+	}
+	if token != opening {
+		return fmt.Errorf("byte %d: want %v", d.InputOffset(), opening)
+	}
+	for d.More() {
+		if err := element(); err != nil {
+			return err
+		}
+	}
+	_, err = d.Token()
+	return err
+}
+
+// readObject calls value after each key of the object that comes next.
+func readObject(d *json.Decoder, value func(key string) error) error {
+	return readElements(d, '{', func() error {
+		token, err := d.Token()
+		if err != nil {
+			return err
+		}
+		key, _ := token.(string)
+		return value(key)
+	})
+}
+
+func (x *index) readCustomer(d *json.Decoder, name string) error {
+	from := d.InputOffset()
+	var c notice.Customer
+	if err := d.Decode(&c); err != nil {
+		return err
+	}
+	if !isWhole(&c) {
+		return fmt.Errorf("customer %q is damaged", name)
+	}
+	t := ticketOf(name, &c)
+	if t.State == "" {
+		return nil
+	}
+	e := entry{name: name, state: t.State, since: t.Since.Unix(), from: from, to: d.InputOffset()}
+	for _, p := range t.Findings {
+		if !slices.Contains(e.cases, p.Case) {
+			e.cases = append(e.cases, p.Case)
+		}
+		if p.Flow != nil && p.Flow.Public != "" && !slices.Contains(e.sources, p.Flow.Public) {
+			e.sources = append(e.sources, p.Flow.Public)
+		}
+	}
+	x.entries = append(x.entries, e)
+	return nil
+}
+
+// readEvent reads a queued event, and notes it as its customer's newest.
+func (x *index) readEvent(d *json.Decoder, newest map[string]uint64) error {
+	var q struct {
+		Seq       uint64 `json:"seq"`
+		Pseudonym string `json:"pseudonym"`
+	}
+	if err := d.Decode(&q); err != nil {
+		return err
+	}
+	x.queue = append(x.queue, q.Seq)
+	newest[q.Pseudonym] = q.Seq
+	return nil
+}
+
+func compareEntries(a, b entry) int {
+	aWaits, bWaits := a.isInReviewQueue(), b.isInReviewQueue()
+	byName := cmp.Compare(a.name, b.name)
+	switch {
+	case aWaits && bWaits:
+		return cmp.Or(cmp.Compare(a.since, b.since), byName)
+	case aWaits:
+		return -1
+	case bWaits:
+		return 1
+	}
+	return cmp.Or(cmp.Compare(b.since, a.since), byName)
+}
+
+// isInReviewQueue is true of a released ticket too, which thus keeps its place until it is sent.
+func (e *entry) isInReviewQueue() bool {
+	return e.state == api.TicketReview || e.state == api.TicketReleased
+}
+
+// ticket reads the entry's ticket from the file that it was made of.
+func (e *entry) ticket(file io.ReaderAt) (api.Ticket, error) {
+	text := make([]byte, e.to-e.from)
+	if _, err := file.ReadAt(text, e.from); err != nil {
+		return api.Ticket{}, err
+	}
+	_, text, _ = bytes.Cut(text, []byte(":"))
+	var c notice.Customer
+	if err := json.Unmarshal(text, &c); err != nil {
+		return api.Ticket{}, err
+	}
+	return ticketOf(e.name, &c), nil
+}
+
+// pending counts the queued events after a cursor.
+func (x *index) pending(cursor uint64) int {
+	delivered, _ := slices.BinarySearch(x.queue, cursor+1)
+	return len(x.queue) - delivered
+}

@@ -1,0 +1,76 @@
+package notice
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Type says what happened to a customer.
+type Type string
+
+// The types of events.
+const (
+	Infected      Type = "infected"
+	StillInfected Type = "still_infected"
+	Quiet         Type = "quiet"
+	Returned      Type = "returned"
+	Retracted     Type = "retracted"
+)
+
+// Types lists all types.
+var Types = []Type{Infected, StillInfected, Quiet, Returned, Retracted}
+
+// Accuses reports whether the type says that the customer is infected. The others end an incident.
+func (t Type) Accuses() bool { return t == Infected || t == StillInfected || t == Returned }
+
+// Event is one change in the state of a customer.
+type Event struct {
+	ID string `json:"id"` // a UUID
+	// Incident is the ID of the [Infected] or [Returned] event that this one follows, or its own.
+	Incident  string    `json:"incident"`
+	Type      Type      `json:"type"`
+	Created   time.Time `json:"created"`
+	Pseudonym string    `json:"pseudonym"`
+	Score     int       `json:"score"`
+	// Findings are at least one. Each has an evidence flow, and the newest comes first.
+	Findings []score.Part `json:"findings"`
+	Reason   Reason       `json:"reason,omitempty"` // of a retraction
+	// Account is what the table of subscribers said when the event was made. It is zero for an address.
+	Account Sealed `json:"account,omitzero"`
+}
+
+// Sealed is data that only a generation of the keys opens.
+type Sealed struct {
+	Generation flow.Generation `json:"generation"`
+	Data       []byte          `json:"data"`
+}
+
+// Flow returns the evidence flow, which gives the event its time, protocol and ports.
+func (e *Event) Flow() flow.Evidence { return *e.Findings[0].Flow }
+
+// Pseudonyms returns all that the event has: the customer's, and those of its flows' addresses and
+// of C2 servers.
+func (e *Event) Pseudonyms() []string {
+	names := []string{e.Pseudonym}
+	for _, f := range e.Findings {
+		if f.Flow.Public != "" {
+			names = append(names, f.Flow.Public)
+		}
+		if f.Server != "" {
+			names = append(names, f.Server)
+		}
+	}
+	return names
+}
+
+// identify derives the ID from the content and from the customer's previous event, so that an
+// event which is made again after a crash or a restore from the same evidence has the same ID.
+func (e *Event) identify(previous string) {
+	sum := sha256.Sum256(fmt.Appendln(nil, e.Pseudonym, e.Type, e.Flow().Time.Unix(), previous))
+	e.ID = xarf.ID([16]byte(sum[:16]))
+}

@@ -1,0 +1,254 @@
+// Package report is the key holder's service that follows the infected list and tells an abuse
+// desk's tools which customers are infected, and which are quiet again.
+//
+// One goroutine reads the list, steps the state machine of package notice, writes the audit lines
+// and saves the events with the state. Only then do the outputs see them, each in a goroutine and
+// at a pace of its own. Stored events have pseudonyms and encrypted names.
+package report
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
+	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/internal/again"
+	"github.com/flowhound/flowhound/internal/lifecycle"
+)
+
+// auditCase stands in the audit lines in place of a case.
+const auditCase = "report"
+
+var errNoCustomers = errors.New("collector.customers is empty: only customers are reported, so list their prefixes")
+
+// Deps is what the service needs beside its configuration.
+type Deps struct {
+	Appliance Appliance
+	Store     Store
+	KeyFile   string
+	AuditFile string
+	User      string // for the audit lines
+	Customers []netip.Prefix
+	Logger    *slog.Logger
+	// SubscribersFile is the collector's table of subscribers, which need not exist.
+	SubscribersFile string
+}
+
+// Service is flowhound report. It is safe for concurrent use.
+type Service struct {
+	cfg       Config
+	deps      Deps
+	customers atomic.Pointer[[]netip.Prefix]
+	queue     atomic.Pointer[[]queued] // as it is on disk; never changed
+	couriers  []*courier
+	metrics   *Metrics
+
+	claim  io.Closer
+	health *healthLog
+	group  *lifecycle.Group
+	news   again.News          // of the goroutine that follows the list
+	lines  *subscribers.Reader // likewise
+}
+
+// New validates the configuration and reads the outputs' secrets.
+func New(cfg Config, deps Deps) (*Service, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	if len(cfg.Outputs) == 0 {
+		return nil, errors.New("report.outputs is empty: configure an output, or try --dry-run")
+	}
+	names := slices.Sorted(maps.Keys(cfg.Outputs))
+	s := &Service{cfg: cfg, deps: deps, metrics: NewMetrics(names...), news: again.News{}}
+	s.lines = subscribers.NewReader(deps.SubscribersFile)
+	for _, name := range names {
+		out, err := output.New(cfg.Outputs[name])
+		if err != nil {
+			return nil, fmt.Errorf("output %s: %w", name, err)
+		}
+		s.couriers = append(s.couriers, &courier{Service: s, name: name, out: out, wake: make(chan struct{}, 1)})
+	}
+	return s, s.SetCustomers(deps.Customers)
+}
+
+// SetCustomers replaces the customers' prefixes.
+func (s *Service) SetCustomers(prefixes []netip.Prefix) error {
+	if len(prefixes) == 0 {
+		return errNoCustomers
+	}
+	s.customers.Store(&prefixes)
+	return nil
+}
+
+// Start checks keys, state and audit file, and begins to work. Neither the appliance nor a
+// receiver has to be up.
+func (s *Service) Start(context.Context) (err error) {
+	keys, err := openKeyring(s.deps.KeyFile)
+	if err != nil {
+		return err
+	}
+	keys.Wipe()
+	if s.claim, err = s.deps.Store.claim(); err != nil {
+		return err
+	}
+	if err := pseudonym.CheckAudit(s.deps.AuditFile); err != nil {
+		return err
+	}
+	if err := s.update(s.restoreCursors); err != nil {
+		return err
+	}
+	if s.health, err = startHealthLog(s.cfg, s.deps); err != nil {
+		return err
+	}
+	s.group = lifecycle.NewGroup(context.Background())
+	s.group.Go("list", s.follow)
+	for _, c := range s.couriers {
+		s.group.Go("output "+c.name, c.run)
+	}
+	return s.serveMetrics()
+}
+
+// restoreCursors writes them back, since a cursor beyond the state would skip future events.
+func (s *Service) restoreCursors(st *state, _ *keyring) error {
+	for _, c := range s.couriers {
+		c.cursor.Store(s.deps.Store.cursor(c.name, st.Seq))
+		if err := s.deps.Store.setCursor(c.name, c.cursor.Load()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Stop ends all work. What is not delivered stays in the store.
+func (s *Service) Stop(context.Context) (err error) {
+	if s.group != nil {
+		s.group.Stop()
+	}
+	if s.claim != nil && s.health != nil {
+		s.health.noteStop()
+	}
+	if s.claim != nil {
+		err, s.claim = s.claim.Close(), nil
+	}
+	return err
+}
+
+// Failed yields the error of a goroutine that died.
+func (s *Service) Failed() <-chan error { return s.group.Failed() }
+
+func (s *Service) follow(ctx context.Context) error {
+	for {
+		err := s.poll(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		s.health.notePoll(err)
+		if err != nil && s.news.Due(err.Error()) {
+			s.deps.Logger.Warn("cannot poll the infected list", "err", err)
+		}
+		if err := again.Sleep(ctx, s.cfg.Interval); err != nil {
+			return err
+		}
+	}
+}
+
+// poll reads the list once, and queues the events that follow from it.
+func (s *Service) poll(ctx context.Context) error {
+	var p progress
+	err := s.update(func(st *state, keys *keyring) (err error) {
+		// The list is read under the lock: it must be newer than a verdict that preceded a resume.
+		if p, err = advance(ctx, st, keys, s.cfg, s.deps.Appliance, *s.customers.Load(), s.lines); err != nil {
+			return err
+		}
+		s.enqueue(st, p.events)
+		if len(p.events) > 0 {
+			st.audit = func() error { return s.audit(keys, p.events) }
+		}
+		return nil
+	})
+	if err != nil {
+		// The queue must outlive a key rotation, also while the appliance is down.
+		_ = s.update(func(*state, *keyring) error { return nil })
+		return err
+	}
+	s.metrics.count(p)
+	for _, e := range p.events {
+		s.deps.Logger.Debug("event queued", "id", e.ID, "type", e.Type, "host", e.Pseudonym)
+	}
+	if p.stopped {
+		s.deps.Logger.Error("too many notices, stopped: see flowhound report status", "max_per_hour", s.cfg.MaxPerHour)
+	}
+	if p.blind != "" && s.news.Due(p.blind) {
+		s.deps.Logger.Warn("no customer is reported as quiet while flows are missing", "reason", p.blind)
+	}
+	return nil
+}
+
+// update changes the stored state, and then shows it to the outputs and the metrics.
+func (s *Service) update(change func(*state, *keyring) error) error {
+	keys, err := openKeyring(s.deps.KeyFile)
+	if err != nil {
+		return err
+	}
+	defer keys.Wipe()
+	var dropped int
+	st, err := s.deps.Store.update(func(st *state) (err error) {
+		if dropped, err = keys.adopt(st); err != nil {
+			return err
+		}
+		return change(st, keys)
+	})
+	if err != nil {
+		return err
+	}
+	if dropped > 0 {
+		s.deps.Logger.Warn("customers and events dropped: their key generation is erased", "dropped", dropped)
+	}
+	s.metrics.show(st, dropped)
+	s.queue.Store(&st.Queue)
+	for _, c := range s.couriers {
+		c.notify()
+	}
+	return nil
+}
+
+// enqueue adds events to the queue, and removes those that all outputs have.
+func (s *Service) enqueue(st *state, events []notice.Event) {
+	delivered := st.Seq
+	for _, c := range s.couriers {
+		cursor := c.cursor.Load()
+		delivered, st.Seq = min(delivered, cursor), max(st.Seq, cursor) // somebody may have replaced the file
+	}
+	st.Queue = after(st.Queue, delivered)
+	for _, e := range events {
+		st.Seq++
+		st.Queue = append(st.Queue, queued{st.Seq, e})
+	}
+}
+
+// audit writes a line for each address and subscriber of each event, however often that will be sent.
+func (s *Service) audit(keys *keyring, events []notice.Event) error {
+	names := map[notice.Type][]string{}
+	for _, e := range events {
+		names[e.Type] = append(names[e.Type], slices.Compact(e.Pseudonyms())...)
+	}
+	outputs := strings.Join(slices.Sorted(maps.Keys(s.cfg.Outputs)), ", ")
+	for _, t := range slices.Sorted(maps.Keys(names)) {
+		r := pseudonym.Request{Time: time.Now(), User: s.deps.User, Case: auditCase, Reason: fmt.Sprintf("event %s for %s", t, outputs), Pseudonyms: names[t]}
+		if _, err := pseudonym.Reveal(keys.Keys, s.deps.AuditFile, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,215 @@
+package reveal
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/route"
+)
+
+// Request is the body of /api/v1/reveal. It names either a host or a case.
+type Request struct {
+	Pseudonym string `json:"pseudonym,omitempty"`
+	Case      uint32 `json:"case,omitempty"` // whose servers are wanted
+	Reason    string `json:"reason"`
+}
+
+// Revealed is the answer of /api/v1/reveal.
+type Revealed struct {
+	Hosts []Host `json:"hosts"`
+}
+
+// Host is a host with its address.
+type Host struct {
+	Pseudonym  string `json:"pseudonym"`
+	Address    string `json:"address,omitempty"`    // of a subscriber: one that it holds now, if any
+	Subscriber string `json:"subscriber,omitempty"` // its name, if the pseudonym is a subscriber's
+	Flows      []Flow `json:"flows,omitempty"`
+	// Listings are the entries of this collector's feeds that have the address. A listed host also has
+	// the Services on which others connect to it.
+	Listings []Listing         `json:"listings,omitempty"`
+	Services []api.HostService `json:"services,omitempty"`
+}
+
+// Flow is the evidence flow of a finding with its source.
+type Flow struct {
+	Kind    string         `json:"kind"`
+	Flow    *flow.Evidence `json:"flow"`
+	Address string         `json:"address"`
+	Public  string         `json:"public_address,omitempty"` // that a NAT gave it
+	// Subscriber and Session are empty unless Attribution is confirmed or unconfirmed.
+	Subscriber  string         `json:"subscriber,omitempty"`
+	Session     string         `json:"session,omitempty"`
+	Attribution holder.Verdict `json:"attribution,omitempty"`
+}
+
+// Listing is an entry of a threat feed.
+type Listing struct {
+	Feed   string     `json:"feed"`
+	Entry  string     `json:"entry"` // the address or the network
+	Port   uint16     `json:"port,omitempty"`
+	Family string     `json:"family,omitempty"`
+	Since  time.Time  `json:"since,omitzero"`
+	Doubt  wire.Doubt `json:"set_aside,omitempty"`
+}
+
+// noCase stands in the audit line of a host that is in no case.
+const noCase = "console"
+
+func (h *Handler) reveal(r *http.Request) (any, error) {
+	var asked Request
+	if err := decode(r, &asked, `{"pseudonym": "p1.1.…", "reason": "ticket 117"}`); err != nil {
+		return nil, err
+	}
+	if (asked.Pseudonym == "") == (asked.Case == 0) {
+		return nil, refuse(http.StatusBadRequest, "body: want either a pseudonym or a case")
+	}
+	c, err := h.begin(r, asked.Reason)
+	if err != nil {
+		return nil, err
+	}
+	defer c.wipe()
+	names, err := h.wanted(r.Context(), asked)
+	if err != nil {
+		return nil, err
+	}
+	hosts := make([]api.Host, len(names))
+	for i, name := range names {
+		known, err := h.host(r.Context(), name)
+		if err != nil {
+			return nil, err
+		}
+		if known != nil {
+			hosts[i] = *known
+		}
+		hosts[i].Pseudonym = name
+	}
+	number := asked.Case
+	if number == 0 {
+		number = hosts[0].Case
+	}
+	c.audit.Case = noCase
+	if number > 0 {
+		c.audit.Case = strconv.Itoa(int(number))
+	}
+	return h.identify(c, hosts)
+}
+
+// wanted returns the pseudonym of a request, or those of the present and former servers of its case.
+func (h *Handler) wanted(ctx context.Context, asked Request) (names []string, err error) {
+	if asked.Case == 0 {
+		if _, _, err := flow.ParsePseudonym(asked.Pseudonym); err != nil { // it would quote the text
+			return nil, refuse(http.StatusBadRequest, "pseudonym: want p1.GENERATION.LETTERS")
+		}
+		return []string{asked.Pseudonym}, nil
+	}
+	if h.deps.Detector == nil {
+		return nil, refuse(http.StatusServiceUnavailable, "this node runs no detector, so it knows no case: ask for the server's pseudonym")
+	}
+	number := strconv.Itoa(int(asked.Case))
+	var details api.CaseDetails
+	if err := route.Get(ctx, h.deps.Detector, "/api/v1/cases/"+number+"?top=1000000", &details); err != nil {
+		return nil, err
+	}
+	for _, m := range slices.Concat(details.Members, details.Former) {
+		if details.RoleOf(m) == finding.Server {
+			names = append(names, m.Pseudonym)
+		}
+	}
+	for _, s := range details.Servers { // a verdict lists a server for longer than the case remembers it
+		if !slices.Contains(names, s.Pseudonym) {
+			names = append(names, s.Pseudonym)
+		}
+	}
+	if names == nil {
+		return nil, refuse(http.StatusNotFound, "case "+number+" has no server: ask for a member's pseudonym")
+	}
+	return names, nil
+}
+
+// identify reveals hosts, and the sources of their evidence flows.
+func (h *Handler) identify(c *call, hosts []api.Host) (Revealed, error) {
+	var subjects []holder.Subject
+	for _, host := range hosts {
+		subjects = append(subjects, holder.Subject{Pseudonym: host.Pseudonym})
+		for _, p := range host.Findings {
+			subjects = append(subjects, holder.Subject{Pseudonym: host.Pseudonym, Flow: p.Flow})
+		}
+	}
+	identities, err := c.Reveal(h.deps.AuditFile, c.audit, subjects, true)
+	if err != nil {
+		return Revealed{}, err
+	}
+	var added []flow.Addr
+	for _, id := range identities {
+		if !id.Added.IsZero() {
+			added = append(added, id.Added)
+		}
+	}
+	if err := holder.Note(c.Keys, h.deps.AuditFile, c.audit, added); err != nil {
+		return Revealed{}, err
+	}
+	var answer Revealed
+	var refused error
+	for _, host := range hosts {
+		own := identities[:1+len(host.Findings)]
+		identities = identities[len(own):]
+		if own[0].Err != nil {
+			refused = own[0].Err
+			continue
+		}
+		answer.Hosts = append(answer.Hosts, c.describe(host, own[0], own[1:]))
+	}
+	if answer.Hosts == nil {
+		return answer, refuse(http.StatusNotFound, "the key file of this node cannot reveal the host: "+refused.Error())
+	}
+	return answer, nil
+}
+
+// describe returns a host with its identity, and with that of each finding's flow.
+func (c *call) describe(host api.Host, id holder.Identity, ofFindings []holder.Identity) Host {
+	described := Host{Pseudonym: host.Pseudonym, Address: printed(id.Host), Subscriber: id.Name, Listings: c.listings(id.Host)}
+	for i, source := range ofFindings {
+		if !source.Flow.IsUsable() {
+			continue
+		}
+		f := Flow{
+			Kind: host.Findings[i].Kind, Flow: source.Flow, Address: printed(source.Host),
+			Subscriber: source.Name, Session: source.Session, Attribution: source.Verdict,
+		}
+		if source.Public.IsValid() {
+			f.Public = source.Public.String()
+		}
+		described.Flows = append(described.Flows, f)
+	}
+	if host.Seed || described.Listings != nil {
+		described.Services = slices.DeleteFunc(host.Services, func(s api.HostService) bool { return !s.Inbound })
+	}
+	return described
+}
+
+// listings returns the entries that list a host, ordered by feed.
+func (c *call) listings(host netip.Prefix) (all []Listing) {
+	lists := c.collector.Listings(host)
+	for _, feed := range slices.Sorted(maps.Keys(lists)) {
+		for _, e := range lists[feed] {
+			l := Listing{Feed: feed, Entry: printed(e.Prefix), Port: e.Port, Family: e.Family}
+			l.Doubt = wire.Seed{Doubt: e.Doubt, Until: e.Until}.At(c.Now).Doubt
+			if e.Since != 0 {
+				l.Since = time.Unix(int64(e.Since), 0).UTC()
+			}
+			all = append(all, l)
+		}
+	}
+	return all
+}
