@@ -24,6 +24,7 @@ type leases struct {
 	holders []holder
 	text    []byte // names and session ids, each after its length
 	nases   []nas
+	horizon horizon
 
 	seed     uint64
 	byPrefix index[leaseRef] // the newest lease of each prefix

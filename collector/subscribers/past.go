@@ -97,17 +97,30 @@ func ciphersOf(keys *pseudonym.Keys) (ciphers, error) {
 	return all, nil
 }
 
+// lacksAny reports whether a generation is erased. They are numbered from 1.
+func (c ciphers) lacksAny() bool {
+	for g := range c {
+		if int(g) > len(c) {
+			return true
+		}
+	}
+	return false
+}
+
 // past is what a table has on disk only. It keeps no file open, so that a deleted one is gone.
 type past struct {
 	since second // it answers for no earlier time
 	days  []pastDay
+	// lacksKey says that a key generation is erased, and with it any day files that it had.
+	lacksKey bool
 }
 
 // pastDay is a day file that has a key.
 type pastDay struct {
-	path   string
-	aead   cipher.AEAD
-	latest second // no lease that the table lacks ends later
+	path     string
+	aead     cipher.AEAD
+	earliest second // no lease of the file ends earlier
+	latest   second // no lease that the table lacks ends later
 }
 
 // findPast gives a table the day files of its journal, for the times from since on. The files must have
@@ -117,15 +130,15 @@ func (t *Table) findPast(journal string, keys ciphers, since second) error {
 	if err != nil {
 		return fmt.Errorf("former holders: %w", err)
 	}
-	p := &past{since: since}
+	p := &past{since: since, lacksKey: keys.lacksAny()}
 	for _, f := range files {
-		d := pastDay{f.path, keys[f.generation], f.midnight + day}
+		d := pastDay{path: f.path, aead: keys[f.generation], earliest: forever, latest: f.midnight + day}
 		if f.unfinished || d.aead == nil || d.latest < since {
 			continue
 		}
 		// A file that cannot be opened is an error of each search that needs it.
 		_ = d.read(func(r *dayReader) error {
-			d.latest = r.Latest
+			d.earliest, d.latest = r.Earliest, r.Latest
 			return nil
 		})
 		if d.latest >= since {

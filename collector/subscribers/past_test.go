@@ -148,6 +148,31 @@ func TestHoldersAreDeletedInTime(t *testing.T) {
 	}
 }
 
+func wantRemembered(t *testing.T, table *Table, when string, want bool) {
+	t.Helper()
+	if got := table.Remembers(at(when)); got != want {
+		t.Errorf("remembers %s: got %t, want %t", when, got, want)
+	}
+}
+
+func TestRemembers(t *testing.T) {
+	d := newDisk(t)
+	d.save(d.open(), visit("anna", 2*time.Hour, home)...)
+	_, table := d.after("100h")
+	wantRemembered(t, table, "150m", true)
+	_, table = d.after("172h")
+	wantRemembered(t, table, "150m", false)
+	wantRemembered(t, table, "6h", true)
+
+	// A longer time brings nothing back.
+	store, err := OpenKeeping(d.path, d.keys.Keys, 1, func() time.Time { return at("173h") }, 2*DefaultKeep)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	wantRemembered(t, d.read(NewReader(d.path)), "150m", false)
+}
+
 func TestOperatorSetsTheTime(t *testing.T) {
 	f := func(keep time.Duration, now, want string) {
 		t.Helper()
@@ -175,11 +200,14 @@ func TestPastOfAFormerKey(t *testing.T) {
 	d.after("48h")
 	_, table := d.after("96h")
 	wantHolders(t, table, home, "30m", "anna", "47h30m", "ben")
+	wantRemembered(t, table, "30m", true)
 
 	if err := d.keys.Erase(1); err != nil {
 		t.Fatal(err)
 	}
 	wantHolders(t, d.read(NewReader(d.path)), home, "30m", nobody, "47h30m", "ben")
+	wantRemembered(t, d.read(NewReader(d.path)), "30m", false)
+	wantRemembered(t, d.read(NewReader(d.path)), "50h", true)
 	err := Erase(d.path, 1)
 	if left, _ := filepath.Glob(d.path + ".1*"); err != nil || len(left) > 0 || len(d.days()) != 1 {
 		t.Errorf("got %v and the files %v, want only that of the new key", err, d.days())

@@ -17,7 +17,7 @@ import (
 //
 // Each of the four texts follows its length:u8; source has the 0, 4 or 16 bytes of an address. A record
 // replaces an earlier one with the same holder, place, session, from and name of the NAS. So reading needs
-// none of the rules by which leases change. A record without a holder tells only of its NAS.
+// none of the rules by which leases change. A record without a holder tells only of its NAS and the [horizon].
 const (
 	placeEnd  = 16 + 16 + 8
 	leaseEnd  = placeEnd + 5*4
@@ -130,6 +130,7 @@ func (t *Table) put(r *record) {
 	r.nas = t.nasOf(r.atNAS)
 	t.nases[r.nas].adopt(r.nasState)
 	if r.holderAddr.IsZero() {
+		t.horizon.advance(horizon{r.from, r.until})
 		return
 	}
 	r.holder = t.findHolder(&r.holderAddr)

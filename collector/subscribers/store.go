@@ -218,8 +218,16 @@ func (s *Store) compact(g flow.Generation) error {
 		namesFrom = now
 	}
 	fresh := s.emptyCopy(leasesFrom)
+	s.mu.Lock()
+	s.horizon.advance(horizon{(now + compactEvery).minus(s.keep), leasesFrom})
+	fresh.horizon = s.horizon
+	first := s.appendHorizon(nil)
+	s.mu.Unlock()
 	keep := func(b []byte, ref leaseRef) []byte { return s.appendKept(b, ref, leasesFrom, namesFrom) }
 	err := s.rewrite(func(write func([]byte) error) error {
+		if err := write(first); err != nil {
+			return err
+		}
 		return s.inBlocks(keep, func(records []byte) error { return errors.Join(fresh.load(records), write(records)) })
 	})
 	if err != nil {
