@@ -64,7 +64,7 @@ Start here:
 		}
 	}
 	add("appliance", newRunCommand(), newCollectorCommand(), newDetectorCommand(), admin.NewInviteCommand(), admin.NewBackupCommand(), admin.NewRestoreCommand(), admin.NewFeedsCommand(), newDemoCommand(), newCheckCommand())
-	add("ask", query.NewInfectedCommand(), query.NewCasesCommand(), query.NewCaseCommand(), keyholder.RemindOfRoutes(query.NewJudgeCommand()), keyholder.NewDismissCommand(), query.NewSuspectsCommand(), query.NewExplainCommand(), query.NewExportersCommand(), query.NewMembersCommand(), query.NewExportCommand())
+	add("ask", query.NewInfectedCommand(), query.NewCasesCommand(), query.NewCaseCommand(), keyholder.RemindOfRoutes(keyholder.ScreenNames(query.NewJudgeCommand())), keyholder.NewDismissCommand(), query.NewSuspectsCommand(), query.NewExplainCommand(), query.NewExportersCommand(), query.NewMembersCommand(), query.NewExportCommand())
 	add("files", files.NewDecodeCommand(), files.NewRankCommand(), files.NewDetectCommand())
 	add("keys", keyholder.NewKeysCommand(), keyholder.NewLookupCommand(), keyholder.NewRevealCommand(), keyholder.NewRoutesCommand(), admin.NewReportCommand(newLogger), keyholder.NewAuditCommand(), keyholder.NewCustomersCommand(), league.NewCommand(newInfoLogger))
 	root.AddCommand(newVersionCommand(), newManCommand(), newTestbenchCommand())

@@ -96,6 +96,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 		"/api/v1/":                  a.component(a.detectorHandler, "detector"),
 	})
 	a.addTicketRoutes()
+	a.screenDecisions()
 	a.http = newHTTPServer(cfg.HTTP, a.routes, deps.Logger)
 	a.http.logins.keyFile = a.revealKeyFile()
 	return a, nil

@@ -213,6 +213,13 @@ func TestNoAddressWithoutTheRight(t *testing.T) {
 	for _, login := range []string{"anna", "ben", ""} {
 		d.walk(login)
 	}
+	d.wantNothingStored()
+}
+
+// wantNothingStored wants no address and no name in the program log and the state directory.
+func (d *desk) wantNothingStored() {
+	t := d.t
+	t.Helper()
 	stored := bytes.NewBufferString(d.said.String())
 	_ = filepath.WalkDir(d.cfg.StateDir, func(path string, _ fs.DirEntry, _ error) error {
 		content, _ := os.ReadFile(path) // the appliance replaces files meanwhile

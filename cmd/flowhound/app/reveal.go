@@ -28,6 +28,16 @@ func (a *App) newRevealHandler() *reveal.Handler {
 	return reveal.New(deps)
 }
 
+// screenDecisions keeps the names of subscribers from the detector, where this process has the key too.
+func (a *App) screenDecisions() {
+	if a.role != All {
+		return
+	}
+	screened := a.reveals.Screen(a.component(a.detectorHandler, "detector"))
+	a.routes.Handle("POST /api/v1/dismissals", screened)
+	a.routes.Handle("POST /api/v1/cases/{number}/verdict", screened)
+}
+
 // revealKeyFile returns the key file that logins may use, "" in a process without a collector.
 func (a *App) revealKeyFile() string {
 	if a.role == DetectorOnly {

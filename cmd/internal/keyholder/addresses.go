@@ -72,6 +72,9 @@ func (r *revealCall) revealMembers(members []api.CaseMember) (hosts []revealedHo
 	if err != nil {
 		return nil, err
 	}
+	if err := r.checkRemarks(table); err != nil {
+		return nil, err
+	}
 	request := pseudonym.Request{Time: time.Now(), User: cli.UserName(), Case: r.number, Reason: r.reason}
 	subjects := make([]holder.Subject, len(members))
 	for i, m := range members {

@@ -46,7 +46,7 @@ collector.harmless.exempt.`,
 	c.audit = addAuditFlag(cmd, c.key)
 	c.table = addTableFlag(cmd, c.key)
 	cmd.Flags().StringVar(&c.dismissal.Kind, "kind", "", "the `kind` of finding, such as spam (required)")
-	cmd.Flags().StringVar(&c.dismissal.Reason, "reason", "", "`why` the finding is wrong (required); must not contain addresses or the subscriber's name")
+	cmd.Flags().StringVar(&c.dismissal.Reason, "reason", "", "`why` the finding is wrong (required); must not contain addresses or subscribers' names")
 	cmd.Flags().IntVar(&c.dismissal.Days, "days", api.DefaultDismissalDays, "let the findings count again after `N` days, at most 365")
 	cmd.Flags().BoolVar(&c.dismissal.Undo, "undo", false, "end the dismissal of that kind")
 	list := cmd.Flags().Bool("list", false, "list the dismissals in force")
@@ -100,6 +100,9 @@ func (c *dismissCall) run(customer string) error {
 	}
 	known, err := c.resolve(customer)
 	if err != nil {
+		return err
+	}
+	if err := c.checkReason(); err != nil {
 		return err
 	}
 	if c.dismissal.Kind == "" {
@@ -170,7 +173,7 @@ func (c *dismissCall) resolve(customer string) ([]dismissee, error) {
 	return known, c.noteHolders(keys.Keys, known, found.Translated)
 }
 
-// isInReason reports whether a word of the reason is the name of a subscriber.
+// isInReason reports whether a word of the reason is the name of the match, however ordinary that word is.
 func (c *dismissCall) isInReason(m holder.Match) bool {
 	return m.Subscriber != "" && slices.ContainsFunc(strings.Fields(c.dismissal.Reason), func(word string) bool {
 		return strings.EqualFold(strings.TrimFunc(word, unicode.IsPunct), m.Subscriber)

@@ -148,6 +148,8 @@ type revealCall struct {
 	joined time.Time
 	sent   time.Time
 	from   xarf.Contact
+	// unfitReason says why the reason must stay out of a case's history, nil if it need not.
+	unfitReason error
 
 	warnings []string // for the end, when no progress is shown
 }
@@ -215,9 +217,9 @@ func (r *revealCall) run() error {
 	progress.Done()
 	err = r.print(r.cmd.OutOrStdout(), hosts)
 	if len(r.named) == 0 {
-		tellRevealed(r.cmd, r.ask(), r.number, r.reason)
+		r.tellRevealed()
 	} else if ofAppliance(r.number) {
-		tellOneRevealed(r.cmd, r.ask(), r.number, r.reason, r.named[0])
+		r.tellOneRevealed(r.named[0])
 	}
 	return cmp.Or(err, refused)
 }

@@ -48,7 +48,7 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 	ask := AddServerFlag(cmd)
 	reason := cmd.Flags().String("reason", "", "the `reason` for the verdict; required for harmless")
 	family := cmd.Flags().String("family", "", "with botnet: the `name` of the malware family")
-	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses")
+	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses or subscribers' names")
 	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: list its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {

@@ -16,12 +16,12 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/remark"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/route"
 )
 
@@ -55,7 +55,7 @@ type Handler struct {
 	reader *subscribers.Reader
 }
 
-// New returns the handler. It opens no file until a login with the right asks.
+// New returns the handler. It opens no file before the first request.
 func New(deps Deps) *Handler {
 	h := &Handler{deps: deps, reader: subscribers.NewReader(deps.SubscribersFile)}
 	h.handle("/api/v1/lookup", h.lookup)
@@ -112,29 +112,23 @@ type call struct {
 	wipe      func() // the keys
 }
 
-// begin checks the reason, and reads the keys and the subscribers as their files have them now.
+// begin reads the keys and the subscribers, and checks the reason.
 func (h *Handler) begin(r *http.Request, reason string) (*call, error) {
 	reason = strings.TrimSpace(reason)
 	if reason == "" {
 		return nil, refuse(http.StatusBadRequest, "reason: required, it goes into the audit file")
 	}
-	if err := wire.CheckRemark(reason); err != nil {
-		return nil, refuse(http.StatusBadRequest, "reason: "+err.Error())
-	}
 	collector := h.deps.Collector()
 	if collector == nil {
 		return nil, refuse(http.StatusServiceUnavailable, "the collector is still starting")
 	}
-	keys, err := pseudonym.ReadKeyFile(h.deps.KeyFile)
+	keys, table, err := h.open()
 	if err != nil {
 		return nil, err
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	table, err := h.reader.Read(keys.Keys)
-	if err != nil {
+	if err := remark.Check(table, reason); err != nil {
 		keys.Wipe()
-		return nil, err
+		return nil, h.refuseText(api.LoginOf(r), "reason", err)
 	}
 	now := h.deps.Now()
 	return &call{
@@ -142,6 +136,22 @@ func (h *Handler) begin(r *http.Request, reason string) (*call, error) {
 		audit:     pseudonym.Request{Time: now, User: api.LoginOf(r).Name, Reason: reason},
 		collector: collector, wipe: keys.Wipe,
 	}, nil
+}
+
+// open reads the keys and the subscribers as their files have them now. The caller wipes the keys.
+func (h *Handler) open() (*pseudonym.KeyFile, *subscribers.Table, error) {
+	keys, err := pseudonym.ReadKeyFile(h.deps.KeyFile)
+	if err != nil {
+		return nil, nil, err
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	table, err := h.reader.Read(keys.Keys)
+	if err != nil {
+		keys.Wipe()
+		return nil, nil, err
+	}
+	return keys, table, nil
 }
 
 // host returns what the detector knows of a pseudonym, nil if nothing or if there is no detector.
