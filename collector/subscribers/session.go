@@ -119,6 +119,9 @@ func (c *claim) isOfEarlierSession(l *lease) bool {
 	return ok && c.isStamped && began+clocks < l.origin && c.late < l.origin && c.late < l.began()
 }
 
+// youngSession is the age up to which a session is taken to have had its addresses from the start.
+const youngSession = hour
+
 // leaseFor returns the lease that a claim tells of first. The prefixes in a session's first record are
 // assumed since the session's start. Ports come and go within a session.
 func (ls *leases) leaseFor(c *claim, p place, wasKnown bool) lease {
@@ -131,6 +134,13 @@ func (ls *leases) leaseFor(c *claim, p place, wasKnown bool) lease {
 	}
 	if !wasKnown && p.isPrefix() {
 		l.from -= min(c.elapsed, lostAfter)
+	}
+	// The first update of a young session stands in for its lost Start: it states when the session began, and
+	// a router that saves addresses takes them back and gives them out only after an idle time. Without a timestamp
+	// the record may be late, and the session over.
+	replacesStart := !wasKnown && l.origin != 0 && c.elapsed <= youngSession && c.isStamped
+	if replacesStart && p.isPrefix() {
+		l.settled = l.origin
 	}
 	l.until = ls.lapse(c, &l, c.late)
 	return l
