@@ -2645,7 +2645,7 @@ components:
         reason:
           description: Why it was retracted.
           type: string
-          enum: [verdict, dismissal, exemption, feed, evidence]
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged]
         undelivered:
           description: The outputs that have not accepted an event of this customer.
           type: array

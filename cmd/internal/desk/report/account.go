@@ -22,8 +22,8 @@ type account struct {
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
-// seal returns the account of a new event, as [notice.View.Seal].
-func (h hindsight) seal(e, last *notice.Event) notice.Sealed {
+// Seal implements [notice.Holders].
+func (h holders) Seal(e, last *notice.Event) notice.Sealed {
 	host := h.keys.address(e.Pseudonym)
 	if !holder.IsSubscriber(host) {
 		return notice.Sealed{}

@@ -37,19 +37,23 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	if keys.err != nil {
 		return p, keys.err // the hosts that it cannot name would seem quiet
 	}
-	var v notice.View
-	v, skipped[disputed] = hindsight{keys, table, st.Customers, r.list.Epoch.End}.attribute(listed)
-	v.Now, v.WindowStart = time.Now(), r.list.Epoch.End.Add(-r.window)
+	v := notice.View{
+		Now: time.Now(), Slice: r.slice, WindowStart: r.list.Epoch.End.Add(-r.window),
+		Hosts: listed, Holders: holders{keys, table, r.list.Epoch.End},
+	}
 	w := withdrawals{a, keys, &v}
 	w.addHints(r.list.Hosts)
 	if err := w.read(ctx, &st.State); err != nil {
 		return p, err
 	}
-	skipped[noFlow], skipped[unconfirmed] = v.WithoutFlow()
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	v.Outage = r.outage.lastActivity(r.slice)
 	running := st.Stopped.IsZero()
-	p.events = st.Step(v, cfg.rules())
+	outcome := st.Step(v, cfg.rules())
+	skipped[noFlow] = outcome.WithoutFlow
+	skipped[unconfirmed] = outcome.Awaited
+	skipped[disputed] = outcome.Disputed
+	p.events = outcome.Events
 	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
 	return p, nil
 }

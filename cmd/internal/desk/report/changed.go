@@ -27,8 +27,10 @@ func Changed(dir string, keys *pseudonym.Keys) (time.Time, error) {
 	}
 	newest := st.Clock.End
 	for _, c := range st.Customers {
-		if c.Last != nil && c.Last.Created.After(newest) {
-			newest = c.Last.Created
+		for _, in := range c.Incidents {
+			if in.Last != nil && in.Last.Created.After(newest) {
+				newest = in.Last.Created
+			}
 		}
 	}
 	return newest, nil

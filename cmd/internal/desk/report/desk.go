@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -216,7 +217,7 @@ func waitingKinds(st *state, name string, kinds []string) (waiting []string) {
 	if c == nil {
 		return nil
 	}
-	for _, p := range unreleased(c) {
+	for _, p := range notice.Findings(c.At(notice.Review)) {
 		if slices.Contains(kinds, p.Kind) && !slices.Contains(waiting, p.Kind) {
 			waiting = append(waiting, p.Kind)
 		}

@@ -200,7 +200,7 @@ func TestDeskDuringPoll(t *testing.T) {
 func TestDeskWithDamagedState(t *testing.T) {
 	b := newBench(t)
 	d := b.desk()
-	for _, text := range []string{``, `[]`, `{"version":2}`, `{"version":1,"customers":{"a":{"held":true}}}`, `{"version":1,"customers":{`, `{"version":1,"queue":7}`} {
+	for _, text := range []string{``, `[]`, `{"version":3}`, `{"version":1,"customers":{"a":{"held":true}}}`, `{"version":1,"customers":{`, `{"version":1,"queue":7}`} {
 		b.must(b.deps.Store.write(stateName, []byte(text)))
 		if _, err := d.Tickets(Selection{Top: 1}); err == nil {
 			t.Errorf("%s: no error", text)
@@ -213,7 +213,7 @@ func BenchmarkTickets(b *testing.B) {
 	const customers = 200_000
 	sent := &flow.Evidence{Time: time.Now(), Proto: 6, SrcPort: 51234, DstPort: 23}
 	scan := score.Part{Kind: "scan", Text: "tried 8,048 addresses on TCP 23 that did not answer", Weight: 85, Case: 1, Time: sent.Time, Flow: sent}
-	v := notice.View{Now: sent.Time, Hosts: map[string]notice.Host{}}
+	v := notice.View{Now: sent.Time, Holders: addresses{}, Hosts: map[string]notice.Host{}}
 	for i := range customers {
 		v.Hosts[fmt.Sprintf("p1.1.%026d", i)] = notice.Host{Score: 85, Findings: []score.Part{scan}}
 	}

@@ -68,8 +68,8 @@ func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
 	if err != nil {
 		return nil, err
 	}
-	if version != stateVersion {
-		return nil, fmt.Errorf("version %d, want %d", version, stateVersion)
+	if err := checkVersion(version); err != nil {
+		return nil, err
 	}
 	for i := range x.entries {
 		x.entries[i].queued = newest[x.entries[i].name]
@@ -115,10 +115,7 @@ func (x *index) readCustomer(d *json.Decoder, name string) error {
 	from := d.InputOffset()
 	var c notice.Customer
 	if err := d.Decode(&c); err != nil {
-		return err
-	}
-	if !isWhole(&c) {
-		return fmt.Errorf("customer %q is damaged", name)
+		return fmt.Errorf("customer %q: %w", name, err)
 	}
 	t := ticketOf(name, &c)
 	if t.State == "" {

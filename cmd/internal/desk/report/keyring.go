@@ -93,8 +93,10 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 		}
 	}
 	for _, c := range st.Customers {
-		for e := range c.Events() {
-			k.reseal(e)
+		for _, in := range c.Incidents {
+			if in.Last != nil {
+				k.reseal(in.Last)
+			}
 		}
 	}
 	st.Queue = queue

@@ -1,7 +1,11 @@
 package report
 
 import (
+	"net/netip"
+	"os"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
 )
@@ -32,22 +36,148 @@ func TestOneTicketAfterLostStop(t *testing.T) {
 	n.online("alice", 0, 50, first+"/32")
 	n.online("alice", 60, 70, second+"/32")
 	n.finds("alice", second, 1, 68)
-	n.idle(4)
+	wantIncidents(t, n.step("still_infected 198.51.100.2 alice a@198.51.100.2/32 named"), opened)
+	n.idle(3)
 	wantIncidents(t, n.step("quiet 198.51.100.2 alice a@198.51.100.2/32"), opened)
 }
 
-// Late records give the flow of a notice to another holder. The event that ends the incident then names nobody.
-func TestNoNameForAnothersFlow(t *testing.T) {
+// A bot reconnects, and its Start is lost. Its address has a ticket only until the next record.
+func TestLostStart(t *testing.T) {
+	const first, second = "198.51.100.1", "198.51.100.2"
+	n := newISP(t)
+	n.session("alice", 0, 58, first+"/32")
+	n.finds("alice", first, 1, 55)
+	own := n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	n.finds("", second, 1, 66)
+	doubled := n.step("infected " + second)
+	n.account(subscribers.Interim, "alice", 60, 70, second+"/32")
+	n.account(subscribers.Interim, "alice", 60, 74, second+"/32")
+	n.finds("alice", second, 1, 72)
+	merged := n.step("retracted " + second + " merged")
+	if wantIncidents(t, merged, doubled); merged[0].MergedInto != own[0].Incident {
+		t.Errorf("merged into %q, want %q", merged[0].MergedInto, own[0].Incident)
+	}
+	n.idle(3)
+	wantIncidents(t, n.step("quiet 198.51.100.2 alice a@198.51.100.2/32"), own)
+	n.idle(12) // the finding of the address is still listed
+}
+
+// The first update of a young session proves its flows, if it says when it was made.
+func TestUpdateReplacesLostStart(t *testing.T) {
+	const address = "198.51.100.1"
+	for name, c := range map[string]struct {
+		began     int
+		isStamped bool
+		want      []string
+	}{
+		"young":        {50, true, []string{"infected 198.51.100.1 bob s"}},
+		"old":          {-50, true, nil},
+		"no timestamp": {50, false, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newISP(t)
+			u := subscribers.Update{Kind: subscribers.Interim, Name: "bob", Session: "s", NAS: "bng", Time: n.at(60), Elapsed: n.at(60).Sub(n.at(c.began))}
+			u.Prefixes = []netip.Prefix{netip.MustParsePrefix(address + "/32")}
+			if c.isStamped {
+				u.Reported = u.Time
+			}
+			n.apply(u)
+			n.finds("", address, 1, 55)
+			n.step(c.want...)
+		})
+	}
+}
+
+func TestLateRecordsDisproveANotice(t *testing.T) {
+	const address = "198.51.100.1"
+	const retracted = "retracted 198.51.100.1 alice a@198.51.100.1/32 attribution"
+	start := func(t *testing.T) (*isp, []delivered) {
+		n := newISP(t)
+		n.showsNoUpdates()
+		n.account(subscribers.Start, "alice", 0, 0, address+"/32")
+		n.finds("alice", address, 1, 55)
+		return n, n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	}
+	t.Run("the true holder gets it", func(t *testing.T) {
+		n, opened := start(t)
+		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
+		n.account(subscribers.Start, "bob", 30, 30, address+"/32")
+		events := n.step(retracted, "infected 198.51.100.1 bob b@198.51.100.1/32")
+		wantIncidents(t, slices.DeleteFunc(events, func(e delivered) bool { return e.Type == "infected" }), opened)
+		n.account(subscribers.Stop, "bob", 30, 70, address+"/32")
+		n.step("still_infected 198.51.100.1 bob b@198.51.100.1/32 named") // proven now
+		n.idle(2)
+		n.step("quiet 198.51.100.1 bob b@198.51.100.1/32")
+	})
+	t.Run("the true holder is reviewed", func(t *testing.T) {
+		n, _ := start(t)
+		n.cfg.Automatic = nil
+		n.list.Hosts[0].Findings[0].Reviewed = true // by a verdict that showed alice
+		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
+		n.account(subscribers.Start, "bob", 30, 30, address+"/32")
+		n.step(retracted)
+		if status, err := n.deps.Store.Status(n.cfg); err != nil || len(status.Review) != 1 {
+			t.Errorf("got %+v, %v, want bob in the review queue", status, err)
+		}
+	})
+	t.Run("no holder is known", func(t *testing.T) {
+		n, _ := start(t)
+		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
+		n.step(retracted)
+		n.idle(8)
+		n.step("infected " + address)
+	})
+	t.Run("after it has ended", func(t *testing.T) {
+		n, _ := start(t)
+		n.list.Hosts = nil
+		n.idle(3)
+		n.step("quiet 198.51.100.1 alice a@198.51.100.1/32")
+		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
+		n.step(retracted)
+	})
+	t.Run("a lost table disproves nothing", func(t *testing.T) {
+		n, _ := start(t)
+		n.must(os.Remove(n.deps.SubscribersFile))
+		n.idle(2)
+	})
+	t.Run("nor one that begins anew", func(t *testing.T) {
+		n := newISP(t)
+		n.online("alice", 0, 60, address+"/32")
+		n.finds("alice", address, 1, 55)
+		n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+		n.must(os.Remove(n.deps.SubscribersFile))
+		n.restartCollector()
+		n.account(subscribers.Start, "alice", 65, 65, "198.51.100.2/32")
+		n.idle(2)
+	})
+	t.Run("one flow of two", func(t *testing.T) {
+		n, _ := start(t)
+		n.cfg.RemindAfter = 10 * time.Minute
+		n.finds("alice", address, 1, 68)
+		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32")
+		n.account(subscribers.Stop, "alice", 0, 60, address+"/32")
+		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named")
+	})
+}
+
+// A person has released the notice of a subscriber, and then the flow turns out to be another's.
+func TestReviewStaysWithItsSubscriber(t *testing.T) {
 	const address = "198.51.100.1"
 	n := newISP(t)
+	n.cfg.Automatic = nil
 	n.showsNoUpdates()
 	n.account(subscribers.Start, "alice", 0, 0, address+"/32")
 	n.finds("alice", address, 1, 55)
-	opened := n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
-	n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
+	n.step()
+	_, err := n.deps.Store.update(func(st *state) error {
+		if !st.Release(n.list.Hosts[0].Pseudonym, []string{"scan"}) {
+			t.Error("alice does not wait")
+		}
+		return nil
+	})
+	n.must(err)
 	n.account(subscribers.Start, "bob", 30, 30, address+"/32")
-	n.idle(3)
-	wantIncidents(t, n.step("quiet "+address), opened)
+	n.idle(2)
 }
 
 // showsNoUpdates sends the Start of a session that has had no update for hours.

@@ -137,6 +137,9 @@ func (w *world) holder(a netip.Addr, at time.Duration) string {
 	return ""
 }
 
+// behaviour is a kind of finding of a host.
+type behaviour struct{ address, kind string }
+
 // trial is the collector, the detector and the report service of a world.
 type trial struct {
 	*world
@@ -173,7 +176,7 @@ func (x *trial) collect(b burst, at time.Duration) {
 		sent.Public = x.keys.name(host)
 		host = subscriber
 	}
-	found := behaviour{x.keys.name(host), notice.Source{Kind: b.kind}}
+	found := behaviour{x.keys.name(host), b.kind}
 	x.counts[found]++
 	if host == flow.Ambiguous || x.counts[found] < burstSize/2 {
 		return
@@ -194,21 +197,20 @@ func (x *trial) poll() {
 			}
 		}
 	}
-	h := hindsight{x.keys, x.store.Table, x.state.Customers, poolBegin.Add(x.now)}
-	v, _ := h.attribute(x.listed)
-	v.Now = h.now
+	h := holders{x.keys, x.store.Table, poolBegin.Add(x.now)}
+	v := notice.View{Now: h.now, Hosts: x.listed, Holders: h}
 	x.state.Step(v, notice.Rules{RemindAfter: poolDay, QuietAfter: poolDay, ForgetAfter: poolDay, MaxPerHour: 100})
-	for name, host := range v.Hosts {
-		for _, p := range host.Findings {
-			if _, isKnown := x.notices[p.Kind]; p.HasFlow() && !isKnown {
+	for name, c := range x.state.Customers {
+		for _, p := range notice.Findings(c.Evidence()) {
+			if _, isKnown := x.notices[p.Kind]; !isKnown {
 				x.notices[p.Kind] = x.attribution(h, name, p)
 			}
 		}
 	}
 }
 
-func (x *trial) attribution(h hindsight, name string, p score.Part) string {
-	a := x.keys.open(h.seal(&notice.Event{Pseudonym: name, Findings: []score.Part{p}}, nil))
+func (x *trial) attribution(h holders, name string, p score.Part) string {
+	a := x.keys.open(h.Seal(&notice.Event{Pseudonym: name, Findings: []score.Part{p}}, nil))
 	i := slices.IndexFunc(x.bursts, func(b burst) bool { return b.kind == p.Kind })
 	switch {
 	case a.Name == "":

@@ -148,11 +148,10 @@ func (c *chain) report(list []api.ListedHost) (events []queued) {
 	table, err := c.reader.Read(c.ring.Keys)
 	c.must(err)
 	listed, _ := c.ring.customers(list, []netip.Prefix{poolPrefix})
-	v, _ := hindsight{c.ring, table, c.state.Customers, c.time()}.attribute(listed)
-	v.Now, v.Watched = c.time(), c.slice
+	v := notice.View{Now: c.time(), Slice: c.slice, Watched: c.slice, Hosts: listed, Holders: holders{c.ring, table, c.time()}}
 	rules := DefaultConfig().rules()
 	rules.MaxPerHour = 1 << 30
-	for _, e := range c.state.Step(v, rules) {
+	for _, e := range c.state.Step(v, rules).Events {
 		events = append(events, queued{Event: e})
 	}
 	return events
@@ -161,6 +160,9 @@ func (c *chain) report(list []api.ListedHost) (events []queued) {
 // tally is what an abuse desk got.
 type tally struct {
 	incidents int
+	open      int // incidents at the end
+	innocents int // open incidents that are not a bot's
+	retracted int // for their attribution
 	unnamed   int // incidents that began without a subscriber
 	named     int // bots with an event in their name
 	wrong     int // events whose subscriber, session, address or time is not a bot's
@@ -177,6 +179,7 @@ func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
 		isBot[s.name] = s.isBot
 	}
 	named, misled := map[string]bool{}, map[string]bool{}
+	open := map[string]bool{} // whether each open incident is a bot's
 	for c.now < poolDays*poolDay {
 		list := c.detect(c.collect(p))
 		for _, h := range list {
@@ -207,6 +210,19 @@ func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
 			if e.Type == notice.Quiet {
 				got.quiet++
 			}
+			if e.Reason == notice.ByAttribution {
+				got.retracted++
+			}
+			open[e.Incident] = truth.isBot && !namesAnother
+			if !e.Type.Accuses() {
+				delete(open, e.Incident)
+			}
+		}
+	}
+	got.open = len(open)
+	for _, isBot := range open {
+		if !isBot {
+			got.innocents++
 		}
 	}
 	got.named, got.misled = len(named), len(misled)
@@ -223,7 +239,7 @@ func TestDailyReconnects(t *testing.T) {
 		t.Parallel()
 		got := reconnect(t, newPool(1, lines, bots, 0), slice)
 		t.Logf("%d bots among %d lines: %+v", bots, lines, got)
-		if want := (tally{incidents: bots, named: bots}); got != want {
+		if want := (tally{incidents: bots, open: bots, named: bots}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	})
@@ -232,8 +248,8 @@ func TestDailyReconnects(t *testing.T) {
 		// A bot whose Start is missing is an address until its next record, and may get a notice as that.
 		got := reconnect(t, newPool(1, lines, bots, 0.05), slice)
 		t.Logf("%d bots among %d lines, 5 %% of the accounting lost and 5 %% late: %+v", bots, lines, got)
-		if got.wrong > 0 || got.quiet > 0 || got.named != bots {
-			t.Errorf("got %+v, want all bots named, nobody else, and none quiet", got)
+		if got.wrong > 0 || got.quiet > 0 || got.named != bots || got.open != bots {
+			t.Errorf("got %+v, want one open incident in the name of each bot, nobody else named, and none quiet", got)
 		}
 	})
 }

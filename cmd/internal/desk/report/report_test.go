@@ -328,6 +328,15 @@ func TestStopAndResume(t *testing.T) {
 	b.must(err)
 }
 
+// addresses is a network without accounting.
+type addresses struct{ holders }
+
+func (addresses) IsSubscriber(string) bool              { return false }
+func (addresses) Seal(_, _ *notice.Event) notice.Sealed { return notice.Sealed{} }
+func (addresses) Of(_ *notice.Claim, customer string) notice.Holder {
+	return notice.Holder{Customer: customer}
+}
+
 // Whatever state file is accepted can be shown, stepped and changed, and is accepted again.
 func FuzzState(f *testing.F) {
 	const findings = `"findings":[{"case":1,"weight":85,"flow":{"time":"2026-12-17T10:03:21Z"}}]`
@@ -338,6 +347,9 @@ func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"last":{"type":"infected",` + findings + `},"claims":[{"case":1,"server":"b"}],"review":[{}]}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{` + findings + `,"last":{"type":"infected",` + findings + `},"joined":[{"last":null}]}}}`))
 	f.Add([]byte(`{"version":1,"customers":{"a":{"held":true}},"moved":{"b":"2026-12-17T10:03:21Z"}}`))
+	const claim = `{"finding":{"case":1,"weight":85,"flow":{"time":"2026-12-17T10:03:21Z"}},"stage":`
+	f.Add([]byte(`{"version":2,"customers":{"a":{"incidents":[{"claims":[` + claim + `"held"},` + claim + `"sent"}],"last":{"type":"quiet",` + findings + `}}]}}}`))
+	f.Add([]byte(`{"version":2,"customers":{"a":{"incidents":[{"claims":[null,{"stage":"discarded"}]},null]}}}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		st, err := parseState(text)
 		if err != nil {
@@ -346,7 +358,7 @@ func FuzzState(f *testing.F) {
 		statusOf(st)
 		st.Discard(2)
 		st.Resume()
-		st.Step(notice.View{Watched: 48 * time.Hour, Harmless: map[uint32]bool{1: true}}, DefaultConfig().rules())
+		st.Step(notice.View{Watched: 48 * time.Hour, Harmless: map[uint32]bool{1: true}, Holders: addresses{}}, DefaultConfig().rules())
 		if text, err = json.Marshal(st); err != nil {
 			return // a time that JSON reads but does not write
 		}

@@ -11,13 +11,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"sort"
 	"syscall"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
-	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
@@ -29,7 +27,16 @@ const (
 	cursorSuffix = ".delivered" // after an output's name: the sequence number of its last event
 )
 
-const stateVersion = 1
+// stateVersion is that of the state file. Version 1 has customers without claims of their own, which are
+// migrated as they are read.
+const stateVersion = 2
+
+func checkVersion(version int) error {
+	if version < 1 || version > stateVersion {
+		return fmt.Errorf("version %d, want 1 to %d", version, stateVersion)
+	}
+	return nil
+}
 
 // Store is the path of the directory with the service's state, which has no address or name in plain
 // text. The files are the truth: the service and the operator's commands each lock, read, change and write.
@@ -90,44 +97,21 @@ func parseState(text []byte) (*state, error) {
 	if err := json.Unmarshal(text, st); err != nil {
 		return nil, err
 	}
-	if st.Version != stateVersion {
-		return nil, fmt.Errorf("version %d, want %d", st.Version, stateVersion)
+	if err := checkVersion(st.Version); err != nil {
+		return nil, err
 	}
+	st.Version = stateVersion
 	for _, q := range st.Queue {
-		if !hasEvidence(q.Findings) || q.Seq > st.Seq {
+		if !notice.HasFlows(q.Findings) || q.Seq > st.Seq {
 			return nil, fmt.Errorf("event %d is damaged", q.Seq)
 		}
 	}
 	for name, c := range st.Customers {
-		if c == nil || !isWhole(c) {
+		if c == nil {
 			return nil, fmt.Errorf("customer %q is damaged", name)
 		}
 	}
 	return st, nil
-}
-
-// isWhole reports whether a stored customer can be stepped.
-func isWhole(c *notice.Customer) bool {
-	for e := range c.Events() {
-		if e == nil || !hasEvidence(e.Findings) {
-			return false
-		}
-	}
-	if len(c.Waiting) > 0 && !hasEvidence(c.Waiting) {
-		return false
-	}
-	if len(c.Review) > 0 && !hasEvidence(c.Review) {
-		return false
-	}
-	if len(c.Joined) > 0 && !c.State().Accuses() {
-		return false
-	}
-	onlyWaits := len(c.Findings) == 0 && c.Last == nil
-	return (onlyWaits || hasEvidence(c.Findings)) && c.Valid()
-}
-
-func hasEvidence(findings []score.Part) bool {
-	return len(findings) > 0 && !slices.ContainsFunc(findings, func(p score.Part) bool { return !p.HasFlow() })
 }
 
 // update changes the state under the store's lock, and returns it once it is on disk. After an

@@ -98,9 +98,12 @@ func (n *isp) finds(subscriber, address string, number uint32, minute int) {
 	h.Findings = append(h.Findings, score.Part{Kind: "scan", Text: "scanned", Weight: 85, Case: number, Time: sent.Time, Flow: sent})
 }
 
-type delivered struct{ Type, Incident, Address, Public, Subscriber, Session, Attribution string }
+type delivered struct {
+	Type, Incident, Address, Public, Subscriber, Session, Attribution, Reason string
+	MergedInto                                                                string `json:"merged_into"`
+}
 
-// step reads the next epoch, and wants the new events, each as "type address public subscriber session".
+// step reads the next epoch, and wants the new events, each as "type address public subscriber session reason".
 func (n *isp) step(want ...string) (events []delivered) {
 	n.t.Helper()
 	n.now += 5
@@ -111,7 +114,7 @@ func (n *isp) step(want ...string) (events []delivered) {
 		var e delivered
 		n.must(json.Unmarshal(line, &e))
 		events = append(events, e)
-		got = append(got, strings.Join(strings.Fields(strings.Join([]string{e.Type, e.Address, e.Public, e.Subscriber, e.Session}, " ")), " "))
+		got = append(got, strings.Join(strings.Fields(strings.Join([]string{e.Type, e.Address, e.Public, e.Subscriber, e.Session, e.Reason}, " ")), " "))
 	}
 	n.seen += len(events)
 	slices.Sort(got)
@@ -168,8 +171,8 @@ func TestOnlyHoldersAreAccused(t *testing.T) {
 	n.session("grace", 10, 60, "198.51.100.6/32")
 	n.finds("", "198.51.100.6", 1, 50)
 	n.step("infected 2001:db8:10::/56 alice a@198.51.100.1/32", "infected 192.0.2.4", "infected 198.51.100.5 erin e@198.51.100.5/32",
-		"infected 198.51.100.6")
-	n.wantSkipped(disputed, 2)
+		"infected 198.51.100.6", "infected 198.51.100.2 carol c@198.51.100.2/32")
+	n.wantSkipped(disputed, 1)
 
 	state, errState := os.ReadFile(n.deps.Store.path(stateName))
 	audit, errAudit := os.ReadFile(n.deps.AuditFile)
@@ -179,7 +182,7 @@ func TestOnlyHoldersAreAccused(t *testing.T) {
 			t.Errorf("%q is in the state or the audit file", secret)
 		}
 	}
-	if got := bytes.Count(audit, []byte(`"revealed"`)); got != 7 {
+	if got := bytes.Count(audit, []byte(`"revealed"`)); got != 9 {
 		t.Errorf("got %d audit lines, want one for each subscriber and each address", got)
 	}
 }
@@ -227,7 +230,7 @@ func TestHeldNoticeOfBusySubscriber(t *testing.T) {
 	n.step("infected 198.51.100.1 alice a@198.51.100.1/32", "infected 198.51.100.2")
 }
 
-// A dual-stack home has two tickets when accounting is switched on.
+// A dual-stack home has two tickets when accounting is switched on. One gets the name, and the other ends.
 func TestSwitchingOn(t *testing.T) {
 	start := func(t *testing.T) (*isp, []delivered) {
 		n := newISP(t)
@@ -238,32 +241,30 @@ func TestSwitchingOn(t *testing.T) {
 		n.account(subscribers.Start, "alice", 20, 20, "198.51.100.1/32", "2001:db8:10::/56")
 		n.account(subscribers.Stop, "alice", 20, 66, "198.51.100.1/32", "2001:db8:10::/56")
 		n.session("alice", 67, 200, "198.51.100.9/32")
-		for range 6 { // longer than quiet_after
+		n.finds("alice", "198.51.100.9", 1, 69)
+		merged := max(n.name("198.51.100.1"), n.name("2001:db8:10::1"))
+		ended := map[string]string{n.name("198.51.100.1"): "198.51.100.1", n.name("2001:db8:10::1"): "2001:db8:10::/56"}[merged]
+		events := n.step("retracted "+ended+" merged", "still_infected 198.51.100.9 alice a@198.51.100.9/32 named")
+		wantIncidents(t, events, opened)
+		for range 5 { // longer than quiet_after
 			n.finds("alice", "198.51.100.9", 1, n.now+4)
 			n.step()
 		}
-		return n, opened
+		return n, events[1:]
 	}
-	const quiet = "quiet 198.51.100.9 alice a@198.51.100.9/32"
 	t.Run("quiet", func(t *testing.T) {
-		n, opened := start(t)
+		n, named := start(t)
 		n.idle(3)
-		wantIncidents(t, n.step(quiet, quiet), opened)
+		wantIncidents(t, n.step("quiet 198.51.100.9 alice a@198.51.100.9/32"), named)
 		n.idle(6)
 	})
-	for number, ended := range map[uint32]string{2: "2001:db8:10::/56", 1: "198.51.100.1"} {
-		t.Run("retracted "+ended, func(t *testing.T) {
-			n, opened := start(t)
-			n.harmless = []uint32{number, 3}
-			retracted := n.step("retracted " + ended + " alice a@198.51.100.1/32")
-			n.idle(2)
-			rest := "quiet 2001:db8:10::/56 alice a@198.51.100.1/32"
-			if number == 2 {
-				rest = quiet
-			}
-			wantIncidents(t, append(retracted, n.step(rest)...), opened)
-		})
-	}
+	t.Run("retracted", func(t *testing.T) {
+		n, named := start(t)
+		n.harmless = []uint32{1}
+		n.step() // the finding of the merged ticket stands
+		n.harmless = []uint32{1, 2}
+		wantIncidents(t, n.step("retracted 198.51.100.9 alice a@198.51.100.9/32 verdict"), named)
+	})
 }
 
 func TestTicketsThatMove(t *testing.T) {
@@ -286,7 +287,7 @@ func TestTicketsThatMove(t *testing.T) {
 		n.session("alice", 0, 45, address+"/32")
 		n.session("bob", 50, 200, address+"/32")
 		n.finds("", address, 1, 64)
-		n.step("infected 198.51.100.1 bob b@198.51.100.1/32")
+		n.step("infected 198.51.100.1 bob b@198.51.100.1/32", "still_infected 198.51.100.1 alice a@198.51.100.1/32 named")
 		n.idle(2)
 		wantIncidents(t, n.step("quiet 198.51.100.1 alice a@198.51.100.1/32"), opened)
 	})
@@ -300,6 +301,16 @@ func TestTicketsThatMove(t *testing.T) {
 		}
 		n.idle(3)
 		wantIncidents(t, n.step("quiet "+address), opened)
+	})
+	t.Run("the table begins after the last flow of the address", func(t *testing.T) {
+		n := newISP(t)
+		n.finds("", address, 1, 55)
+		opened := n.step("infected " + address)
+		n.session("alice", 66, 200, address+"/32")
+		n.finds("", address, 1, 65)
+		n.finds("alice", address, 1, 68)
+		wantIncidents(t, n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named"), opened)
+		n.idle(2)
 	})
 	t.Run("unconfirmed", func(t *testing.T) {
 		n := newISP(t)

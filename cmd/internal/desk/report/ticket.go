@@ -3,69 +3,76 @@ package report
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/score"
 )
 
 // ticketOf returns a customer's ticket as far as the customer says it, which is without the outputs.
 // Its state is "" if there is nothing to tell.
 func ticketOf(name string, c *notice.Customer) api.Ticket {
-	t := api.Ticket{Pseudonym: name, Score: cmp.Or(c.WaitingScore, c.Score), Findings: c.Findings}
-	if c.Last != nil {
-		describeIncident(&t, c.Incident)
+	t := api.Ticket{Pseudonym: name}
+	if in := c.Current(); in != nil {
+		describeIncident(&t, in)
 	}
-	switch review := unreleased(c); {
-	case len(review) > 0:
-		t.State = api.TicketReview
-		t.Since = c.ReviewSince
-		t.Findings = review
-	case len(c.Review) > 0:
-		t.State = api.TicketReleased
-		t.Since = c.ReviewSince
-		t.Findings = c.Review
-	case c.Approved:
-		t.State = api.TicketReleased
-	case c.Held:
-		t.State = api.TicketHeld
-	case c.State().Accuses():
-		t.State = api.TicketNotified
-	case len(c.Waiting) > 0:
-		t.State = api.TicketAccounting
-		t.Findings = c.Waiting
-	case len(c.Discarded) > 0:
-		t.State = api.TicketDiscarded
-	case c.State() == notice.Quiet:
-		t.State = api.TicketQuiet
-		t.Findings = c.Last.Findings
-	case c.State() == notice.Retracted:
-		t.State = api.TicketRetracted
-		t.Findings = c.Last.Findings
+	// The first state that has claims counts.
+	states := []struct {
+		name   string
+		claims []*notice.Claim
+	}{
+		{api.TicketReview, c.At(notice.Review)},
+		{api.TicketReleased, c.At(notice.Released, notice.Approved)},
+		{api.TicketHeld, c.At(notice.Held)},
+		{api.TicketNotified, c.Evidence()},
+		{api.TicketAccounting, c.At(notice.Accounting)},
+		{api.TicketDiscarded, c.At(notice.Discarded)},
 	}
-	if t.Findings == nil {
-		t.Findings = []score.Part{}
+	for _, state := range states {
+		if len(state.claims) == 0 {
+			continue
+		}
+		t.State = state.name
+		t.Score = state.claims[len(state.claims)-1].Score
+		if findings := notice.Findings(state.claims); len(findings) > 0 || t.Findings == nil {
+			t.Findings = findings
+		}
+		break
+	}
+	if !c.ReviewSince.IsZero() {
+		t.Since = c.ReviewSince
 	}
 	return t
 }
 
-func describeIncident(t *api.Ticket, in notice.Incident) {
+// describeIncident gives a ticket what the last event of an incident says.
+func describeIncident(t *api.Ticket, in *notice.Incident) {
 	last := in.Last
+	t.State = api.TicketNotified
 	t.Since = last.Created
+	t.Score = last.Score
+	t.Findings = last.Findings
 	t.Incident = last.Incident
-	t.FirstNotice, t.LastNotice = in.Notices()
+	t.FirstNotice = in.First
+	t.LastNotice = in.Latest
 	switch last.Type {
 	case notice.Quiet:
+		t.State = api.TicketQuiet
 		t.Quiet = last.Created
 	case notice.Retracted:
+		t.State = api.TicketRetracted
 		t.Retracted = last.Created
 		t.Reason = string(last.Reason)
 	}
 }
 
-// unreleased returns the findings of a customer that still wait for a person.
-func unreleased(c *notice.Customer) []score.Part {
-	return slices.DeleteFunc(slices.Clone(c.Review), func(p score.Part) bool { return slices.Contains(c.Released, p.Kind) })
+// draft returns the notice that a customer gets once all its findings are released. ok is false if none waits.
+func draft(st *state, name string, keys *keyring, table *subscribers.Table, now time.Time) (e notice.Event, ok bool) {
+	if e, ok = st.Draft(name, now); ok {
+		e.Account = holders{keys, table, now}.Seal(&e, nil)
+	}
+	return e, ok
 }
 
 // withDelivery returns the state of a ticket, given whether an output lacks one of its events.
@@ -81,7 +88,7 @@ func withDelivery(state string, isLacking bool) string {
 func reviewQueue(st *state) []api.Ticket {
 	queue := []api.Ticket{}
 	for name, c := range st.Customers {
-		if len(unreleased(c)) > 0 {
+		if len(c.At(notice.Review)) > 0 {
 			queue = append(queue, ticketOf(name, c))
 		}
 	}

@@ -1,119 +1,123 @@
 package notice
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
 )
 
-// Claim is a finding that the notices of an incident have reported. It follows the finding for as long
-// as that convicts. An incident is retracted when all its claims are withdrawn.
+// Claim says that a customer sent one flow as part of a finding. It belongs to the holder of that flow, and
+// moves when the table of subscribers learns better.
 type Claim struct {
-	Kind string `json:"kind"` // "" if an earlier release remembered only the case
-	Case uint32 `json:"case"` // that was reported
-	// Withdrawn is "" while the claim stands.
+	// Finding has the flow. Only a claim from a state of version 1 may lack one.
+	Finding score.Part `json:"finding"`
+	Host    string     `json:"host,omitempty"` // the pseudonym under which the list has the finding
+	Score   int        `json:"score"`          // of that host
+	Proof   Proof      `json:"proof,omitempty"`
+	Stage   Stage      `json:"stage"`
+	// Withdrawn is "" while a sent claim stands.
 	Withdrawn Reason `json:"withdrawn,omitempty"`
+	Trace     `json:"trace,omitzero"`
 
-	// The rest describes the finding when it last convicted.
-	Current     uint32    `json:"current,omitempty"` // its case
-	ListedHosts int       `json:"listed_hosts,omitempty"`
-	Confirmed   bool      `json:"confirmed,omitempty"`
-	Time        time.Time `json:"time,omitzero"`
-	Address     string    `json:"address,omitempty"` // pseudonym of a subscriber's address
-	Server      string    `json:"server,omitempty"`  // pseudonym of a C2 server
-	Port        uint16    `json:"port,omitempty"`    // of that server
+	// These last for one step.
+	isNew  bool   // it is the flow that the list has now
+	tenure string // see [Holder.Tenure]
 }
 
-func newClaim(p score.Part, v *View) Claim {
-	cl := Claim{Kind: p.Kind, Case: p.Case}
-	cl.follow(p, v)
-	return cl
+// Proof says how sure it is that a flow is its customer's. A greater one is surer.
+type Proof int8
+
+// The proofs.
+const (
+	Awaited Proof = iota - 1 // a record is expected, and until then the flow is no evidence
+	Unnamed                  // the customer is an address, or a subscriber of whom the table knows nothing
+	Assumed
+	Proven
+)
+
+// Stage says how far a claim is on its way to the desk.
+//
+//	Accounting ─► Review ─► Released ──────────────┐
+//	     │           │ verdict                     ▼
+//	     └────────► Ready ──────────────────────► Sent
+//	                 └─ limit ─► Held ─► Approved ─┘
+//	                              └─► Discarded
+//
+// A person's decision passes to the later flows of the finding.
+type Stage string
+
+// The stages.
+const (
+	Accounting Stage = "accounting" // its proof is [Awaited]
+	Review     Stage = "review"     // it waits for a person
+	Released   Stage = "released"   // by a person, and the next step sends it
+	Ready      Stage = "ready"      // for the next event of its incident
+	Held       Stage = "held"       // by the limit
+	Approved   Stage = "approved"   // by the operator, after it was held
+	Discarded  Stage = "discarded"  // by the operator, for as long as the finding is listed
+	Sent       Stage = "sent"
+)
+
+// cleared are the stages of the claims that the next notice may have.
+var cleared = []Stage{Released, Ready, Held, Approved}
+
+// Source tells a customer's findings apart.
+type Source struct {
+	Kind string `json:"kind"`
+	Case uint32 `json:"case"`
 }
 
-func (cl *Claim) follow(p score.Part, v *View) {
-	cl.Current = p.Case
-	cl.ListedHosts = v.Cases[p.Case].ListedHosts
-	cl.Confirmed = p.Confirmed
-	cl.Server = p.Server
-	if p.Time.After(cl.Time) {
-		cl.Time = p.Time
+// SourceOf returns the source of a finding.
+func SourceOf(p score.Part) Source { return Source{p.Kind, p.Case} }
+
+func (cl *Claim) source() Source { return SourceOf(cl.Finding) }
+
+func (cl *Claim) flowTime() time.Time {
+	if !cl.Finding.HasFlow() {
+		return time.Time{}
 	}
-	if p.HasFlow() {
-		cl.Address = p.Flow.Public
-		cl.Port = p.Flow.DstPort
-	}
+	return cl.Finding.Flow.Time
 }
 
-// findIn returns the finding of the claim's kind, if possible that of its case.
-func (cl *Claim) findIn(findings []score.Part) (found score.Part, ok bool) {
-	for _, p := range findings {
-		if p.Kind == cl.Kind && (!ok || p.Case == cl.Case) {
-			found, ok = p, true
+// stands reports whether the desk has the claim, and nothing has withdrawn it.
+func (cl *Claim) stands() bool { return cl.Stage == Sent && cl.Withdrawn == "" }
+
+// Origin returns the pseudonym of the address that the flow of a customer's claim came from.
+func (cl *Claim) Origin(customer string) string { return cmp.Or(cl.Finding.Flow.Public, customer) }
+
+// move gives the flow the form that it has for another customer: it names its address, unless that is the customer.
+func (cl *Claim) move(from, to string) {
+	if from == to || !cl.Finding.HasFlow() {
+		return
+	}
+	sent := *cl.Finding.Flow
+	sent.Public = cl.Origin(from)
+	if sent.Public == to {
+		sent.Public = ""
+	}
+	cl.Finding.Flow = &sent
+}
+
+// newestOfEach returns the claim with the newest flow of each source, the newest first.
+func newestOfEach(claims []*Claim) (newest []*Claim) {
+	claims = slices.Clone(claims)
+	slices.SortStableFunc(claims, func(a, b *Claim) int { return b.flowTime().Compare(a.flowTime()) })
+	for _, cl := range claims {
+		isSameSource := func(other *Claim) bool { return other.source() == cl.source() }
+		if cl.Finding.HasFlow() && !slices.ContainsFunc(newest, isSameSource) {
+			newest = append(newest, cl)
 		}
 	}
-	return found, ok
+	return newest
 }
 
-// isAbout reports whether a hint is what has become of the claim's finding.
-func (cl *Claim) isAbout(hint score.Part) bool {
-	if cl.Server != "" {
-		return hint.Server == cl.Server
+// Findings returns the newest finding of each source of some claims, the newest first.
+func Findings(claims []*Claim) []score.Part {
+	findings := []score.Part{}
+	for _, cl := range newestOfEach(claims) {
+		findings = append(findings, cl.Finding)
 	}
-	return hint.Kind == cl.Kind && hint.Case != 0 && hint.Case == cl.Current
-}
-
-// withClaims adds the findings of a notice to the claims of its incident.
-func withClaims(claims []Claim, findings []score.Part, v *View) []Claim {
-	for _, p := range findings {
-		isClaimed := slices.ContainsFunc(claims, func(cl Claim) bool { return cl.Kind == p.Kind && cl.Case == p.Case })
-		if !isClaimed {
-			claims = append(claims, newClaim(p, v))
-		}
-	}
-	return claims
-}
-
-// claimsOfCases returns the claims of an incident of which release 0.4.0 remembered only the cases.
-func claimsOfCases(cases []uint32, last *Event, v *View) (claims []Claim) {
-	for _, p := range last.Findings {
-		if slices.Contains(cases, p.Case) {
-			claims = append(claims, newClaim(p, v))
-		}
-	}
-	for _, number := range cases {
-		if !slices.ContainsFunc(claims, func(cl Claim) bool { return cl.Case == number }) {
-			claims = append(claims, Claim{Case: number})
-		}
-	}
-	return claims
-}
-
-// retraction returns why the last of some claims was withdrawn, "" if any stands.
-func retraction(claims []Claim) Reason {
-	if len(claims) == 0 || slices.ContainsFunc(claims, func(cl Claim) bool { return cl.Withdrawn == "" }) {
-		return ""
-	}
-	return claims[len(claims)-1].Withdrawn
-}
-
-// standing returns the findings without those whose claims are withdrawn.
-func standing(findings []score.Part, claims []Claim) []score.Part {
-	return slices.DeleteFunc(slices.Clone(findings), func(p score.Part) bool {
-		return slices.ContainsFunc(claims, func(cl Claim) bool {
-			return cl.Withdrawn != "" && cl.Kind == p.Kind && (p.Case == cl.Case || p.Case == cl.Current)
-		})
-	})
-}
-
-// renameClaims is [State.Rename] for claims. They need no name for their address or server.
-func renameClaims(claims []Claim, newest func(string) string) {
-	for i, cl := range claims {
-		if cl.Address != "" {
-			claims[i].Address = newest(cl.Address)
-		}
-		if cl.Server != "" {
-			claims[i].Server = newest(cl.Server)
-		}
-	}
+	return findings
 }

@@ -39,7 +39,9 @@ type Event struct {
 	Score     int       `json:"score"`
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
-	Reason   Reason       `json:"reason,omitempty"` // of a retraction
+	Reason   Reason       `json:"reason,omitempty"` // of a retraction, or [Named]
+	// MergedInto is the incident that goes on, if the reason is [Merged].
+	MergedInto string `json:"merged_into,omitempty"`
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.
 	Account Sealed `json:"account,omitzero"`
 }
@@ -68,9 +70,18 @@ func (e *Event) Pseudonyms() []string {
 	return names
 }
 
-// identify derives the ID from the content and from the customer's previous event, so that an
-// event which is made again after a crash or a restore from the same evidence has the same ID.
-func (e *Event) identify(previous string) {
+// stamp gives an event its time and ID. The ID derives from the content and from the incident's previous
+// event, if any, so that an event which is made again after a crash or a restore has the same one.
+func (e *Event) stamp(now time.Time, last *Event) {
+	previous := ""
+	if last != nil {
+		previous = last.ID
+		e.Incident = last.Incident
+	}
 	sum := sha256.Sum256(fmt.Appendln(nil, e.Pseudonym, e.Type, e.Flow().Time.Unix(), previous))
 	e.ID = xarf.ID([16]byte(sum[:16]))
+	if e.Type == Infected || e.Type == Returned {
+		e.Incident = e.ID
+	}
+	e.Created = now.UTC().Truncate(time.Second)
 }

@@ -1,55 +1,144 @@
 package notice
 
 import (
-	"iter"
+	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/detector/score"
 )
 
-// Incident is what is remembered of the events that share an [Event.Incident].
+// Incident is the claims against one holder, and what the desk was told of them. Its state is the type of
+// its last event:
+//
+//	            ┌─ evidence a day newer, or a name: still_infected ─┐
+//	            ▼                                                   │
+//	none ─► infected ───────────────────────────────────────────────┘
+//	         ▲  │ ▲ └─ no new evidence ─► quiet ─┐
+//	         │  │ └──── new evidence: returned ──┤
+//	         │  └─ no claim stands ─► retracted ◄┘ no claim stands
+//	         └─── any evidence ─────────┘
 type Incident struct {
-	Last   *Event  `json:"last,omitempty"`
-	Claims []Claim `json:"claims,omitempty"`
-	// Cases are those of all its notices; 0 stands for none. Release 0.4.0 has them in place of claims, and
-	// would retract an incident without them.
-	Cases []uint32 `json:"cases,omitempty"`
-	// First and Latest are when its first and its newest notice before Last were made. Use [Incident.Notices].
+	Claims []*Claim `json:"claims,omitempty"`
+	Last   *Event   `json:"last,omitempty"` // nil before the first notice
+	Told   Proof    `json:"told,omitempty"` // the best proof of a name that its notices had
+	// First and Latest are when its first and its newest notice were made, zero if that is not known.
 	First  time.Time `json:"first,omitzero"`
 	Latest time.Time `json:"latest,omitzero"`
+	// Active is the newest time of any finding, and Silence how long flows were watched since it advanced.
+	Active  time.Time     `json:"active"`
+	Silence time.Duration `json:"silence"`
 }
 
-// Notices returns when the first and the last notice were made, zero for a time that is not known.
-func (in *Incident) Notices() (first, latest time.Time) {
-	first, latest = in.First, in.Latest
-	if in.Last == nil || !in.Last.Type.Accuses() {
-		return first, latest
+func (in *Incident) state() Type {
+	if in == nil || in.Last == nil {
+		return ""
 	}
-	if in.Last.ID == in.Last.Incident {
-		first = in.Last.Created
-	}
-	return first, in.Last.Created
+	return in.Last.Type
 }
 
-// incidents yields the customer's incidents, to be changed in place.
-func (c *Customer) incidents() iter.Seq[*Incident] {
-	return func(yield func(*Incident) bool) {
-		if c.Last != nil && !yield(&c.Incident) {
-			return
+// IsOpen reports whether the desk has an open ticket for the incident, which may be nil.
+func (in *Incident) IsOpen() bool { return in.state().Accuses() }
+
+func (in *Incident) lastFlow() time.Time {
+	if in.Last == nil {
+		return time.Time{}
+	}
+	return in.Last.Flow().Time
+}
+
+// At returns the claims at some stages.
+func (in *Incident) At(stages ...Stage) (claims []*Claim) {
+	for _, cl := range in.Claims {
+		if slices.Contains(stages, cl.Stage) {
+			claims = append(claims, cl)
 		}
-		for i := range c.Joined {
-			if !yield(&c.Joined[i]) {
-				return
-			}
+	}
+	return claims
+}
+
+// evidence returns the claims that an event may have.
+func (in *Incident) evidence() []*Claim {
+	return slices.DeleteFunc(in.At(Sent, Ready), func(cl *Claim) bool { return cl.Withdrawn != "" })
+}
+
+// isNews reports whether a claim can be in the next notice. Older flows were reported, or may be those of
+// the address's previous holder.
+func (in *Incident) isNews(cl *Claim) bool {
+	return in.state() == Retracted || cl.flowTime().After(in.lastFlow())
+}
+
+// hasReported reports whether the incident is open, and a claim of a kind stands.
+func (in *Incident) hasReported(kind string) bool {
+	stands := func(cl *Claim) bool { return cl.stands() && cl.Finding.Kind == kind }
+	return in.IsOpen() && slices.ContainsFunc(in.Claims, stands)
+}
+
+// takeUnsent removes the claims that were not sent, and returns them.
+func (in *Incident) takeUnsent() []*Claim {
+	all := in.Claims
+	in.Claims = in.At(Sent)
+	return slices.DeleteFunc(all, func(cl *Claim) bool { return cl.Stage == Sent })
+}
+
+// isContinuedBy reports whether a finding is one of the incident's, though its case may have changed.
+func (in *Incident) isContinuedBy(p score.Part, slice time.Duration) bool {
+	return slices.ContainsFunc(in.Claims, func(cl *Claim) bool {
+		own := cl.Finding
+		isSameCase := p.Case == own.Case || p.Case == cl.Current
+		isSameService := own.HasFlow() && p.HasFlow() && p.Flow.Proto == own.Flow.Proto && p.Flow.DstPort == own.Flow.DstPort
+		hasNoPause := !p.Time.After(own.Time.Add(slice)) || !p.Time.After(cl.Time.Add(slice))
+		return p.Kind == own.Kind && (isSameCase || isSameService || hasNoPause)
+	})
+}
+
+// observe takes in the listed findings that are the incident's.
+func (t *step) observe(name string, in *Incident, isSubscriber bool) {
+	outage := t.view.Outage
+	mayBeUnseen := !outage.IsZero() && !in.Active.After(outage)
+	if !mayBeUnseen {
+		in.Silence += t.view.Watched
+	}
+	var own []score.Part
+	for _, p := range t.sighted[name] {
+		if isSubscriber || !p.HasFlow() || in.isContinuedBy(p, t.view.Slice) {
+			own = append(own, p)
 		}
+	}
+	in.noteActivity(score.Last(own))
+	in.recheck(name, own, t.view, t.rules)
+}
+
+func (in *Incident) noteActivity(at time.Time) {
+	if at.After(in.Active) {
+		in.Active = at
+		in.Silence = 0
 	}
 }
 
-// Events yields the customer's stored events, to be changed in place.
-func (c *Customer) Events() iter.Seq[*Event] {
-	return func(yield func(*Event) bool) {
-		for in := range c.incidents() {
-			if !yield(in.Last) {
-				return
-			}
-		}
+// retraction returns why the incident must be retracted, "" if a sent claim stands.
+func (in *Incident) retraction() Reason {
+	sent := in.At(Sent)
+	switch {
+	case in.Last == nil || in.state() == Retracted || slices.ContainsFunc(sent, (*Claim).stands):
+		return ""
+	case len(sent) == 0: // all went to other holders
+		return ByAttribution
 	}
+	return sent[len(sent)-1].Withdrawn
+}
+
+// record makes an event the incident's last.
+func (in *Incident) record(e Event) {
+	if e.ID == e.Incident {
+		in.First = e.Created
+		in.Silence = 0
+	}
+	if e.Type.Accuses() {
+		in.Latest = e.Created
+	}
+	in.Last = &e
+}
+
+func (in *Incident) isForgettable(now time.Time, r Rules) bool {
+	return in.Last == nil || !in.IsOpen() && now.Sub(in.Last.Created) >= r.ForgetAfter
 }

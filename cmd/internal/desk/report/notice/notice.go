@@ -1,5 +1,8 @@
 // Package notice decides from successive views of the infected list which events an abuse desk
 // gets. It is a state machine without I/O: time is an argument, and it knows pseudonyms only.
+//
+// A listed finding with its flow is a [Claim], and an [Incident] is its claims. Each step asks anew whose
+// flow every claim is and whether it still stands. The events are the difference to what the desk was told.
 package notice
 
 import (
@@ -20,9 +23,10 @@ type Rules struct {
 	NeedsReview func(kind string) bool
 }
 
-// View is what the appliance says at one time.
+// View is what the appliance and the table of subscribers say at one time.
 type View struct {
-	Now time.Time
+	Now   time.Time
+	Slice time.Duration // of the detector
 	// Watched is for how long flows are known to have arrived since the previous view.
 	Watched time.Duration
 	// Outage is when a router fell silent that still is, zero for none. It may be the router of every
@@ -30,6 +34,7 @@ type View struct {
 	Outage   time.Time
 	Hosts    map[string]Host // the infected customers, by pseudonym
 	Harmless map[uint32]bool // cases, by number
+	Holders  Holders
 
 	// These tell why a reported finding no longer convicts.
 	Withdrawn   map[Subject]Reason
@@ -37,54 +42,20 @@ type View struct {
 	Cases       map[uint32]Case
 	Servers     map[Socket]bool // whose clients a feed convicts; nil if that is not known
 	WindowStart time.Time
-
-	// Moves are applied first. Active has the newest activity of addresses whose findings wait as a subscriber's.
-	Moves  []Move
-	Active map[string]time.Time
-	// Seal returns the [Event.Account] of a new event. last is the customer's previous event, or nil.
-	// Without it no event has an account.
-	Seal func(e, last *Event) Sealed
-}
-
-func (v *View) sealed(e Event, last *Event) Event {
-	if v.Seal != nil {
-		e.Account = v.Seal(&e, last)
-	}
-	return e
 }
 
 // Host is an entry of the infected list.
 type Host struct {
 	Score    int
 	Findings []score.Part
-	// Waiting are findings whose flows are not yet known to be this subscriber's. They are only remembered.
-	Waiting []score.Part
 }
 
-// convicting returns the entry without hints, and without the findings that are withdrawn: a
-// verdict, a dismissal or an exemption may be newer than the list.
-func (v *View) convicting(name string) Host {
-	h := v.Hosts[name]
-	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(p score.Part) bool {
-		why := v.Withdrawn[Subject{name, p.Kind}]
-		return !p.Convicts() || v.Harmless[p.Case] || why == ByDismissal || why == ByExemption
-	})
-	return h
-}
-
-// WithoutFlow counts the hosts that get no notice because no finding has an evidence flow: those with
-// none at all, and those whose flows are waiting.
-func (v *View) WithoutFlow() (none, waiting int) {
-	for name, h := range v.Hosts {
-		switch {
-		case slices.ContainsFunc(v.convicting(name).Findings, score.Part.HasFlow):
-		case len(h.Waiting) > 0:
-			waiting++
-		default:
-			none++
-		}
-	}
-	return none, waiting
+// convicts reports whether a finding counts against a customer. A verdict, a dismissal or an exemption
+// may be newer than the list.
+func (v *View) convicts(name string, p score.Part) bool {
+	why := v.Withdrawn[Subject{name, p.Kind}]
+	isWithdrawn := v.Harmless[p.Case] || why == ByDismissal || why == ByExemption
+	return p.Convicts() && !isWithdrawn
 }
 
 // State is all that is remembered between views. It encodes as JSON, and the zero value is that of
@@ -93,119 +64,119 @@ type State struct {
 	Customers map[string]*Customer `json:"customers"`        // by pseudonym
 	Opened    []time.Time          `json:"opened,omitempty"` // when the incidents of the last hour were
 	Stopped   time.Time            `json:"stopped,omitzero"` // when the limit was exceeded, until the operator acts
-	// Moved has the time of the newest evidence that a [Move] took from an address, by pseudonym.
+	// Moved has the newest flow of each address whose incident became a subscriber's. Findings up to that
+	// time stay on the list, and must not open another incident.
 	Moved map[string]time.Time `json:"moved,omitempty"`
 }
 
-// Step advances the state to a view, and returns the events in the order in which to deliver them.
-// Events that end an incident are never held back.
-func (s *State) Step(v View, r Rules) (events []Event) {
+// Outcome is the result of a step.
+type Outcome struct {
+	Events []Event // in the order in which to deliver them
+	// The rest counts the listed hosts that get no notice, by the best of their findings.
+	Awaited, Disputed, WithoutFlow int
+}
+
+// step is one call of [State.Step].
+type step struct {
+	*State
+	Outcome
+	view  *View
+	rules Rules
+
+	sighted map[string][]score.Part // the listed findings, by the customer that they count for
+	loose   map[string][]*Claim     // the claims that need an incident, by customer
+	// These notices are subject to the limit. Events that end an incident never are.
+	opening, reminders []draft
+}
+
+// Step advances the state to a view.
+func (s *State) Step(v View, r Rules) Outcome {
 	if s.Customers == nil {
 		s.Customers = map[string]*Customer{}
 	}
 	maps.DeleteFunc(s.Moved, func(name string, at time.Time) bool {
-		_, listed := v.Hosts[name]
-		return !listed && v.Now.Sub(at) >= r.ForgetAfter
+		_, isListed := v.Hosts[name]
+		return !isListed && v.Now.Sub(at) >= r.ForgetAfter
 	})
-	for _, m := range v.Moves {
-		s.move(m)
-	}
-	for name := range v.Hosts {
-		if s.Customers[name] == nil {
-			s.Customers[name] = new(Customer)
-		}
-	}
-	var opening, reminders []Event
+	t := &step{State: s, view: &v, rules: r, sighted: map[string][]score.Part{}, loose: map[string][]*Claim{}}
+	t.attribute()
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
-		c := s.Customers[name]
-		listed := c.observe(name, s.withoutMoved(name, v.convicting(name)), &v, r)
-		events = append(events, c.retract(name, &v)...)
-		switch t := c.due(listed, r); {
-		case t.Accuses() && c.hasReleased():
-			events = s.emit(&v, events, c.event(name, t, v.Now))
-		case t == StillInfected:
-			reminders = append(reminders, c.event(name, t, v.Now))
-		case t == Quiet:
-			events = s.emit(&v, events, c.event(name, t, v.Now))
-			events = append(events, c.quietJoined(name, &v)...)
-		case t != "" && c.Approved:
-			events = s.emit(&v, events, c.event(name, t, v.Now))
-		case t != "":
-			opening = append(opening, c.event(name, t, v.Now))
-		case !listed && c.forgettable(v.Now, r):
-			delete(s.Customers, name)
-		}
-		c.Held, c.Approved, c.Released = false, false, nil
+		t.advance(name, s.Customers[name])
 	}
-	if s.admit(opening, v.Now, r.MaxPerHour) {
-		events = s.emit(&v, events, slices.Concat(opening, reminders)...)
-	}
-	return events
-}
-
-func (c *Customer) forgettable(now time.Time, r Rules) bool {
-	return len(c.Discarded)+len(c.Waiting)+len(c.Review) == 0 && (c.Last == nil || !c.Last.Type.Accuses() && now.Sub(c.Last.Created) >= r.ForgetAfter)
-}
-
-func (s *State) emit(v *View, events []Event, more ...Event) []Event {
-	for _, e := range more {
-		c := s.Customers[e.Pseudonym]
-		e = v.sealed(e, c.Last)
-		c.record(e, v)
-		events = append(events, e)
-	}
-	return events
-}
-
-// Rename gives every pseudonym the name that newest returns for it, after a key rotation. It drops
-// the customers for which that is "", and returns how many.
-func (s *State) Rename(newest func(string) string) (dropped int) {
-	renamed := make(map[string]*Customer, len(s.Customers))
-	for name, c := range s.Customers {
-		if name = newest(name); name == "" || !c.rename(newest) {
-			dropped++
-			continue
-		}
-		renamed[name] = c
-	}
-	s.Customers = renamed
-	moved := make(map[string]time.Time, len(s.Moved))
-	for name, at := range s.Moved {
-		moved[newest(name)] = at
-	}
-	delete(moved, "")
-	s.Moved = moved
-	return dropped
-}
-
-func (c *Customer) rename(newest func(string) string) bool {
-	for in := range c.incidents() {
-		if !in.Last.Rename(newest) {
-			return false
-		}
-		renameClaims(in.Claims, newest)
-	}
-	return RenamePublic(c.Findings, newest) && RenamePublic(c.Waiting, newest) && RenamePublic(c.Review, newest)
-}
-
-// Rename is [State.Rename] for one event. It reports whether all its pseudonyms have a name.
-func (e *Event) Rename(newest func(string) string) bool {
-	e.Pseudonym = newest(e.Pseudonym)
-	return e.Pseudonym != "" && RenamePublic(e.Findings, newest)
-}
-
-// RenamePublic is [Event.Rename] for the addresses of flows and the servers of findings. A server
-// without a name is left out: the customer can be identified without it.
-func RenamePublic(findings []score.Part, newest func(string) string) bool {
-	for i, p := range findings {
-		if p.Server != "" {
-			findings[i].Server = newest(p.Server)
-		}
-		if p.Flow != nil && p.Flow.Public != "" {
-			if p.Flow.Public = newest(p.Flow.Public); p.Flow.Public == "" {
-				return false
-			}
+	if s.admit(t.opening, v.Now, r.MaxPerHour) {
+		for _, d := range slices.Concat(t.opening, t.reminders) {
+			t.send(d)
 		}
 	}
-	return true
+	return t.Outcome
+}
+
+// advance brings the incidents of a customer up to date.
+func (t *step) advance(name string, c *Customer) {
+	isSubscriber := t.view.Holders.IsSubscriber(name)
+	var loose []*Claim
+	for _, in := range c.Incidents {
+		t.observe(name, in, isSubscriber)
+		if why := in.retraction(); why != "" {
+			t.retract(in, why, "")
+		}
+		if !in.IsOpen() {
+			loose = append(loose, in.takeUnsent()...)
+		}
+	}
+	for _, cl := range append(loose, t.loose[name]...) {
+		in := c.incidentFor(cl.Finding, isSubscriber, t.view.Slice)
+		in.Claims = append(in.Claims, cl)
+		in.noteActivity(cl.Finding.Time)
+	}
+	var remembered []*Incident
+	for _, in := range c.Incidents {
+		isListed := t.screen(name, in)
+		t.schedule(in.due(name, t.rules))
+		if isListed || !in.isForgettable(t.view.Now, t.rules) {
+			remembered = append(remembered, in)
+		}
+	}
+	c.Incidents = remembered
+	c.noteReview(t.view.Now)
+	if len(remembered) == 0 {
+		delete(t.Customers, name)
+	}
+}
+
+// schedule sends an event, or leaves it to the limit.
+func (t *step) schedule(d draft) {
+	isDecided := slices.ContainsFunc(d.claims, func(cl *Claim) bool { return cl.Stage == Released || cl.Stage == Approved })
+	switch {
+	case d.typ == "":
+	case d.typ == Quiet || isDecided:
+		t.send(d)
+	case d.typ == StillInfected:
+		t.reminders = append(t.reminders, d)
+	default:
+		t.opening = append(t.opening, d)
+	}
+}
+
+func (t *step) send(d draft) {
+	e := d.event(t.view.Now)
+	e.Account = t.view.Holders.Seal(&e, d.Last)
+	d.markSent(t.view)
+	d.record(e)
+	t.Events = append(t.Events, e)
+}
+
+// retract ends an incident. The event repeats the last one, so that it reaches the customer who was named.
+func (t *step) retract(in *Incident, why Reason, mergedInto string) {
+	e := *in.Last
+	e.Type = Retracted
+	e.Reason = why
+	e.MergedInto = mergedInto
+	e.stamp(t.view.Now, in.Last)
+	if e.Account.Data == nil {
+		e.Account = t.view.Holders.Seal(&e, in.Last)
+	}
+	in.Claims = in.takeUnsent()
+	in.record(e)
+	t.Events = append(t.Events, e)
 }

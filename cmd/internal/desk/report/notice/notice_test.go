@@ -21,6 +21,13 @@ func part(number uint32, hour int) score.Part {
 	return score.Part{Kind: "scan", Weight: 85, Case: number, Time: at(hour), Flow: &flow.Evidence{Time: at(hour), Proto: 6, DstPort: 23}}
 }
 
+// addresses is a network without accounting.
+type addresses struct{}
+
+func (addresses) IsSubscriber(string) bool            { return false }
+func (addresses) Of(_ *Claim, customer string) Holder { return Holder{Customer: customer} }
+func (addresses) Seal(_, _ *Event) Sealed             { return Sealed{} }
+
 // desk steps a state, and passes it through JSON each time, as the service does.
 type desk struct {
 	*State
@@ -30,11 +37,12 @@ type desk struct {
 	blind  bool
 	review []string // the kinds that need one
 	events []Event
+	last   Outcome
 }
 
 func newDesk(t *testing.T) *desk {
 	return &desk{State: new(State), t: t, view: View{
-		Hosts: map[string]Host{}, Harmless: map[uint32]bool{},
+		Holders: addresses{}, Hosts: map[string]Host{}, Harmless: map[uint32]bool{},
 		Withdrawn: map[Subject]Reason{}, Hints: map[string][]score.Part{}, Cases: map[uint32]Case{},
 	}}
 }
@@ -55,7 +63,8 @@ func (d *desk) step(hour int, want string) {
 	d.view.WindowStart = at(hour - 24)
 	r := Rules{RemindAfter: 24 * time.Hour, QuietAfter: 6 * time.Hour, ForgetAfter: 100 * time.Hour, MaxPerHour: 3}
 	r.NeedsReview = func(kind string) bool { return slices.Contains(d.review, kind) }
-	events := d.Step(d.view, r)
+	d.last = d.Step(d.view, r)
+	events := d.last.Events
 	if got := describe(events); got != want {
 		d.t.Fatalf("hour %d: got %q, want %q", hour, got, want)
 	}
@@ -117,6 +126,30 @@ func TestLifeOfACustomer(t *testing.T) {
 	}
 }
 
+// Without accounting, a different finding after a pause may be the next holder's.
+func TestSecondHolderOfAnAddress(t *testing.T) {
+	spam := func(hour int) score.Part {
+		p := ofKind("spam", 2, hour)
+		p.Flow.DstPort = 25
+		return p
+	}
+	d := newDesk(t)
+	d.list("a b", part(1, 0))
+	d.step(0, "a:infected@0 b:infected@0")
+	d.list("a", part(1, 0), spam(2))
+	d.list("b", part(1, 2), spam(2)) // one bot does both
+	d.step(2, "a:infected@2")
+	d.list("b", part(1, 2), spam(4))
+	d.step(4, "")
+	d.step(6, "a:quiet@0")
+	d.step(8, "a:quiet@2")
+	d.step(10, "b:quiet@4")
+	d.step(11, "")
+	if d.events[3].Incident != d.events[0].ID || d.events[4].Incident != d.events[2].ID {
+		t.Errorf("got %+v, want each incident to end with its own flow", d.events)
+	}
+}
+
 func TestSameEvidenceHasSameID(t *testing.T) {
 	first, second := newDesk(t), newDesk(t)
 	first.list("a", part(1, 0))
@@ -146,7 +179,7 @@ func TestOnlyConvictingFlowsAreEvidence(t *testing.T) {
 	hint.Weight = 20
 	d.list("a", listed, hint)
 	d.step(0, "")
-	if got, _ := d.view.WithoutFlow(); got != 1 || len(d.Customers) != 0 {
+	if got := d.last.WithoutFlow; got != 1 || len(d.Customers) != 0 {
 		t.Errorf("got %d hosts without a flow and customers %v, want 1 and none", got, d.Customers)
 	}
 	d.list("a", part(1, 1), listed, hint)

@@ -2,68 +2,125 @@ package notice
 
 import (
 	"slices"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
 )
 
-// screen returns the evidence that may be sent, and puts the rest into the review queue.
-func (c *Customer) screen(evidence []score.Part, now time.Time, r Rules) (cleared []score.Part) {
-	c.Review = nil
-	for _, p := range evidence {
-		isAutomatic := r.NeedsReview == nil || !r.NeedsReview(p.Kind)
+// screen gives each unsent claim of a customer's incident its stage, and drops those that are not needed
+// any more. It reports whether the list has any of them.
+func (t *step) screen(name string, in *Incident) (isListed bool) {
+	unsent := in.takeUnsent()
+	decided := decisionsOf(unsent)
+	var kept []*Claim
+	for _, cl := range unsent {
+		p, convicts := t.listing(name, cl)
+		isListed = isListed || convicts
+		// The event that ends the incident has the newest flow, though that may have left the window.
+		isLastFlow := cl.Stage == Ready && in.hasReported(cl.Finding.Kind) && t.view.convicts(name, cl.Finding)
 		switch {
-		case isAutomatic || p.Reviewed || c.isReviewed(p.Kind):
-			cleared = append(cleared, p)
-		case c.isNews(p):
-			c.Review = append(c.Review, p)
+		case convicts:
+			cl.Finding.Confirmed = p.Confirmed
+			cl.Finding.Family = p.Family
+			// A verdict covers the subscriber that it showed, and not another who turns out to have sent the flow.
+			cl.Finding.Reviewed = p.Reviewed && (cl.Host == name || !t.view.Holders.IsSubscriber(cl.Host))
+			cl.Stage = t.stageOf(cl, in, decided)
+			kept = append(kept, cl)
+		case isLastFlow && cl.Proof != Awaited:
+			kept = append(kept, cl)
 		}
 	}
+	for i, cl := range kept {
+		if in.needs(cl, kept[:i], kept[i+1:]) {
+			in.Claims = append(in.Claims, cl)
+		}
+	}
+	return isListed
+}
+
+// listing returns the listed finding that a customer's claim is a flow of.
+func (t *step) listing(name string, cl *Claim) (score.Part, bool) {
+	for _, host := range []string{cl.Host, name} {
+		for _, p := range t.view.Hosts[host].Findings {
+			if SourceOf(p) == cl.source() && t.view.convicts(host, p) && t.view.convicts(name, p) {
+				return p, true
+			}
+		}
+	}
+	return score.Part{}, false
+}
+
+// decisions are what people have decided about the claims of an incident.
+type decisions struct {
+	discarded  []Source
+	released   []string // kinds
+	isApproved bool
+}
+
+func decisionsOf(claims []*Claim) (d decisions) {
+	for _, cl := range claims {
+		switch cl.Stage {
+		case Discarded:
+			d.discarded = append(d.discarded, cl.source())
+		case Released:
+			d.released = append(d.released, cl.Finding.Kind)
+		case Approved:
+			d.isApproved = true
+		}
+	}
+	return d
+}
+
+func (t *step) stageOf(cl *Claim, in *Incident, decided decisions) Stage {
+	kind := cl.Finding.Kind
+	isAutomatic := t.rules.NeedsReview == nil || !t.rules.NeedsReview(kind)
 	switch {
-	case len(c.Review) == 0:
-		c.ReviewSince = time.Time{}
-	case c.ReviewSince.IsZero():
-		c.ReviewSince = now.UTC().Truncate(time.Second)
+	case cl.Proof == Awaited:
+		return Accounting
+	case slices.Contains(decided.discarded, cl.source()):
+		return Discarded
+	case slices.Contains(decided.released, kind):
+		return Released
+	case !isAutomatic && !cl.Finding.Reviewed && !in.hasReported(kind):
+		return Review
+	case decided.isApproved && !in.IsOpen():
+		return Approved
 	}
-	return cleared
+	return Ready
 }
 
-// isReviewed reports whether a person has released a kind of finding, or an open incident has reported it.
-func (c *Customer) isReviewed(kind string) bool {
-	for in := range c.incidents() {
-		stands := func(cl Claim) bool { return cl.Kind == kind && cl.Withdrawn == "" }
-		if in.Last.Type.Accuses() && slices.ContainsFunc(in.Claims, stands) {
-			return true
+// needs reports whether an unsent claim adds anything to the others, which came before and after it.
+func (in *Incident) needs(cl *Claim, before, after []*Claim) bool {
+	// The newest flow of a busy bot is ahead of the last Interim-Update whenever the list is read. So the
+	// oldest flow that the next update would prove waits for it.
+	if cl.Stage == Accounting {
+		waitsLonger := func(other *Claim) bool {
+			return other.source() == cl.source() && other.tenure == cl.tenure && !other.flowTime().After(cl.flowTime())
 		}
+		isOldest := cl.tenure != "" && !slices.ContainsFunc(before, waitsLonger)
+		return isOldest || cl.isNew && cl.tenure == ""
 	}
-	return slices.Contains(c.Released, kind)
-}
-
-// isNews reports whether a finding can be in the customer's next notice.
-func (c *Customer) isNews(p score.Part) bool {
-	return c.Last == nil || c.Last.Type == Retracted || p.Flow.Time.After(c.Last.Flow().Time)
-}
-
-// hasReleased reports whether the evidence has a finding that a person has just released.
-func (c *Customer) hasReleased() bool {
-	return slices.ContainsFunc(c.Findings, func(p score.Part) bool { return slices.Contains(c.Released, p.Kind) && c.isNews(p) })
+	isRival := func(other *Claim) bool {
+		return other.source() == cl.source() && other.Stage != Accounting && other.Withdrawn == ""
+	}
+	isNewer := func(other *Claim) bool { return isRival(other) && other.flowTime().After(cl.flowTime()) }
+	isNoOlder := func(other *Claim) bool { return isRival(other) && !other.flowTime().Before(cl.flowTime()) }
+	isReplaced := slices.ContainsFunc(before, isNewer) || slices.ContainsFunc(after, isNoOlder)
+	isSent := slices.ContainsFunc(in.At(Sent), isNoOlder)
+	mayBeQuoted := cl.Stage == Ready && in.IsOpen()
+	return !isReplaced && !isSent && (in.isNews(cl) || mayBeQuoted || cl.Stage == Discarded)
 }
 
 // Release takes a customer's findings of some kinds out of the review queue, and reports whether any was in
 // it. The next [State.Step] sends them if they are still listed. The notice does not count towards the limit.
-func (s *State) Release(name string, kinds []string) bool {
+func (s *State) Release(name string, kinds []string) (waited bool) {
 	c := s.Customers[name]
 	if c == nil {
 		return false
 	}
-	waited := false
-	for _, p := range c.Review {
-		if !slices.Contains(kinds, p.Kind) {
-			continue
-		}
-		waited = true
-		if !slices.Contains(c.Released, p.Kind) {
-			c.Released = append(c.Released, p.Kind)
+	for _, cl := range c.At(Review) {
+		if slices.Contains(kinds, cl.Finding.Kind) {
+			cl.Stage = Released
+			waited = true
 		}
 	}
 	return waited

@@ -11,7 +11,7 @@ func (d *desk) wantReview(want string) {
 	d.t.Helper()
 	var waiting []string
 	for _, name := range slices.Sorted(maps.Keys(d.Customers)) {
-		for _, p := range d.Customers[name].Review {
+		for _, p := range Findings(d.Customers[name].At(Review)) {
 			waiting = append(waiting, name+":"+p.Kind)
 		}
 	}

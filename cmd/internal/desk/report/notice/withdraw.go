@@ -7,7 +7,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 )
 
-// Reason says why a notice is retracted.
+// Reason says why a notice is retracted, or is repeated before its time.
 type Reason string
 
 // The reasons.
@@ -17,6 +17,10 @@ const (
 	ByExemption Reason = "exemption" // the configuration exempts the customer
 	ByFeed      Reason = "feed"      // the feed entry is gone or doubted
 	ByEvidence  Reason = "evidence"  // the traffic goes on, and has long been only a hint
+
+	ByAttribution Reason = "attribution" // later accounting shows that the flow was not this subscriber's
+	Merged        Reason = "merged"      // the address turned out to be a subscriber with an open incident
+	Named         Reason = "named"       // of [StillInfected]: the subscriber became known, or proven
 )
 
 // Subject is a kind of finding of a host.
@@ -35,40 +39,66 @@ type Case struct {
 	ListedHosts int
 }
 
-// recheck follows the claims of the customer's incidents to a view, and marks those that are withdrawn.
+// Trace describes the finding of a sent claim when it last convicted.
+type Trace struct {
+	Current     uint32    `json:"current,omitempty"` // its case
+	ListedHosts int       `json:"listed_hosts,omitempty"`
+	Confirmed   bool      `json:"confirmed,omitempty"`
+	Time        time.Time `json:"time,omitzero"`
+	Address     string    `json:"address,omitempty"` // pseudonym of a subscriber's address
+	Server      string    `json:"server,omitempty"`  // pseudonym of a C2 server
+	Port        uint16    `json:"port,omitempty"`    // of that server
+}
+
+func (tr *Trace) follow(p score.Part, v *View) {
+	tr.Current = p.Case
+	tr.ListedHosts = v.Cases[p.Case].ListedHosts
+	tr.Confirmed = p.Confirmed
+	tr.Server = p.Server
+	if p.Time.After(tr.Time) {
+		tr.Time = p.Time
+	}
+	if p.HasFlow() {
+		tr.Address = p.Flow.Public
+		tr.Port = p.Flow.DstPort
+	}
+}
+
+// recheck follows the sent claims of a customer's incident to a view, and marks those that are withdrawn.
 // findings are those that convict now.
-func (c *Customer) recheck(name string, findings []score.Part, v *View, r Rules) {
-	for in := range c.incidents() {
-		if in.Last.Type == Retracted {
+func (in *Incident) recheck(name string, findings []score.Part, v *View, r Rules) {
+	for _, cl := range in.At(Sent) {
+		if p, convicts := cl.findIn(findings); convicts {
+			cl.renew(p, v)
 			continue
 		}
-		if len(in.Claims) == 0 {
-			in.Claims = claimsOfCases(in.Cases, in.Last, v)
+		lapsed := lapse{Claim: cl, Source: cl.source(), View: v, name: name, isOpen: in.IsOpen()}
+		if why := lapsed.reason(r); why != "" {
+			cl.Withdrawn = why
 		}
-		for i := range in.Claims {
-			cl := &in.Claims[i]
-			if p, convicts := cl.findIn(findings); convicts {
-				cl.renew(p, v)
-				continue
-			}
-			lapsed := lapse{Claim: cl, View: v, name: name, isOpen: in.Last.Type.Accuses()}
-			if why := lapsed.reason(r); why != "" {
-				cl.Withdrawn = why
-			}
-			if cl.Withdrawn == "" && lapsed.isOpen {
-				c.noteActivity(lapsed.lastHint())
-			}
+		if cl.Withdrawn == "" && lapsed.isOpen {
+			in.noteActivity(lapsed.lastHint())
 		}
 	}
+}
+
+// findIn returns the finding of the claim's kind, if possible that of its case.
+func (cl *Claim) findIn(findings []score.Part) (found score.Part, ok bool) {
+	for _, p := range findings {
+		if p.Kind == cl.Finding.Kind && (!ok || p.Case == cl.Finding.Case) {
+			found, ok = p, true
+		}
+	}
+	return found, ok
 }
 
 // renew follows a finding that convicts.
 func (cl *Claim) renew(p score.Part, v *View) {
 	if p.Server != "" && p.Server == cl.Server {
-		cl.Case = p.Case // the server may have got a case of its own
+		cl.Finding.Case = p.Case // the server may have got a case of its own
 	}
-	if v.Harmless[cl.Case] { // what was reported is harmless, and p is news
-		cl.Current = cl.Case
+	if v.Harmless[cl.Finding.Case] { // what was reported is harmless, and p is news
+		cl.Current = cl.Finding.Case
 		cl.Withdrawn = ByVerdict
 		return
 	}
@@ -80,6 +110,7 @@ func (cl *Claim) renew(p score.Part, v *View) {
 // traffic may have left the window, a search may have missed its group, or a backup may have been restored.
 type lapse struct {
 	*Claim
+	Source // that was reported
 	*View
 	name   string // of the customer
 	isOpen bool   // the incident has not ended
@@ -121,6 +152,14 @@ func (l lapse) lastHint() (last time.Time) {
 	return last
 }
 
+// isAbout reports whether a hint is what has become of the claim's finding.
+func (l lapse) isAbout(hint score.Part) bool {
+	if l.Server != "" {
+		return hint.Server == l.Server
+	}
+	return hint.Kind == l.Kind && hint.Case != 0 && hint.Case == l.Current
+}
+
 // lostEntry reports whether the feeds no longer convict the clients of the claim's C2 server.
 func (l lapse) lostEntry() bool {
 	if l.Server == "" {
@@ -146,39 +185,15 @@ func (l lapse) lostListedHosts() bool {
 // the view. Only then does a step read [View.Hints] and [View.Servers].
 func (s *State) HasLapsed(v *View, matters func(Claim) bool) bool {
 	for name, c := range s.Customers {
-		hasLapsed := func(cl Claim) bool {
+		hasLapsed := func(cl *Claim) bool {
 			_, convicts := cl.findIn(v.Hosts[name].Findings)
-			return !convicts && cl.Withdrawn == "" && matters(cl)
+			return !convicts && cl.stands() && matters(*cl)
 		}
-		for in := range c.incidents() {
-			if in.Last.Type.Accuses() && slices.ContainsFunc(in.Claims, hasLapsed) {
+		for _, in := range c.Incidents {
+			if in.IsOpen() && slices.ContainsFunc(in.Claims, hasLapsed) {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// retract returns the events that end the customer's incidents whose claims are all withdrawn. If a joined
-// incident is left, it takes the place of the first.
-func (c *Customer) retract(name string, v *View) (events []Event) {
-	var open []Incident
-	for _, in := range c.Joined {
-		if retraction(in.Claims) != "" {
-			events = append(events, v.sealed(c.ending(name, in, Retracted, v.Now), c.Last))
-		} else {
-			open = append(open, in)
-		}
-	}
-	c.Joined = open
-	wasAccused := c.Last != nil && c.Last.Type != Retracted
-	if !wasAccused || retraction(c.Claims) == "" {
-		return events
-	}
-	e := v.sealed(c.event(name, Retracted, v.Now), c.Last)
-	c.record(e, v)
-	if len(open) > 0 {
-		c.Incident, c.Joined = open[0], open[1:]
-	}
-	return append(events, e)
 }

@@ -1,7 +1,6 @@
 package notice
 
 import (
-	"encoding/json"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/score"
@@ -193,35 +192,6 @@ func TestOutageHoldsEarlierCustomers(t *testing.T) {
 	d.step(20, "b:quiet@2")
 	d.view.Outage = at(-1)
 	d.step(26, "a:quiet@0")
-}
-
-// Release 0.4.0 stores the cases of an incident, and no claims.
-func TestIncidentsWithoutClaims(t *testing.T) {
-	d := newDesk(t)
-	d.list("a", part(1, 0))
-	d.list("b", part(1, 0), ofKind("spam", 2, 0))
-	d.step(0, "a:infected@0 b:infected@0")
-	for _, c := range d.Customers {
-		c.Claims = nil
-		c.Last.Findings = c.Last.Findings[:1] // as in a reminder
-	}
-	clear(d.view.Hosts)
-	d.view.Withdrawn[Subject{"a", "scan"}] = ByDismissal
-	d.view.Withdrawn[Subject{"b", "scan"}] = ByDismissal
-	d.step(1, "a:retracted@0")
-	d.view.Harmless[2] = true
-	d.step(2, "b:retracted@0")
-
-	d.list("c", part(3, 2))
-	d.step(2, "c:infected@2")
-	var former struct {
-		Cases []uint32 `json:"cases"`
-		Last  *Event   `json:"last"`
-	}
-	text, _ := json.Marshal(d.Customers["c"])
-	if err := json.Unmarshal(text, &former); err != nil || len(former.Cases) != 1 || former.Last == nil {
-		t.Errorf("a downgrade would retract %s: %v", text, err)
-	}
 }
 
 func TestClaimsFollowARotation(t *testing.T) {

@@ -67,6 +67,7 @@ type ecsEndpoint struct {
 // ecsOwn shares an index with the detector's events, in which flowhound.case is an object.
 type ecsOwn struct {
 	Incident    string `json:"incident"`
+	MergedInto  string `json:"merged_into,omitempty"`
 	Pseudonym   string `json:"pseudonym"`
 	Family      string `json:"family,omitempty"`
 	Session     string `json:"session,omitempty"`
@@ -85,7 +86,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Reason: e.Reason, Created: e.Created, Score: e.Score},
 		Source:      ecsEndpoint{Address: xarf.Name(e.Host), IP: e.Host.Addr(), Port: f.SrcPort},
 		Destination: ecsEndpoint{Address: nameOf(e.destination()), IP: addressOf(e.destination()), Port: f.DstPort},
-		FlowHound:   ecsOwn{Incident: e.Incident, Pseudonym: e.Pseudonym, Family: m.family, Session: e.Session, Attribution: e.Attribution},
+		FlowHound:   ecsOwn{Incident: e.Incident, MergedInto: e.MergedInto, Pseudonym: e.Pseudonym, Family: m.family, Session: e.Session, Attribution: e.Attribution},
 	}
 	r.ECS.Version, r.Rule.Name, r.FlowHound.Case.Number = "8.11.0", p.Kind, p.Case
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]

@@ -15,12 +15,13 @@ import (
 
 // nativeEvent is the format flowhound.
 type nativeEvent struct {
-	ID       string        `json:"id"`
-	Incident string        `json:"incident"`
-	Type     notice.Type   `json:"type"`
-	Reason   notice.Reason `json:"reason,omitempty"` // of a retraction
-	Created  time.Time     `json:"created"`
-	Address  string        `json:"address"` // a prefix for IPv6
+	ID         string        `json:"id"`
+	Incident   string        `json:"incident"`
+	Type       notice.Type   `json:"type"`
+	Reason     notice.Reason `json:"reason,omitempty"`
+	MergedInto string        `json:"merged_into,omitempty"`
+	Created    time.Time     `json:"created"`
+	Address    string        `json:"address"` // a prefix for IPv6
 	flow.Evidence
 	Subscriber  string       `json:"subscriber,omitempty"`
 	Session     string       `json:"session,omitempty"`
@@ -38,7 +39,7 @@ func native(e *Event, _ xarf.Contact) any {
 	n := nativeEvent{
 		ID: e.ID, Incident: e.Incident, Type: e.Type, Reason: e.Reason, Created: e.Created, Address: xarf.Name(e.Host),
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
-		Attribution: e.Attribution,
+		Attribution: e.Attribution, MergedInto: e.MergedInto,
 	}
 	m := e.malware()
 	n.Family = m.family
@@ -64,10 +65,14 @@ func native(e *Event, _ xarf.Contact) any {
 // message tells the event in words. It has only the finding of the evidence flow: at the time of
 // another one the address may have been somebody else's.
 func (e *Event) message() string {
-	switch text := e.text(); e.Type {
-	case notice.Quiet:
+	switch text := e.text(); {
+	case e.Reason == notice.Merged:
+		return "The notice that this host " + text + " is part of incident " + e.MergedInto + ", which stays open"
+	case e.Reason == notice.Named:
+		return "The subscriber of this incident is now known. This host " + text
+	case e.Type == notice.Quiet:
 		return "This host is quiet again. The last finding was that it " + text
-	case notice.Retracted:
+	case e.Type == notice.Retracted:
 		return "The notice that this host " + text + " is retracted: " + retractions[e.Reason]
 	default:
 		return "This host " + text
@@ -76,12 +81,13 @@ func (e *Event) message() string {
 
 // retractions say why a notice is retracted. An event that release 0.4.0 queued has no reason.
 var retractions = map[notice.Reason]string{
-	"":                 "its case is harmless",
-	notice.ByVerdict:   "a review of its case did not confirm it",
-	notice.ByDismissal: "the finding was reviewed and dismissed",
-	notice.ByExemption: "the host is exempt from this finding",
-	notice.ByFeed:      "the threat feed's entry no longer supports it",
-	notice.ByEvidence:  "the evidence is no longer strong enough",
+	"":                   "its case is harmless",
+	notice.ByVerdict:     "a review of its case did not confirm it",
+	notice.ByDismissal:   "the finding was reviewed and dismissed",
+	notice.ByExemption:   "the host is exempt from this finding",
+	notice.ByFeed:        "the threat feed's entry no longer supports it",
+	notice.ByEvidence:    "the evidence is no longer strong enough",
+	notice.ByAttribution: "later accounting shows that the flow was not this subscriber's",
 }
 
 // text returns that of the finding of the evidence flow, with the address of its server.
@@ -95,7 +101,7 @@ func (e *Event) text() string {
 // xarfReport has reports of abuse only: XARF cannot say that one has ended. A report may go to a third
 // party, so it names neither subscriber nor session.
 func xarfReport(e *Event, reporter xarf.Contact) any {
-	if !e.Type.Accuses() {
+	if !e.Type.Accuses() || e.Reason == notice.Named {
 		return nil
 	}
 	p, m := e.Findings[0], e.malware()

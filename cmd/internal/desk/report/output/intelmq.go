@@ -35,6 +35,7 @@ type intelMQEvent struct {
 	Text        string        `json:"event_description.text"`
 	ID          string        `json:"extra.event_id"`
 	Incident    string        `json:"extra.incident_id"`
+	MergedInto  string        `json:"extra.merged_into,omitempty"`
 	Event       notice.Type   `json:"extra.event_type"`
 	Reason      notice.Reason `json:"extra.reason,omitempty"`
 	Score       int           `json:"extra.bot_score"`
@@ -65,7 +66,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 	m := intelMQEvent{
 		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
-		ID: e.ID, Incident: e.Incident, Event: e.Type, Reason: e.Reason, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
+		ID: e.ID, Incident: e.Incident, MergedInto: e.MergedInto, Event: e.Type, Reason: e.Reason, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
 		Account: e.Subscriber, Session: e.Session, Attribution: e.Attribution,
 	}
 	if public := e.public(); public.IsValid() {

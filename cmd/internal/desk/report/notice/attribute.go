@@ -1,0 +1,202 @@
+package notice
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// SameEpisode is within which time two flows of one kind of finding at one subscriber need only one notice.
+const SameEpisode = time.Hour
+
+// Holders is the table of subscribers as it is now.
+type Holders interface {
+	// IsSubscriber reports whether a pseudonym is a subscriber's, and not that of an address.
+	IsSubscriber(name string) bool
+	// Of returns whose flow a claim is that a customer has had so far.
+	Of(cl *Claim, customer string) Holder
+	// Seal returns the [Event.Account] of a new event. last is the previous event of its incident, or nil.
+	Seal(e, last *Event) Sealed
+}
+
+// Holder says for whom a flow counts.
+type Holder struct {
+	Customer string // the pseudonym of a subscriber or an address; "" if the flow is no evidence
+	Proof    Proof
+	// Presumed is the subscriber who seems to have held the flow, unless that is proven or assumed.
+	Presumed string
+	// Tenure is the same for the awaited flows that one record would prove, and "" if none will.
+	Tenure string
+}
+
+// entry is a claim while it is attributed.
+type entry struct {
+	*Claim
+	customer string    // who has had it so far; for a new claim its host
+	in       *Incident // likewise, or nil
+	holder   Holder
+}
+
+// attribute gives every claim, stored or listed, to the holder of its flow.
+func (t *step) attribute() {
+	entries := append(t.takeStored(), t.listed()...)
+	evidence := map[string][]*entry{} // by subscriber
+	for _, e := range entries {
+		e.holder = Holder{Customer: e.customer, Proof: e.Proof}
+		if !e.Finding.HasFlow() || e.Withdrawn != "" {
+			continue
+		}
+		e.holder = t.view.Holders.Of(e.Claim, e.customer)
+		if t.isNamed(e) {
+			evidence[e.holder.Customer] = append(evidence[e.holder.Customer], e)
+		}
+	}
+	for _, e := range entries {
+		// The flow is probably the last of a bot that is known anyway, or that of an innocent next holder.
+		if e.holder.Proof != Awaited && t.explainedBy(e, evidence) != "" {
+			e.holder.Customer = ""
+		}
+	}
+	t.countSkipped(entries)
+	t.nameIncidents(entries, evidence)
+	for _, e := range entries {
+		t.file(e)
+	}
+}
+
+// takeStored takes the claims out of all incidents.
+func (t *step) takeStored() (entries []*entry) {
+	for _, name := range slices.Sorted(maps.Keys(t.Customers)) {
+		for _, in := range t.Customers[name].Incidents {
+			for _, cl := range in.Claims {
+				cl.Host = cmp.Or(cl.Host, name)
+				cl.isNew = false
+				entries = append(entries, &entry{Claim: cl, customer: name, in: in})
+			}
+			in.Claims = nil
+		}
+	}
+	return entries
+}
+
+// listed makes a claim of each listed finding that has a flow. The others only show that their host goes on.
+func (t *step) listed() (entries []*entry) {
+	for _, name := range slices.Sorted(maps.Keys(t.view.Hosts)) {
+		h := t.view.Hosts[name]
+		for _, p := range h.Findings {
+			switch {
+			case !t.view.convicts(name, p):
+			case p.HasFlow():
+				entries = append(entries, &entry{Claim: &Claim{Finding: p, Host: name, Score: h.Score, isNew: true}, customer: name})
+			default:
+				t.sighted[name] = append(t.sighted[name], p)
+			}
+		}
+	}
+	return entries
+}
+
+// isNamed reports whether the flow of an entry is evidence against a subscriber.
+func (t *step) isNamed(e *entry) bool {
+	return e.holder.Customer != "" && e.holder.Proof != Awaited && t.view.Holders.IsSubscriber(e.holder.Customer)
+}
+
+// explainedBy returns a subscriber whose flow an entry was taken for, or may be, and who has evidence of its
+// own for the same kind of finding at about that time. It returns "" if there is none.
+func (t *step) explainedBy(e *entry, evidence map[string][]*entry) string {
+	explains := func(own *entry) bool {
+		isRecent := own.flowTime().After(e.flowTime().Add(-SameEpisode))
+		return own.Finding.Kind == e.Finding.Kind && (isRecent || own.Stage == Discarded)
+	}
+	isSentName := e.Stage == Sent && e.holder.Customer == e.customer && t.isNamed(e)
+	if isSentName {
+		return ""
+	}
+	if slices.ContainsFunc(evidence[e.holder.Presumed], explains) {
+		return e.holder.Presumed
+	}
+	if e.Host != e.holder.Customer && slices.ContainsFunc(evidence[e.Host], explains) {
+		return e.Host
+	}
+	return ""
+}
+
+func (t *step) countSkipped(entries []*entry) {
+	type found struct{ evidence, awaited, disputed bool }
+	hosts := map[string]found{}
+	for _, e := range entries {
+		if !e.isNew {
+			continue
+		}
+		f := hosts[e.Host]
+		switch {
+		case e.holder.Customer == "":
+			f.disputed = true
+		case e.holder.Proof == Awaited:
+			f.awaited = true
+		default:
+			f.evidence = true
+		}
+		hosts[e.Host] = f
+	}
+	for name := range t.view.Hosts {
+		switch f := hosts[name]; {
+		case f.evidence:
+		case f.awaited:
+			t.Awaited++
+		case f.disputed:
+			t.Disputed++
+		default:
+			t.WithoutFlow++
+		}
+	}
+}
+
+// file puts an entry into its incident, leaves it for another customer's, or drops it.
+func (t *step) file(e *entry) {
+	isAddress := !t.view.Holders.IsSubscriber(e.customer)
+	if e.Stage == Sent && isAddress { // the notice named nobody, and only moves with its incident
+		e.in.Claims = append(e.in.Claims, e.Claim)
+		return
+	}
+	to := e.holder.Customer
+	if to == "" {
+		return
+	}
+	if to != e.customer && !isAddress { // what a person or the desk has seen was about somebody else
+		e.Stage = Ready
+		e.Trace = Trace{}
+	}
+	origin := e.Host
+	if e.Finding.HasFlow() && t.view.Holders.IsSubscriber(e.Host) {
+		origin = e.Origin(e.customer)
+	}
+	e.move(e.customer, to)
+	e.Proof = e.holder.Proof
+	e.tenure = e.holder.Tenure
+	until, hasMoved := t.Moved[to]
+	if hasMoved && e.Finding.HasFlow() && !e.flowTime().After(until) {
+		return
+	}
+	if e.isNew && t.view.convicts(to, e.Finding) {
+		t.sighted[to] = append(t.sighted[to], e.Finding)
+	}
+	if e.isNew && e.Proof == Awaited { // an incident of the address must not end meanwhile
+		t.sighted[origin] = append(t.sighted[origin], e.Finding)
+	}
+	if to == e.customer && e.in != nil {
+		e.in.Claims = append(e.in.Claims, e.Claim)
+		return
+	}
+	t.customer(to)
+	t.loose[to] = append(t.loose[to], e.Claim)
+}
+
+// customer returns a customer, which may be new.
+func (s *State) customer(name string) *Customer {
+	if s.Customers[name] == nil {
+		s.Customers[name] = new(Customer)
+	}
+	return s.Customers[name]
+}

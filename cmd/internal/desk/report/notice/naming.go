@@ -1,0 +1,112 @@
+package notice
+
+import (
+	"slices"
+	"time"
+)
+
+// behaviour is a kind of finding at an address.
+type behaviour struct{ address, kind string }
+
+// nameIncidents hands each incident of an address to its subscriber, if that is known by now. The newest
+// flow that was sent decides, because the desk has identified the customer by it.
+func (t *step) nameIncidents(entries []*entry, evidence map[string][]*entry) {
+	var incidents []*Incident
+	entriesOf := map[*Incident][]*entry{}
+	leads := map[*Incident]*entry{}
+	for _, e := range entries {
+		if e.in == nil || t.view.Holders.IsSubscriber(e.customer) {
+			continue
+		}
+		entriesOf[e.in] = append(entriesOf[e.in], e)
+		lead := leads[e.in]
+		if !e.stands() || !e.Finding.HasFlow() {
+			continue
+		}
+		if lead == nil {
+			incidents = append(incidents, e.in)
+		}
+		if lead == nil || e.flowTime().After(lead.flowTime()) {
+			leads[e.in] = e
+		}
+	}
+	heirs := t.heirs(entries)
+	for _, in := range incidents {
+		lead := leads[in]
+		heir := heirs[behaviour{lead.Origin(lead.customer), lead.Finding.Kind}]
+		isUnknown := lead.holder.Customer == lead.customer && lead.holder.Presumed == ""
+		isExplained := lead.holder.Presumed != "" && t.explainedBy(lead, evidence) == lead.holder.Presumed
+		switch {
+		case t.isNamed(lead):
+			t.handOver(lead, entriesOf[in], lead.holder.Customer)
+		case isExplained:
+			t.handOver(lead, entriesOf[in], lead.holder.Presumed)
+		case isUnknown && in.IsOpen() && heir != nil:
+			t.noteMoved(lead.customer, heir.flowTime())
+			t.handOver(lead, entriesOf[in], heir.holder.Customer)
+		}
+	}
+}
+
+// heirs returns the evidence of the subscribers that are about to get their first notice. The table may begin
+// after an incident's flow, or another collector may have the accounting. A subscriber who goes on with the
+// same finding at the same address has the incident then.
+func (t *step) heirs(entries []*entry) map[behaviour]*entry {
+	heirs := map[behaviour]*entry{}
+	for _, e := range entries {
+		if !e.Finding.HasFlow() || !t.isNamed(e) || e.Stage == Sent {
+			continue
+		}
+		if c := t.Customers[e.holder.Customer]; c == nil || c.Current() == nil {
+			heirs[behaviour{e.Origin(e.customer), e.Finding.Kind}] = e
+		}
+	}
+	return heirs
+}
+
+// handOver gives the incident of an address to a subscriber, or merges it into the subscriber's open one.
+// Of its sent claims only the subscriber's go along.
+func (t *step) handOver(lead *entry, entries []*entry, subscriber string) {
+	in, address := lead.in, lead.customer
+	from, to := t.Customers[address], t.customer(subscriber)
+	from.Incidents = slices.DeleteFunc(from.Incidents, func(other *Incident) bool { return other == in })
+	target := to.Current()
+	merges := in.IsOpen() && target.IsOpen()
+	if merges {
+		t.retract(in, Merged, target.Last.Incident)
+		target.noteActivity(in.Active)
+	} else {
+		target = in
+		target.Told = Unnamed
+		to.Incidents = append(to.Incidents, in)
+	}
+	for _, e := range entries {
+		isTheirs := t.isNamed(e) && e.holder.Customer == subscriber
+		if e.Stage == Sent || isTheirs {
+			t.noteMoved(address, e.flowTime())
+		}
+		if e.Stage != Sent {
+			e.in = nil
+			continue
+		}
+		switch {
+		case isTheirs:
+		case e == lead && !merges: // it stands for the incident until the name is sent
+			e.holder = Holder{Customer: subscriber}
+		default:
+			e.holder = Holder{}
+		}
+		e.move(address, subscriber)
+		e.customer = subscriber
+		e.in = target
+	}
+}
+
+func (s *State) noteMoved(address string, until time.Time) {
+	if s.Moved == nil {
+		s.Moved = map[string]time.Time{}
+	}
+	if until.After(s.Moved[address]) {
+		s.Moved[address] = until
+	}
+}
