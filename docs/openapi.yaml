@@ -404,6 +404,10 @@ paths:
           in: query
           description: Return only the tickets of these hosts, and those with an evidence flow from one of these addresses.
           schema: {type: array, items: {type: string}}
+        - name: host
+          in: query
+          description: Like `pseudonym`, and the response also has the field `host`.
+          schema: {type: string}
         - name: case
           in: query
           description: Return only tickets with a finding in this case.
@@ -429,6 +433,7 @@ paths:
           description: The state of the service cannot be read.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "503": {$ref: "#/components/responses/NoEpoch"}
 
   /api/v1/tickets/{pseudonym}/send:
     post:
@@ -1563,6 +1568,9 @@ components:
               description: The findings, highest weight first.
               type: array
               items: {$ref: "#/components/schemas/Finding"}
+            convicting:
+              description: How many of the first `findings` justify a notice. The others are hints.
+              type: integer
             has_evidence:
               description: True if a finding puts the host on the infected list, and has an evidence flow that identifies the subscriber. Without one, no notice is sent.
               type: boolean
@@ -2289,6 +2297,10 @@ components:
               description: All servers of a case of the kind `shared-servers`, and those that have left it but are still listed. The one with the most known bots comes first.
               type: array
               items: {$ref: "#/components/schemas/CaseServer"}
+            usage:
+              description: How most clients use the listed server. Missing if no usage has a majority.
+              type: string
+              enum: [beacons, browses]
 
     CaseServer:
       description: One port of a server that known bots lead to.
@@ -2510,6 +2522,13 @@ components:
           description: The number of tickets in each state. The filters apply, except for `state`.
           type: object
           additionalProperties: {type: integer}
+        summary:
+          description: The states in `counts` that have tickets.
+          type: array
+          items: {$ref: "#/components/schemas/TicketCount"}
+        host:
+          description: The ticket of the host that the parameter `host` names, or why it has none.
+          allOf: [{$ref: "#/components/schemas/HostTicket"}]
         total:
           description: The number of tickets that match all filters.
           type: integer
@@ -2520,6 +2539,40 @@ components:
           description: The review queue comes first, from the longest wait. The other tickets follow, from the newest event.
           type: array
           items: {$ref: "#/components/schemas/Ticket"}
+
+    TicketCount:
+      description: The number of tickets in a state.
+      type: object
+      required: [state, label, count]
+      properties:
+        state:
+          description: The state.
+          allOf: [{$ref: "#/components/schemas/TicketState"}]
+        label:
+          description: The state in a few words.
+          type: string
+        count:
+          description: The number of tickets.
+          type: integer
+
+    HostTicket:
+      description: What `flowhound report` has done about a host.
+      type: object
+      required: [status]
+      properties:
+        status:
+          description: The first status that applies. With `holder`, the host is an address, and the ticket is that of a subscriber who had it.
+          type: string
+          enum: [own, not_infected, no_evidence, not_set_up, holder, not_polled, skipped]
+        ticket:
+          description: The ticket, for `own` and `holder`.
+          allOf: [{$ref: "#/components/schemas/Ticket"}]
+        label:
+          description: Why an infected host has no ticket, in a few words.
+          type: string
+        says:
+          description: The status in a sentence.
+          type: string
 
     ReportService:
       description: The health of `flowhound report` on this node.
@@ -2533,6 +2586,9 @@ components:
         says:
           description: The state in a sentence.
           type: string
+        halted:
+          description: True if the service is set up, but sends no new notices.
+          type: boolean
         polled:
           description: When the last poll ended.
           type: string
@@ -2623,6 +2679,15 @@ components:
           description: The findings that the state is about, the newest first.
           type: array
           items: {$ref: "#/components/schemas/Finding"}
+        label:
+          description: The state in a few words.
+          type: string
+        says:
+          description: What the state means, if the label does not say it.
+          type: string
+        why:
+          description: The `reason` in words.
+          type: string
         incident:
           description: The ID of the last incident.
           type: string

@@ -33,6 +33,9 @@ func (c *apiClient) sendNotice(a *appliance) {
 	service.start(exec.Command("flowhound", "report", "--config", config))
 	defer service.stop()
 	waiting := a.awaitTickets(api.TicketReview, 1)[0]
+	for _, name := range []string{waiting.Pseudonym, absentHost} {
+		c.want(http.StatusOK, apiRequest{route: "GET /api/v1/tickets", query: url.Values{"host": {name}}})
+	}
 	c.succeed(route, waiting.Pseudonym, fmt.Sprintf(`{"kinds": [%q]}`, waiting.Findings[0].Kind))
 	c.succeed("GET /api/v1/tickets", "", "")
 }

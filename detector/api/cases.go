@@ -114,6 +114,8 @@ type CaseDetails struct {
 	Former  []CaseMember `json:"former"`  // who left in the last week, the last one first
 	// Servers are those of a case of the kind shared-servers, the one with the most known bots first.
 	Servers []CaseServer `json:"servers,omitempty"`
+	// Usage is how most clients use its listed server, "" if no usage has a majority.
+	Usage finding.Usage `json:"usage,omitempty"`
 }
 
 // CasePort is a service that hosts of a case use among them.
@@ -342,6 +344,18 @@ func Ports(g *cases.Group) []CasePort {
 	return list
 }
 
+// mainUsage returns how most clients use the listed server of a group.
+func mainUsage(g finding.Group) finding.Usage {
+	clients := g.Hosts - 1
+	switch {
+	case g.IsBrowsed():
+		return finding.Browses
+	case g.Entry != nil && 2*g.Entry.Beaconing > clients:
+		return finding.Beacons
+	}
+	return ""
+}
+
 // details tells all that is known of a case, with its newest hosts.
 func details(e *epoch.Epoch, all customers, x *cases.Case, top int) CaseDetails {
 	d := CaseDetails{
@@ -349,6 +363,7 @@ func details(e *epoch.Epoch, all customers, x *cases.Case, top int) CaseDetails 
 		Ports: Ports(&x.Group), Sizes: []CaseSize{}, History: []CaseEvent{}, Members: []CaseMember{}, Former: []CaseMember{},
 	}
 	d.Servers = caseServers(e, all.known, x)
+	d.Usage = mainUsage(d.Group)
 	for _, s := range x.Sizes {
 		d.Sizes = append(d.Sizes, CaseSize{e.End(s.Slice), s.Hosts, s.Gain})
 	}

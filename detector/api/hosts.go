@@ -34,6 +34,8 @@ type Host struct {
 	BotScore int          `json:"bot_score"`
 	List     string       `json:"list"`
 	Findings []score.Part `json:"findings"`
+	// Convicting counts the first Findings, each of which justifies a notice. The others are hints.
+	Convicting int `json:"convicting,omitempty"`
 	// HasEvidence is [score.HasEvidence] of the Findings. Without it no notice is sent.
 	HasEvidence bool `json:"has_evidence,omitempty"`
 	Standing
@@ -171,6 +173,9 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	h.Withdrawn = all.withdrawnOf(c.Host.Pseudonym)
 	h.Dismissals = newDismissals(e, all.known, all.known.DismissalsOf(p))
 	for _, part := range c.Parts {
+		if part.Convicts() {
+			h.Convicting++
+		}
 		if x := all.known.Find(part.Case); x != nil {
 			h.Joined = append(h.Joined, JoinedCase{x.Number, e.End(x.Joined(c.Host))})
 		}

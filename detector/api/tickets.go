@@ -12,6 +12,10 @@ type Tickets struct {
 	Service ReportService `json:"service"`
 	// Counts has each of [TicketStates]. It heeds the filters of the request, except that for states.
 	Counts map[string]int `json:"counts"`
+	// Summary has the states of Counts that have tickets, in the order of [TicketStates].
+	Summary []TicketCount `json:"summary,omitempty"`
+	// Host is the answer to the parameter host.
+	Host *HostTicket `json:"host,omitempty"`
 	// Total counts the tickets that were asked for, and Offset those of them before this page.
 	Total  int `json:"total"`
 	Offset int `json:"offset"`
@@ -33,6 +37,7 @@ const (
 type ReportService struct {
 	State   string         `json:"state"`
 	Says    string         `json:"says"`             // the state in a sentence
+	Halted  bool           `json:"halted,omitempty"` // it is set up, and sends no new notices
 	Polled  time.Time      `json:"polled,omitzero"`  // when the last poll ended
 	Error   string         `json:"error,omitempty"`  // of that poll
 	Epoch   time.Time      `json:"epoch,omitzero"`   // the end of the last one that was read
@@ -83,6 +88,11 @@ type Ticket struct {
 	Score int       `json:"score"`
 	// Findings are those that the state is about, the newest first.
 	Findings []score.Part `json:"findings"`
+
+	// Label names the state, Says explains it, and Why is Reason in words. [Tickets.Describe] sets them.
+	Label string `json:"label,omitempty"`
+	Says  string `json:"says,omitempty"`
+	Why   string `json:"why,omitempty"`
 
 	// The rest describes the last incident, and is zero if there was none.
 	Incident    string    `json:"incident,omitempty"`

@@ -46,7 +46,7 @@ func TestCustomersPage(t *testing.T) {
 // are one row.
 func TestHostPage(t *testing.T) {
 	at := miraiParts[0].Time
-	h := api.Host{Pseudonym: "h", Customer: true, BotScore: 94, List: score.Infected, Findings: miraiParts, Beats: []api.HostBeat{},
+	h := api.Host{Pseudonym: "h", Customer: true, BotScore: 94, List: score.Infected, Findings: miraiParts, Convicting: 1, Beats: []api.HostBeat{},
 		Standing: api.Standing{State: api.Active, FirstSeen: at.Add(-48 * time.Hour), LastSeen: at}, PeersTotal: 100, Peers: make([]api.Peer, 100),
 		Services: []api.HostService{{Proto: 6, Port: 23, Peers: 100, Unanswered: 100, Flows: 100, Bytes: 6000, LastContacts: []api.PeersAt{{Time: at, Peers: 100}}}}}
 	detector := api.Status{SliceSeconds: 5, Collectors: []api.Collector{}, Epoch: new(someCases(0).Epoch)}

@@ -2,11 +2,9 @@ package console
 
 import (
 	"net/url"
-	"slices"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/score"
 )
 
 // notices is what the overview and the list of customers know of flowhound report.
@@ -84,30 +82,7 @@ func repairs(s api.ReportService) (steps []step) {
 	return steps
 }
 
-// ticketCell is what the list of customers says of one's ticket.
-type ticketCell struct {
-	Ticket *ticketRow // nil if there is none
-	// IsAnothers says that the customer is an address, and the ticket that of a subscriber who had it.
-	IsAnothers bool
-	Absence    string // why an infected customer has none
-}
-
-// TicketOf returns the ticket of a listed host. ticket.js decides likewise.
-func (c *customers) TicketOf(h api.ListedHost) ticketCell {
-	tickets := c.Notices.Tickets.Tickets
-	own := slices.IndexFunc(tickets, func(t api.Ticket) bool { return slices.Contains(t.Matches, h.Pseudonym) })
-	holder := slices.IndexFunc(tickets, func(t api.Ticket) bool { return slices.Contains(t.SourceOf, h.Pseudonym) })
-	switch {
-	case own >= 0:
-		return ticketCell{Ticket: &ticketRow{tickets[own]}}
-	case c.Page.List != score.Infected:
-		return ticketCell{}
-	case !score.HasEvidence(h.Findings):
-		return ticketCell{Absence: "no notice: no evidence flow"}
-	case holder >= 0:
-		return ticketCell{Ticket: &ticketRow{tickets[holder]}, IsAnothers: true}
-	case c.Notices.Service.Epoch.Before(c.Page.Epoch.End):
-		return ticketCell{Absence: "not polled yet"}
-	}
-	return ticketCell{Absence: "no notice: skipped"}
+// TicketOf returns the ticket of a listed host.
+func (c *customers) TicketOf(h api.ListedHost) api.HostTicket {
+	return c.Notices.Of(h, c.Page.List, c.Page.Epoch.End)
 }

@@ -17,9 +17,9 @@ var (
 	personalSearches = []string{
 		"198.51.100.7", " 198.51.100.7 ", "198.51.100.7:443", "198.51.100.7 443", "198. 51. 100. 7", "198 51 100 7", "198.51.100.0/24", "198.51.100",
 		"2001:db8::7", "[2001:db8::7]:443", "2001:db8:10::/56", "2001::", "198[.]51[.]100[.]7", "00:00:5e:00:53:01",
-		"alice@example.net", "alice", "Alice Smith", "scan alice", "tri", "4711234",
+		"alice@example.net", "alice", "Alice Smith", "scan alice", "tri", "4711234", "::1", "65536", "tcp 198 tcp 51 scan 100 7",
 	}
-	keywordSearches = []string{"23", "tcp 23", "Mirai", "mirai", "port scan", "trie", "case 1", "p1.1.abcd", flow.Pseudonym{1}.Text(1)}
+	keywordSearches = []string{"23", "tcp 23", "Mirai", "mirai", "port scan", "trie", "case 1", "tcp 65535, (scan)", "8,048", "p1.1.abcd", flow.Pseudonym{1}.Text(1)}
 )
 
 // serveSearchable serves a console with one scanner, whom no search finds. The test fails if the API

@@ -109,46 +109,18 @@ func (t *tickets) Repairs() []step { return repairs(t.Service) }
 func (s ticketSection) IsReview() bool { return s.Name == reviewList }
 
 // Rows returns the section's tickets.
-func (s ticketSection) Rows() (rows []ticketRow) {
-	for _, t := range s.Tickets.Tickets {
-		rows = append(rows, ticketRow{t})
-	}
-	return rows
-}
+func (s ticketSection) Rows() []api.Ticket { return s.Tickets.Tickets }
 
 // Range says which tickets are shown.
 func (s ticketSection) Range() string {
 	return finding.English.Sprintf("%d to %d of %d", s.Offset+1, s.Offset+len(s.Tickets.Tickets), s.Total)
 }
 
-type ticketRow struct{ api.Ticket }
-
-// ticketLabels name the states, as ticket.js does.
-var ticketLabels = map[string]string{
-	api.TicketReview: "waits for review", api.TicketReleased: "released", api.TicketHeld: "held by the limit",
-	api.TicketUndelivered: "not delivered", api.TicketNotified: "notified", api.TicketAccounting: "waits for accounting",
-	api.TicketDiscarded: "discarded", api.TicketQuiet: "closed as quiet", api.TicketRetracted: "retracted",
-}
-
-// Label names the state.
-func (r ticketRow) Label() string { return ticketLabels[r.State] }
-
-// Waits reports whether a person can send the notice.
-func (r ticketRow) Waits() bool { return r.State == api.TicketReview }
-
-// When returns the time of the event that the state is named after, zero for another state.
-func (r ticketRow) When() time.Time {
-	switch r.State {
+// lastEvent returns the time of the event that a ticket's state is named after, zero for another state.
+func lastEvent(t api.Ticket) time.Time {
+	switch t.State {
 	case api.TicketNotified, api.TicketQuiet, api.TicketRetracted:
-		return r.Since
+		return t.Since
 	}
 	return time.Time{}
-}
-
-// Why returns the reason of a retraction, "" for another state.
-func (r ticketRow) Why() string {
-	if r.State != api.TicketRetracted {
-		return ""
-	}
-	return r.Reason
 }

@@ -64,6 +64,7 @@ func TestTicketColumn(t *testing.T) {
 		{Pseudonym: "newest", Matches: []string{"renamed"}, State: api.TicketNotified, Since: list.Epoch.End},
 	}}
 	page := func(tickets api.Tickets) string {
+		tickets.Describe()
 		return textOf(t, serve(t, map[string]any{"infected": list, "overview": api.Overview{}, "tickets": tickets})+"/customers")
 	}
 	inOrder(t, page(tickets), "renamed", "notified 2026-12-17 03:10 UTC", "address", "not delivered queued for desk, siem subscriber's ticket",
@@ -84,6 +85,7 @@ func TestTicketsPage(t *testing.T) {
 		top, _ := strconv.Atoi(query.Get("top"))
 		ticket := api.Ticket{Pseudonym: "of-case-" + query.Get("case"), State: query.Get("state"), Findings: miraiParts}
 		page.Tickets = slices.Repeat([]api.Ticket{ticket}, min(top, each-page.Offset))
+		page.Describe()
 		_ = json.NewEncoder(w).Encode(page)
 	}
 	url := serve(t, map[string]any{"tickets": list})
@@ -94,8 +96,8 @@ func TestTicketsPage(t *testing.T) {
 	inOrder(t, textOf(t, serve(t, nil)+"/tickets"), "No tickets on this node", "not set up")
 	for _, state := range api.TicketStates {
 		isListed := slices.ContainsFunc(ticketLists, func(l ticketList) bool { return slices.Contains(l.states, state) })
-		if !isListed || ticketLabels[state] == "" {
-			t.Errorf("the state %s has no list or no label", state)
+		if !isListed {
+			t.Errorf("the state %s has no list", state)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/route"
 )
 
 const (
@@ -29,7 +30,10 @@ const (
 )
 
 // ticketRoutes serves the tickets of flowhound report, from the state directory that the two share.
-type ticketRoutes struct{ desk *report.Desk }
+type ticketRoutes struct {
+	desk     *report.Desk
+	detector http.Handler
+}
 
 func (a *App) addTicketRoutes() {
 	keyFile := a.cfg.Collector.Keys.File
@@ -37,7 +41,7 @@ func (a *App) addTicketRoutes() {
 		keyFile = ""
 	}
 	a.desk = report.NewDesk(a.cfg.Report, report.StoreIn(a.cfg.StateDir), keyFile)
-	t := ticketRoutes{a.desk}
+	t := ticketRoutes{a.desk, a.component(a.detectorHandler, "detector")}
 	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
 	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
 	a.routes.Handle("/api/v1/tickets", api.Handle(api.Read, refuseMethod))
@@ -53,11 +57,40 @@ func (t ticketRoutes) list(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, api.WithStatus(http.StatusBadRequest, err)
 	}
-	return t.desk.Tickets(s)
+	page, err := t.desk.Tickets(s)
+	if err != nil {
+		return nil, err
+	}
+	page.Describe()
+	if name := r.URL.Query().Get("host"); name != "" {
+		page.Host, err = t.ticketOf(r.Context(), name, &page)
+	}
+	return page, err
+}
+
+// ticketOf joins what the detector knows of a host with the page of its tickets.
+func (t ticketRoutes) ticketOf(ctx context.Context, name string, page *api.Tickets) (*api.HostTicket, error) {
+	var host api.Host
+	var list api.Infected
+	err := route.Get(ctx, t.detector, "/api/v1/infected?top=0", &list)
+	if err == nil {
+		err = route.Get(ctx, t.detector, "/api/v1/hosts/"+name+"?peers=0", &host)
+	}
+	var refusal *route.Error
+	isUnknown := errors.As(err, &refusal) && refusal.Status == http.StatusNotFound // a ticket outlasts the window
+	if err != nil && !isUnknown {
+		return nil, api.WithStatus(http.StatusServiceUnavailable, err)
+	}
+	host.Pseudonym = name
+	found := page.OfHost(&host, list.Epoch.End)
+	return &found, nil
 }
 
 func readTicketSelection(query url.Values) (report.Selection, error) {
 	s := report.Selection{States: query["state"], Pseudonyms: query["pseudonym"]}
+	if name := query.Get("host"); name != "" {
+		s.Pseudonyms = append(s.Pseudonyms, name)
+	}
 	for _, state := range s.States {
 		if !slices.Contains(api.TicketStates, state) {
 			return s, fmt.Errorf("state: want one of %s", strings.Join(api.TicketStates, ", "))

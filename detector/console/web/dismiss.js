@@ -1,6 +1,6 @@
 // Dismisses one kind of finding for one host, and undoes that.
 import { byId, el } from "./dom.js";
-import { behaviour, convicts } from "./findings.js";
+import { behaviour, convicting } from "./findings.js";
 import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
 import { post, refresh, Refusal, remove } from "./server.js";
@@ -17,7 +17,7 @@ const explain = (error) => error instanceof Refusal ? error.message : "FlowHound
 // effect says what follows from dismissing a finding of a host.
 function effect(h, finding) {
   const isCovered = (p) => p.kind === finding.kind || finding.kind === "c2" && p.case === finding.case;
-  const others = new Set(h.findings.filter((p) => convicts(p) && !isCovered(p)).map(behaviour));
+  const others = new Set(convicting(h).filter((p) => !isCovered(p)).map(behaviour));
   if (others.size) return `The finding stops counting at once, but this customer stays on the infected list for: ${[...others].join(", ")}.`;
   return "The finding stops counting for this customer at once, and if a notice was sent, your ticket system gets a retraction.";
 }

@@ -9,22 +9,18 @@ function date(c) {
   return days < 2 ? c.entry.since : `${c.entry.since}, ${count(days)} days old`;
 }
 
-// isBrowsed decides as Group.IsBrowsed in package finding does.
-const isBrowsed = (c) => 2 * (c.entry?.browsing ?? 0) > c.hosts - 1;
-
 // doubt warns at the top of a case whose feed entry may be wrong, until the case has a verdict.
 export function doubt(c) {
-  if (c.state !== "open" || !isBrowsed(c)) return null;
+  if (c.state !== "open" || c.usage !== "browses") return null;
   return el("p", { class: "blind", id: "doubt" }, "⚠ The feed entry may be wrong: most clients use the server like a web site. ",
     "If the server is legitimate, set the verdict ", el("strong", {}, "harmless: mistake"), ".");
 }
 
-// reading says what the clients' traffic means for the entry.
-function reading(c, clients, beaconing) {
-  if (2 * beaconing > clients) return "Most clients beacon, as bots do. Update and telemetry services get beacons too.";
-  if (isBrowsed(c)) return "Most clients use the server like a web site. The entry may be wrong, or the address may be shared.";
-  return "The traffic neither supports the entry nor speaks against it.";
-}
+// readings say what the usage of most clients means for the entry.
+const readings = {
+  beacons: "Most clients beacon, as bots do. Update and telemetry services get beacons too.",
+  browses: "Most clients use the server like a web site. The entry may be wrong, or the address may be shared.",
+};
 
 // entry describes the feed entry of a case with one listed server.
 export function entry(c) {
@@ -43,5 +39,5 @@ export function entry(c) {
       fact(["Clients that ", help("Beacon", "beacon")], count(beaconing) + interval),
       fact("Clients that browse", count(browsing)),
       fact("Data per client (median)", c.pair_bytes ? bytes(c.pair_bytes) : "unknown")),
-    el("p", {}, reading(c, clients, beaconing)));
+    el("p", {}, readings[c.usage] ?? "The traffic neither supports the entry nor speaks against it."));
 }

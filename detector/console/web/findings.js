@@ -2,8 +2,8 @@
 import { el } from "./dom.js";
 import { about, minute, second, service } from "./words.js";
 
-// convicts says whether a part justifies a notice: finding.Convicts.
-export const convicts = (p) => p.weight >= 50;
+// convicting returns the findings of a host that justify a notice.
+export const convicting = (h) => h.findings.slice(0, h.convicting ?? 0);
 
 // behaviour names the kind of a part.
 export const behaviour = (p) => about(p).title ?? p.kind;
@@ -14,8 +14,8 @@ export const flow = (f) => [second(f.time), `, ${service(f.proto)}`, f.src_port 
 const confirmed = (p) => p.confirmed ? `confirmed${p.family ? `: ${p.family}` : ""}` : null;
 
 // facts are what is known beside the sentence, separated by dots.
-const facts = (p) => [p.case ? el("a", { href: `case?number=${p.case}` }, `case ${p.case}`) : null, confirmed(p),
-  `${convicts(p) ? "" : "a hint, "}weight ${p.weight}`].filter(Boolean).map((fact) => [" · ", fact]);
+const facts = (p, isHint) => [p.case ? el("a", { href: `case?number=${p.case}` }, `case ${p.case}`) : null, confirmed(p),
+  `${isHint ? "a hint, " : ""}weight ${p.weight}`].filter(Boolean).map((fact) => [" · ", fact]);
 
 const finding = (p, button) => el("li", { class: "card" },
   el("p", {}, el("strong", {}, behaviour(p)), el("span", { class: "muted" }, facts(p))),
@@ -24,7 +24,10 @@ const finding = (p, button) => el("li", { class: "card" },
   button ? el("p", {}, "Is this a false positive? ", button) : null);
 
 const hint = (p, button) => el("li", { class: "hint" }, `This host ${p.text}`,
-  el("span", { class: "muted" }, facts(p), p.time ? [" · ", minute(p.time)] : null), " ", button);
+  el("span", { class: "muted" }, facts(p, true), p.time ? [" · ", minute(p.time)] : null), " ", button);
 
 // findings lists what a host did, the heaviest part first. buttonOf returns the button of a part, or null.
-export const findings = (parts, buttonOf) => el("ul", { class: "findings" }, parts.map((p) => (convicts(p) ? finding : hint)(p, buttonOf(p))));
+export function findings(h, buttonOf) {
+  const strong = convicting(h);
+  return el("ul", { class: "findings" }, h.findings.map((p) => (strong.includes(p) ? finding : hint)(p, buttonOf(p))));
+}

@@ -2,7 +2,7 @@
 import { hostAddress } from "./address.js";
 import { dismissButton } from "./dismiss.js";
 import { byId, el, show } from "./dom.js";
-import { behaviour, convicts, findings } from "./findings.js";
+import { behaviour, convicting, findings } from "./findings.js";
 import { get, watch } from "./server.js";
 import { signs } from "./signs.js";
 import { hostTicket, readTickets } from "./ticket.js";
@@ -14,7 +14,7 @@ const pseudonym = new URLSearchParams(location.search).get("pseudonym");
 const most = 100; // peers that are listed
 
 function title(h) {
-  if (h.list === "infected") return [el("span", { class: "hot" }, "Infected"), `: ${[...new Set(h.findings.filter(convicts).map(behaviour))].join(", ")}`];
+  if (h.list === "infected") return [el("span", { class: "hot" }, "Infected"), `: ${[...new Set(convicting(h).map(behaviour))].join(", ")}`];
   if (h.state === "quiet") return "Quiet: previously infected";
   if (!h.list && h.dismissals) return "Not on the infected list: dismissed";
   return h.list ? "On the watch list: weak evidence only" : "Not on the infected list";
@@ -54,10 +54,10 @@ function draw([h, c, window, now, tickets]) {
     el("h1", {}, title(h)),
     standing(h),
     hostAddress(h, c),
-    h.findings.length ? findings(h.findings, (p) => dismissButton(h, p)) : c ? membership(h, c) : null,
+    h.findings.length ? findings(h, (p) => dismissButton(h, p)) : c ? membership(h, c) : null,
     offerForQuiet(h, c),
     withdrawn(h),
-    hostTicket(h, tickets, now),
+    hostTicket(tickets),
     history(h, now),
     services(h),
     h.seed || h.suspect && searched ? [el("h2", {}, "Evidence"), c && h.findings.length ? membership(h, c) : null, why(h)] : null,
@@ -68,7 +68,7 @@ function draw([h, c, window, now, tickets]) {
 async function read() {
   const [h, status] = await Promise.all([get(`api/v1/hosts/${encodeURIComponent(pseudonym)}?peers=${most}`), get("api/v1/status")]);
   const { window_seconds: window, epoch } = status.roles.detector;
-  return [h, h.case ? await get(`api/v1/cases/${h.case}?top=0`) : null, window, epoch?.end, await readTickets({ pseudonym })];
+  return [h, h.case ? await get(`api/v1/cases/${h.case}?top=0`) : null, window, epoch?.end, await readTickets({ host: pseudonym })];
 }
 
 watch(read, draw);

@@ -1,38 +1,23 @@
 // Keeps addresses and names out of URLs. A search for ports, pseudonyms and keywords goes to the list.
-// Any other text goes to the key holder's route, or stays in the browser. The rules are those of search.go.
+// Any other text goes to the key holder's route, or stays in the browser. The appliance says which is which.
 import { byId, el, show } from "./dom.js";
 import { get, post, Refusal } from "./server.js";
 import { second, zone } from "./words.js";
 
-const mostNumbers = 3; // four are an IPv4 address
-const leastPrefix = 4; // letters that stand for a longer keyword
-const lastPort = 65535;
-const pseudonymStart = /^p1\.\d*(\.[a-z2-7]*)?$/;
 const pseudonym = /^p1\.\d+\.[a-z2-7]{26}$/;
 
 const dialog = byId("lookup"); // null for a login without the right
 const form = dialog?.querySelector("form");
 
-function wordsOf(text) {
-  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  return words.map((word) => word.replace(/^[,;:().]+|[,;:().]+$/g, ""));
-}
-
-const isPort = (word) => /^\d+$/.test(word) && Number(word) <= lastPort;
-
-function isKeyword(keywords, word) {
-  const mayBeShortened = word.length >= leastPrefix;
-  return keywords.some((keyword) => keyword === word || mayBeShortened && keyword.startsWith(word));
-}
-
-// mayBePersonal says whether a search may be an address or a subscriber's name.
+// mayBePersonal says whether a search may be an address or a subscriber's name. It fetches the pattern of
+// the other searches, so that the text need not leave the browser.
 export async function mayBePersonal(text) {
-  const words = wordsOf(text);
-  if (words.filter(isPort).length > mostNumbers || text.includes("::")) return true;
-  const others = words.filter((word) => !isPort(word) && !pseudonymStart.test(word));
-  if (others.length === 0) return false;
-  const keywords = await get("console/keywords").catch(() => []);
-  return others.some((word) => !isKeyword(keywords, word));
+  try {
+    const { pattern } = await get("console/searches");
+    return !new RegExp(pattern).test(text.trim().toLowerCase());
+  } catch {
+    return true;
+  }
 }
 
 const hostPage = (name) => `host?pseudonym=${encodeURIComponent(name)}`;
@@ -127,7 +112,7 @@ async function search(event) {
   } else if (await mayBePersonal(text)) {
     begin(text);
   } else {
-    field.value = text; // not what was typed while the keywords were loaded
+    field.value = text; // not what was typed while the pattern was loaded
     box.submit();
   }
 }

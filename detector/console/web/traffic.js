@@ -1,6 +1,6 @@
 // Says what a host sent and received: by service, over time, and peer by peer.
 import { el, table } from "./dom.js";
-import { behaviour, convicts } from "./findings.js";
+import { behaviour, convicting } from "./findings.js";
 import { during, timeline } from "./timeline.js";
 import { bytes, count, help, host, listed, minute, plural, service } from "./words.js";
 
@@ -11,7 +11,7 @@ const newest = (s) => s.last_contacts.at(-1).time;
 // history draws the findings that convict a host above its traffic.
 export function history(h, now) {
   const joined = (p) => h.joined?.find((j) => j.case === p.case)?.time;
-  const found = h.findings.filter((p) => p.time && convicts(p)).map((p) => during(el("strong", {}, behaviour(p)), p.time, joined(p) ?? h.first_seen));
+  const found = convicting(h).filter((p) => p.time).map((p) => during(el("strong", {}, behaviour(p)), p.time, joined(p) ?? h.first_seen));
   if (h.state === "quiet" && h.last_seen) found.unshift(during(el("strong", {}, "Infected"), h.last_seen, h.first_seen));
   const traffic = (h.services ?? []).map((s) => ({
     label: name(s), counts: s.last_contacts.map((c) => [c.time, c.peers]), text: `${plural(s.peers, "peer")}, last contact at ${minute(newest(s)).textContent}` }));
@@ -23,7 +23,7 @@ export function history(h, now) {
 export function services(h) {
   if (!h.services?.length) return null;
   const summed = h.services.reduce((n, s) => n + s.peers, 0);
-  const thinned = h.customer && h.services.some((s) => s.unanswered >= 50);
+  const thinned = h.customer && h.findings.some((p) => p.kind === "scan");
   return [el("h2", {}, "Traffic by service"),
     table(`${summed < h.peers_total ? `${count(summed)} of ` : ""}${plural(h.peers_total, "peer")} in the window.${h.customer ? " By default, most web visits are only counted, and are missing here." : ""}${thinned ? " FlowHound keeps only a sample of scan targets, so a finding may report a higher number." : ""}`,
       [["Service", "name wide"], ["Peers", "n"], ["No reply", "n"], ["Flows", "n"], ["Bytes", "n"], ["Last contact", "n wide"]],

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"cmp"
+	"slices"
+)
+
+// ticketWords has the name of each state, and what it means if the name does not say it.
+var ticketWords = map[string]struct{ label, says string }{
+	TicketReview:      {"waits for review", "No notice is sent until a person decides."},
+	TicketReleased:    {"released", "The notice is sent at the next poll."},
+	TicketHeld:        {"held by the limit", "The notice is sent when an operator resumes flowhound report."},
+	TicketUndelivered: {"not delivered", ""},
+	TicketNotified:    {"notified", ""},
+	TicketAccounting:  {"waits for accounting", "The notice follows the next accounting record of the subscriber's session."},
+	TicketDiscarded:   {"discarded", "An operator dropped the notice."},
+	TicketQuiet:       {"closed as quiet", "There has been no new evidence."},
+	TicketRetracted:   {"retracted", "The notice was taken back."},
+}
+
+// reasonWords say why an event was sent.
+var reasonWords = map[string]string{
+	"verdict":     "the review of its case did not confirm it",
+	"dismissal":   "the finding was dismissed",
+	"exemption":   "the host is exempt from the finding",
+	"feed":        "the threat feed no longer supports it",
+	"evidence":    "the evidence is only a hint now",
+	"attribution": "later accounting shows that the flow was not this subscriber's",
+	"merged":      "the incident goes on in another ticket",
+	"named":       "the subscriber's name has become known",
+}
+
+// TicketCount is the number of tickets in a state.
+type TicketCount struct {
+	State string `json:"state"`
+	Label string `json:"label"`
+	Count int    `json:"count"`
+}
+
+// Describe sets the fields of a page that follow from the others, so that no client has to know the states.
+func (p *Tickets) Describe() {
+	p.Service.Halted = slices.Contains([]string{ReportNotRunning, ReportCannotPoll, ReportStopped}, p.Service.State)
+	p.Summary = nil
+	for _, state := range TicketStates {
+		if n := p.Counts[state]; n > 0 {
+			p.Summary = append(p.Summary, TicketCount{state, ticketWords[state].label, n})
+		}
+	}
+	for i := range p.Tickets {
+		t := &p.Tickets[i]
+		t.Label = ticketWords[t.State].label
+		t.Says = ticketWords[t.State].says
+		t.Why = cmp.Or(reasonWords[t.Reason], t.Reason)
+	}
+}
