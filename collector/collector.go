@@ -70,7 +70,8 @@ type Collector struct {
 	metrics    *metrics
 	failed     chan error
 	noCustomer recentShare
-	closeAt    uint64 // the Close whose confirmed servers are in use; only the publisher touches it
+	closeAt    uint64         // the Close whose confirmed servers are in use; only the publisher touches it
+	questions  wire.Questions // of that Close; likewise
 
 	// Set by Start.
 	permuter   *pseudonym.Permuter // each user has a clone
@@ -122,7 +123,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	c.publisher = publish.New(deps.Log, deps.Logger, publish.Config{
 		Collector: cfg.Name, Queue: cfg.Queue,
 		Ending:  c.endSlice,
-		Closed:  c.useConfirmed,
+		Closed:  c.useClose,
 		Written: func(took time.Duration) { c.metrics.published.Observe(took.Seconds()) },
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
@@ -139,6 +140,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 // endSlice writes what must be durable before a commit ends a slice.
 func (c *Collector) endSlice(ctx context.Context) {
 	c.tellSeen(ctx)
+	c.tellTenures(ctx)
 	c.heard.save()
 }
 

@@ -96,8 +96,8 @@ func (c *Collector) tellSeen(ctx context.Context) {
 	}
 }
 
-// useConfirmed takes over the C2 servers that verdicts list, from the newest Close of the log.
-func (c *Collector) useConfirmed(newest wire.Entry) {
+// useClose takes over the C2 servers that verdicts list, and the questions, from the newest Close of the log.
+func (c *Collector) useClose(newest wire.Entry) {
 	if c.deps.NewestClose != nil {
 		newest = c.deps.NewestClose()
 	}
@@ -107,6 +107,7 @@ func (c *Collector) useConfirmed(newest wire.Entry) {
 	c.closeAt = newest.Seq
 	control, _ := wire.ReadControl(newest.Message) // detectors skip an unreadable one, too
 	if closed, ok := control.(wire.Close); ok {
+		c.questions = closed.Questions
 		c.known.UseConfirmed(closed.Confirmed, c.permuter.Clone(), c.formerPermuters()...)
 	}
 }

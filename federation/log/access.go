@@ -15,8 +15,8 @@ var access = map[identity.Role]func(name string) *server.Permissions{
 	identity.Collector: collectorAccess,
 }
 
-// collectorAccess is what a forwarder needs: it appends batches, and commits, seeds and
-// rules of its own name, and looks all but batches up. It cannot append a Close, greet,
+// collectorAccess is what a forwarder needs: it appends batches, and commits, seeds, rules and
+// tenures of its own name, and looks all but batches up. It cannot append a Close, greet,
 // read contacts, or make, change and delete streams. That does not hold against a thief
 // of the key who knows NATS well: a server sends its answer to any subject that a
 // request names, that of a Close too.
@@ -27,10 +27,12 @@ func collectorAccess(name string) *server.Permissions {
 			subjectPrefix + wire.CommitKey(name),
 			subjectPrefix + wire.SeedsKey(name),
 			subjectPrefix + wire.RulesKey(name),
+			subjectPrefix + wire.TenuresKey(name),
 			"$JS.API.STREAM.INFO.*",
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.AnyCommitKey,
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.SeedsKey("*"),
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.RulesKey("*"),
+			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.TenuresKey("*"),
 			"$JS.API.CONSUMER.CREATE." + streamName + ".*." + subjectPrefix + wire.CloseKey,
 			"$JS.API.CONSUMER.MSG.NEXT." + streamName + ".*",
 		}},

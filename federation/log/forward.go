@@ -294,6 +294,10 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 			if err := f.tell(ctx, remote, e.Message); err != nil {
 				return err
 			}
+		case wire.Tenures:
+			if err := f.tellIfPermitted(ctx, remote, e.Message); err != nil {
+				return err
+			}
 		}
 		flush = nil
 		f.settle(e.Seq, lost)
@@ -347,7 +351,7 @@ func (f *Forwarder) append(ctx context.Context, remote *Log, last uint64, flush 
 	return seq, err
 }
 
-// tell forwards seeds or rules, unless they are there. Nobody else writes under
+// tell forwards seeds, rules or tenures, unless they are there. Nobody else writes under
 // their key, so that a conflict is an earlier forwarder's append: the next try sees
 // it.
 func (f *Forwarder) tell(ctx context.Context, remote *Log, m wire.Message) error {
@@ -361,6 +365,26 @@ func (f *Forwarder) tell(ctx context.Context, remote *Log, m wire.Message) error
 		}
 		return err
 	})
+}
+
+// tellIfPermitted is tell for a message that the log of an earlier release refuses. The flushes behind
+// it must not wait for an upgrade.
+func (f *Forwarder) tellIfPermitted(ctx context.Context, remote *Log, m wire.Message) error {
+	isRefused := false
+	err := f.persist(ctx, func() error {
+		ctx, cancel := context.WithTimeout(ctx, answerReaders)
+		defer cancel()
+		_, err := remote.Last(ctx, m.Key)
+		isRefused = err != nil && errors.Is(remote.conn.LastError(), nats.ErrPermissionViolation)
+		if isRefused {
+			return nil
+		}
+		return err
+	})
+	if err != nil || isRefused {
+		return err
+	}
+	return f.tell(ctx, remote, m)
 }
 
 // persist calls op until it succeeds or fails for good: with ctx, or because

@@ -98,6 +98,7 @@ func TestForward(t *testing.T) {
 	told := []wire.Message{
 		wire.Seeds{Source: collectorName, Hosts: []wire.Seed{{Generation: 1}}}.Message(),
 		wire.Rules{Collector: collectorName, FileSharing: true}.Message(),
+		wire.Tenures{Collector: collectorName}.Message(),
 	}
 	for _, m := range told {
 		if _, err := local.Append(limit(t), 0, m); err != nil {
@@ -268,6 +269,25 @@ func TestForwardOverflow(t *testing.T) {
 	if s, lost := f.Status(limit(t)), len(all)-len(before)-len(kept); s.LostFlushes != uint64(lost) || lost == 0 {
 		t.Errorf("status: %+v, want %d lost flushes", s, lost)
 	}
+}
+
+// The log of an earlier release takes no tenures, which holds up no flush.
+func TestForwardPastRefusedTenures(t *testing.T) {
+	peer.Slow(t, "waits for an answer that does not come")
+	now := access[identity.Collector]
+	defer func() { access[identity.Collector] = now }()
+	access[identity.Collector] = func(name string) *server.Permissions {
+		rights := now(name)
+		rights.Publish.Allow = slices.DeleteFunc(rights.Publish.Allow, func(subject string) bool { return strings.Contains(subject, wire.TenuresKey("")) })
+		return rights
+	}
+	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
+	if _, err := local.Append(limit(t), 0, wire.Tenures{Collector: collectorName}.Message()); err != nil {
+		t.Fatal(err)
+	}
+	startPop(t, local).flushes(t, 2)
+	startForwarder(t, local, ring.pop()).caughtUp()
+	same(t, history(t, ring.l), history(t, local))
 }
 
 // Detectors of release ec259b1 that share the graph get each contact for both its ends:

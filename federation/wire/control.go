@@ -10,13 +10,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Rules, a Names or a League, by value.
+// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Rules, a Tenures, a Names or a League, by value.
 type Control interface {
 	// Message returns the encoded message.
 	Message() Message
 }
 
-var _, _, _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Rules{}, Names{}, League{}
+var _, _, _, _, _, _, _, _, _ Control = Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Rules{}, Tenures{}, Names{}, League{}
 
 // Commit ends a flush: it makes the batches right before it count.
 type Commit struct {
@@ -117,6 +117,8 @@ type Close struct {
 	// Confirmed are the C2 servers that verdicts list, each with its port and under each of its names. It
 	// is for the collectors, which keep all connections to them, as to the hosts of their own feeds.
 	Confirmed []Seed `json:"confirmed,omitempty"`
+	// Questions are about the hosts with findings. The collectors answer with [Tenures].
+	Questions Questions `json:"questions,omitempty"`
 }
 
 // Member is a detector of the ring.
@@ -136,7 +138,7 @@ func (c Close) valid() bool {
 	if len(c.Without) > MaxWithout || c.Offset < -maxOffset || c.Offset > maxOffset || !alone && len(c.Owners) != flow.Shards {
 		return false
 	}
-	if c.Oldest > c.Slice || len(c.Confirmed) > MaxConfirmed {
+	if c.Oldest > c.Slice || len(c.Confirmed) > MaxConfirmed || len(c.Questions) > MaxQuestions {
 		return false
 	}
 	for i, m := range c.Members {
@@ -172,6 +174,10 @@ func ReadControl(m Message) (Control, error) {
 	if name, ok := strings.CutPrefix(m.Key, rulesKey); ok {
 		r := Rules{Collector: name}
 		return read(m, &r, func() bool { return r.valid() })
+	}
+	if name, ok := strings.CutPrefix(m.Key, tenuresKey); ok {
+		t := Tenures{Collector: name}
+		return read(m, &t, func() bool { return t.valid() })
 	}
 	if number, ok := caseNumber(m.Key); ok {
 		v := Verdict{Case: number}

@@ -1,6 +1,6 @@
 // Package wire encodes what collectors and detectors tell each other through
 // the log: batches of contacts, and the control messages Commit, Close,
-// Seeds, Rules, Names, Verdict, Dismissal and League.
+// Seeds, Rules, Tenures, Names, Verdict, Dismissal and League.
 //
 // A flush is one transaction of the log: the batches of all shards and behind
 // them the Commit that makes them count. A contact is in the batch of its lesser
@@ -73,6 +73,7 @@ const (
 	commitKey   = "commit."   // and the collector's name
 	seedsKey    = "seeds."    // and the source's name
 	rulesKey    = "rules."    // and the collector's name
+	tenuresKey  = "tenures."  // and the collector's name
 	closeKey    = "close"
 	namesKey    = "names"
 	leagueKey   = "league"
@@ -92,6 +93,9 @@ func SeedsKey(source string) string { return seedsKey + source }
 
 // RulesKey returns the key of a collector's rules.
 func RulesKey(collector string) string { return rulesKey + collector }
+
+// TenuresKey returns the key of a collector's tenures.
+func TenuresKey(collector string) string { return tenuresKey + collector }
 
 // Keys of messages that have no source.
 const (

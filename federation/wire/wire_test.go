@@ -111,6 +111,11 @@ func goldens() []golden {
 		{name: "rules", c: Rules{
 			Collector: "pop-1", Infrastructure: []Host{{Host: host, Generation: 1}}, Ports: []Port{{179, 6}, {123, 17}}, FileSharing: true,
 		}},
+		{name: "close-questions", c: Close{Slice: 1, Questions: Questions{{Name{host.Pseudonym, 1}, 1_790_000_000, 6, 40_000}}}},
+		{name: "tenures", c: Tenures{"pop-1", []Tenure{{
+			Question:   Question{Name{flow.Pseudonym{1}, 1}, 1_790_000_000, 6, 40_000},
+			Subscriber: Host{host, 2}, From: 1_789_990_000, Until: 1_790_003_600, Shared: true, Private: true,
+		}}}},
 		{name: "rules-none", c: Rules{Collector: "pop-1"}},
 		{name: "names", c: Names{map[Name]Name{{host.Pseudonym, 1}: {flow.Pseudonym{1}, 2}, {flow.Pseudonym{1}, 2}: {flow.Pseudonym{2}, 3}}}},
 		{name: "league", c: League{AtMS: 1_797_994_800_000, Groups: []LeagueGroup{{
