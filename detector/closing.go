@@ -80,6 +80,7 @@ func (d *Detector) closeSlice(ctx context.Context) {
 		return
 	}
 	c.Confirmed = d.confirmedServers(c.Slice)
+	c.Questions = d.questions(c.Slice)
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	newest, err := d.deps.Log.Last(ctx, wire.CloseKey) // none if the log has dropped the one we know

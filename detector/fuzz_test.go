@@ -3,6 +3,7 @@ package detector
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -84,7 +85,7 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 		hosts[i].Host = r.bots[rng.IntN(8)].Host
 	}
 	g := rng.IntN(3)
-	switch rng.IntN(8) {
+	switch rng.IntN(9) {
 	case 0:
 		return corrupted(rng, wire.Names{Now: map[wire.Name]wire.Name{name(g): name(g + 1), name(0): name(3)}})
 	case 1:
@@ -102,6 +103,9 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 		return corrupted(rng, wire.Commit{Collector: "pop-b", Ended: r.Status().Closed})
 	case 6:
 		return corrupted(rng, wire.Dismissal{Host: name(g), Kind: "overlay", Undo: rng.IntN(3) == 0, Days: 1, Reason: "a game"})
+	case 7:
+		held := wire.Tenure{Question: wire.Question{Host: name(0)}, Subscriber: hosts[0], Until: math.MaxUint32}
+		return corrupted(rng, wire.Tenures{Collector: "pop-a", Held: []wire.Tenure{held}})
 	}
 	return corrupted(rng, wire.Close{Slice: r.Status().Closed + flow.Slice(g)})
 }

@@ -119,7 +119,8 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 func (h *history) nextRoster(e *epoch.Epoch, known *cases.Cases) roster.Roster {
 	ruled := known.Copy()
 	ruled.Rule(e.Rules)
-	return known.Roster.Step(roster.At(e.End(e.Slice)), h.window, score.Compute(&e.Result, ruled).Records(ruled, e.End))
+	lists := score.Compute(&e.Result, ruled)
+	return lists.FollowJoins(known.Roster).Step(roster.At(e.End(e.Slice)), h.window, lists.Records(ruled, e.End))
 }
 
 // judged returns the cases as they are with the decisions that the next epoch gives them.

@@ -1571,6 +1571,9 @@ components:
             convicting:
               description: How many of the first `findings` justify a notice. The others are hints.
               type: integer
+            listed_as:
+              description: The pseudonym of the subscriber under which the lists and cases have the findings of this address, because its accounting came after the flows. The findings here are the subscriber's of those kinds.
+              type: string
             has_evidence:
               description: True if a finding puts the host on the infected list, and has an evidence flow that identifies the subscriber. Without one, no notice is sent.
               type: boolean

@@ -58,7 +58,9 @@ func newCustomers(lists *score.Lists, known *cases.Cases) customers {
 // of returns one customer by any of its names. Its score is 0 if it is on no list.
 func (c customers) of(p flow.Pseudonym) customer {
 	e := c.lists.Of(p)
-	e.Host.Pseudonym = c.known.Name(cases.Member{Host: flow.Host{Pseudonym: p}}).Host.Pseudonym
+	if e.Score == 0 {
+		e.Host.Pseudonym = c.known.Name(cases.Member{Host: flow.Host{Pseudonym: p}}).Host.Pseudonym
+	}
 	return c.join(&e)
 }
 

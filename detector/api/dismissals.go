@@ -109,7 +109,9 @@ func (a *API) changeDismissal(w http.ResponseWriter, r *http.Request, pseudonym 
 		return err
 	}
 	a.awaitRead(last.Seq) // another node may have written it
-	if err := a.customers().checkDismissal(d); err != nil {
+	all := a.customers()
+	d.Host = all.dismissee(d)
+	if err := all.checkDismissal(d); err != nil {
 		return err
 	}
 	if err := a.append(r.Context(), last.Seq, d, "another dismissal was changed at the same time; try again"); err != nil {
@@ -117,6 +119,28 @@ func (a *API) changeDismissal(w http.ResponseWriter, r *http.Request, pseudonym 
 	}
 	known := a.detector.Cases()
 	return writeJSON(w, Dismissals{newDismissals(e, known, known.DismissalsOf(d.Host.Pseudonym))})
+}
+
+// dismissee returns whose dismissal is meant: the subscriber's, if the finding of an address is one's.
+func (c customers) dismissee(d wire.Dismissal) wire.Name {
+	isOfKind := func(old cases.Dismissal) bool { return old.Kind == d.Kind }
+	undoesOwn := d.Undo && slices.ContainsFunc(c.known.DismissalsOf(d.Host.Pseudonym), isOfKind)
+	if subscriber, ok := c.lists.SubscriberOf(d.Host.Pseudonym, d.Kind); ok && !undoesOwn {
+		return subscriber
+	}
+	return d.Host
+}
+
+// dismissalsOf returns the dismissals of a host, with those of a subscriber that cover the findings of an address.
+func (c customers) dismissalsOf(p flow.Pseudonym) []cases.Dismissal {
+	inForce := slices.Clone(c.known.DismissalsOf(p))
+	subscriber, kinds := c.lists.ListedAs(p)
+	for _, d := range c.known.DismissalsOf(subscriber.Pseudonym) {
+		if slices.Contains(kinds, d.Kind) {
+			inForce = append(inForce, d)
+		}
+	}
+	return inForce
 }
 
 // checkDismissal returns an error unless a dismissal would change something, and has room.

@@ -22,13 +22,15 @@ const (
 // host. One that has left the window, but is remembered in a case, has no links and
 // no numbers.
 type Host struct {
-	Pseudonym string     `json:"pseudonym"`
-	Slice     flow.Slice `json:"slice"`
-	Case      uint32     `json:"case"`             // that it is in, or was in last; 0 for none
-	Left      time.Time  `json:"left,omitzero"`    // when it was in that case last, if it left
-	Victim    bool       `json:"victim,omitempty"` // the others of that case attack it
-	Gain      float64    `json:"gain"`             // of its most significant group
-	Score     float64    `json:"score"`            // the former name of Gain
+	Pseudonym string `json:"pseudonym"`
+	// ListedAs is the subscriber under which the lists and cases have the findings of this address.
+	ListedAs string     `json:"listed_as,omitempty"`
+	Slice    flow.Slice `json:"slice"`
+	Case     uint32     `json:"case"`             // that it is in, or was in last; 0 for none
+	Left     time.Time  `json:"left,omitzero"`    // when it was in that case last, if it left
+	Victim   bool       `json:"victim,omitempty"` // the others of that case attack it
+	Gain     float64    `json:"gain"`             // of its most significant group
+	Score    float64    `json:"score"`            // the former name of Gain
 	// BotScore is from 0 to 100, and Findings are its parts, the heaviest first. List is infected,
 	// watch, or "" at a score of 0.
 	BotScore int          `json:"bot_score"`
@@ -156,6 +158,10 @@ func isInGroup(e *epoch.Epoch, p flow.Pseudonym) bool {
 // findCase says which case the host is in, or was in last.
 func (h *Host) findCase(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	in, left := a.detector.Cases().Of(p)
+	if subscriber, kinds := a.detector.Scores().ListedAs(p); in == nil && kinds != nil {
+		p = subscriber.Pseudonym
+		in, left = a.detector.Cases().Of(p)
+	}
 	if in != nil {
 		h.Case, h.Victim = in.Number, in.ActsAs(cases.Member{Host: flow.Host{Pseudonym: p}}) == finding.Victim
 	}
@@ -170,8 +176,11 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	c := all.of(p)
 	h.BotScore, h.List, h.Findings, h.Standing = c.Score, c.List(), append([]score.Part{}, c.Parts...), c.Standing
 	h.HasEvidence = score.HasEvidence(h.Findings)
-	h.Withdrawn = all.withdrawnOf(c.Host.Pseudonym)
-	h.Dismissals = newDismissals(e, all.known, all.known.DismissalsOf(p))
+	h.Withdrawn = all.withdrawnOf(all.known.Name(cases.Member{Host: flow.Host{Pseudonym: p}}).Host.Pseudonym)
+	h.Dismissals = newDismissals(e, all.known, all.dismissalsOf(p))
+	if subscriber, kinds := all.lists.ListedAs(p); kinds != nil {
+		h.ListedAs = subscriber.Pseudonym.Text(subscriber.Generation)
+	}
 	for _, part := range c.Parts {
 		if part.Convicts() {
 			h.Convicting++

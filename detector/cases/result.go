@@ -19,13 +19,17 @@ func (c *Cases) Advance(r *result.Result) {
 	c.Learn(r.At, servers)
 
 	found, joined := joinServers(r)
+	if r.At > c.At {
+		c.followJoins(found)
+		c.passDismissals(r.Joins)
+	}
 	groups := make([]Group, len(found))
 	var listed []flow.Host
 	for i := range found {
 		groups[i] = NewGroup(r, &found[i])
 		for _, m := range found[i].Members {
 			if m.Listed {
-				listed = append(listed, m.Host)
+				listed = append(listed, Member{Host: m.Host}.as(m.Join()).Host)
 			}
 		}
 	}
@@ -39,7 +43,8 @@ func (c *Cases) Advance(r *result.Result) {
 
 // For returns the case of a group of the newest result, nil if the group has none.
 func (c *Cases) For(g *result.Group) *Case {
-	head := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(g.Members[:min(sampled, len(g.Members))])}
+	sample := g.Members[:min(sampled, len(g.Members))]
+	head := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(sample)}.joinMembers(sample)
 	if g.IsRule() {
 		return c.Find(c.NumberOf(&head))
 	}
@@ -83,7 +88,7 @@ func NewGroup(r *result.Result, g *result.Group) Group {
 	}
 	slices.Sort(kept.Feeds)
 	kept.Feeds = slices.Compact(kept.Feeds)
-	return kept
+	return kept.joinMembers(g.Members)
 }
 
 func newMembers(members []result.Member) Members {

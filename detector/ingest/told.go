@@ -19,6 +19,7 @@ type Told struct {
 	Said     uint64                 // the last message with a verdict, a dismissal, rules or new names
 
 	Dismissals []wire.LoggedDismissal `json:",omitempty"` // the newest ones, oldest first
+	Answers    map[string]Answers     `json:",omitempty"` // by collector
 }
 
 // Verdict is a person's verdict and its place in the log.
@@ -74,6 +75,9 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		}
 		t.hearFeeds(c)
 		return
+	case wire.Tenures:
+		t.hearTenures(c, open)
+		return
 	case wire.League:
 		t.League = League{c, open}
 		return
@@ -120,4 +124,5 @@ func (t *Told) forget(closed, window flow.Slice) {
 	if closed > shift(t.League.Since, 2*int64(window)) { // a round is due in each
 		t.League = League{}
 	}
+	maps.DeleteFunc(t.Answers, func(_ string, a Answers) bool { return closed > shift(a.Since, int64(window)) })
 }

@@ -17,6 +17,8 @@ type Member struct {
 	// group has more known bots than chance explains.
 	Rank group.Rank
 	Observed
+
+	join *Join // see [Member.Join]
 }
 
 // Observed is what the links of a host show. Package epoch sets the fields in members.go, where each

@@ -40,6 +40,10 @@ type Result struct {
 	// Centres are the servers that many hosts beacon to, in a group or not. In the first week the
 	// cases remember them as usual.
 	Centres []group.Member
+	// Joins say which findings and members of groups are a subscriber's, although their host is an address.
+	Joins []*Join
+
+	joined map[findingID]*Join // those of findings
 }
 
 // Group is a set of hosts that a search or a rule put together.

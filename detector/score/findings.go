@@ -10,17 +10,18 @@ import (
 func (s *scorer) addFindings() {
 	byKey := s.known.ByKey()
 	for _, subject := range s.Subjects {
-		ev := s.of(subject.Host, subject.Generation)
 		for _, f := range subject.Findings {
 			x, holds := s.caseOf(&f, byKey)
-			if !holds {
+			j := s.JoinOf(subject.Host, &f)
+			if !holds || s.isExempt(j) {
 				continue
 			}
-			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: f.Flow.Evidence()}
+			ev := s.ofJoined(subject.Host, subject.Generation, j)
+			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: j.Flow(f.Flow).Evidence()}
 			p.setListing(f.Listing)
 			p.setCase(x)
 			part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
-			switch dismissal := s.known.DismissedAs(subject.Pseudonym, f.Kind, f.Target); {
+			switch dismissal := s.dismissedAs(ev, subject.Pseudonym, f.Kind, f.Target); {
 			case isHarmless(x):
 				ev.withdraw(part, "")
 				ev.cleared = true

@@ -77,7 +77,7 @@ func (g *searched) peering(m *result.Member) result.Peering {
 func (s *scorer) clear(g *searched) {
 	for i := range g.Members {
 		if m := &g.Members[i]; g.mayBeCustomer(m) {
-			ev := s.of(m.Host, m.Generation)
+			ev := s.ofJoined(m.Host, m.Generation, m.Join())
 			ev.harmless = append(ev.harmless, g.known)
 		}
 	}
@@ -115,15 +115,15 @@ func (s *scorer) addBots(g *searched) {
 // addBot adds the parts of one bot. p is the hint that every bot of the group gets, and groupConvicts
 // says that the group needs no verdict to convict its bots.
 func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts bool) {
-	p.Flow = m.Flow.Evidence()
+	p.Flow = m.Join().Flow(m.Flow).Evidence()
 	if p.HasFlow() {
 		p.Time = p.Flow.Time
 	} else if m.LastSent > 0 && s.EndOf != nil {
 		p.Time = s.EndOf(m.LastSent).UTC()
 	}
-	ev := s.of(m.Host, m.Generation)
+	ev := s.ofJoined(m.Host, m.Generation, m.Join())
 	isRanked := m.Rank.Surprise > 0
-	dismissal := s.known.DismissedAs(m.Pseudonym, g.Kind, g.Centre)
+	dismissal := s.dismissedAs(ev, m.Pseudonym, g.Kind, g.Centre)
 	if isRanked && dismissal == "" && !isHarmless(g.known) {
 		ev.add(sourced{Part: rankPart(m.Rank, p), inGroup: true, name: m.Pseudonym})
 	}

@@ -70,14 +70,16 @@ type Lists struct {
 	feeds   map[string]int            // infected hosts by the feeds that convict them
 
 	withdrawn map[flow.Pseudonym][]Withdrawn // by all names
+	joins     map[flow.Pseudonym][]joined    // by all names of the addresses
 }
 
-// Of returns the entry of a host by any of its names, the zero Entry if its score is 0.
+// Of returns the entry of a host by any of its names, the zero Entry if its score is 0. For an address
+// that is [Lists.ListedAs] a subscriber, it returns the subscriber's entry with those kinds alone.
 func (l *Lists) Of(p flow.Pseudonym) Entry {
 	if e := l.entries[p]; e != nil {
 		return *e
 	}
-	return Entry{}
+	return l.ofAddress(p)
 }
 
 // Count returns how many hosts on a list have a part of a kind.
@@ -148,6 +150,7 @@ func (s *scorer) lists() *Lists {
 		}
 	}
 	s.listCleared(l, former)
+	s.listJoins(l)
 	l.Infected, l.Watch = entries[:infected:infected], entries[infected:]
 	return l
 }

@@ -80,6 +80,8 @@ type scorer struct {
 	*result.Result
 	known *cases.Cases
 	hosts map[flow.Pseudonym]*evidence // by the newest name
+
+	exempt map[exemption]bool // nil until it is needed
 }
 
 // name returns the newest name of a host.
@@ -121,8 +123,8 @@ type sourced struct {
 
 func (ev *evidence) add(p sourced) { ev.parts = addPart(ev.parts, p) }
 
-// addPart adds a part. During a key rotation a host has the same part under both of its names: the
-// heavier one stays, then the later one.
+// addPart adds a part. During a key rotation, or as an address and a subscriber, a host has the same part
+// under both of its names: the heavier one stays, then the later one.
 func addPart(parts []sourced, p sourced) []sourced {
 	i := slices.IndexFunc(parts, func(q sourced) bool {
 		return q.name != p.name && q.Kind == p.Kind && q.key == p.key && q.target == p.target && q.Case == p.Case

@@ -20,8 +20,11 @@ type Cleared struct {
 	Findings   []Withdrawn
 }
 
-// WithdrawnOf returns the withdrawn findings of a host, by any of its names.
-func (l *Lists) WithdrawnOf(p flow.Pseudonym) []Withdrawn { return l.withdrawn[p] }
+// WithdrawnOf returns the withdrawn findings of a host, by any of its names. Those of an address include
+// what is withdrawn of it under a subscriber.
+func (l *Lists) WithdrawnOf(p flow.Pseudonym) []Withdrawn {
+	return slices.Concat(l.withdrawn[p], l.withdrawnOfAddress(p))
+}
 
 // withdraw notes a part that does not count. dismissal is as in [Withdrawn].
 func (ev *evidence) withdraw(p sourced, dismissal string) {

@@ -134,6 +134,11 @@ func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audi
 	progress := cli.Watch(cmd.ErrOrStderr(), "looking up hosts", nil)
 	failed := lookUp(cmd.Context(), c, names, told)
 	progress.Done()
+	for i, h := range names {
+		if h.known != nil && asked.Has(h.known.ListedAs) { // its findings are shown with the subscriber
+			names[i] = lookedUp{Host: h.Host, Pseudonym: h.Pseudonym, Revealed: h.Revealed, in: "listed as " + h.known.ListedAs}
+		}
+	}
 	found := worthShowing(names, asked)
 
 	// Who looks up a prefix learns the addresses of its suspects, as by reveal, and who looks up an

@@ -48,6 +48,11 @@ type Found struct {
 	Unread error
 }
 
+// Has reports whether a pseudonym is that of a match.
+func (f Found) Has(pseudonym string) bool {
+	return pseudonym != "" && slices.ContainsFunc(f.Matches, func(m Match) bool { return m.Pseudonym == pseudonym })
+}
+
 // Doubt says why the matches may not be whom the text means, "" if they are.
 func (f Found) Doubt() string {
 	switch {

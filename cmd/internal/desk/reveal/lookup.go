@@ -110,6 +110,9 @@ func (h *Handler) sight(ctx context.Context, c *call, found holder.Found) (sight
 		}
 		seen.traffic = true
 		seen.customer = seen.customer || host.Customer
+		if found.Has(host.ListedAs) { // the subscriber's row has the findings of its address
+			continue
+		}
 		if !found.Several || host.Case > 0 || host.BotScore > 0 {
 			listed[m.Addr] = true
 			seen.hosts = append(seen.hosts, Match{m.Pseudonym, printed(m.Host), m.Subscriber, true, host.BotScore, host.List, m.Tenure(h.deps.Now())})
