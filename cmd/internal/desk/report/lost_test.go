@@ -62,6 +62,20 @@ func TestLostStart(t *testing.T) {
 	n.idle(12) // the finding of the address is still listed
 }
 
+// A Start is late, and does not say so. The session's length in the next update does.
+func TestLateStart(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.session("alice", 0, 50, "198.51.100.2/32")
+	n.finds("alice", "198.51.100.2", 1, 48)
+	n.finds("", address, 1, 55)
+	n.step("infected "+address, "infected 198.51.100.2 alice a@198.51.100.2/32")
+	n.account(subscribers.Start, "alice", 62, 62, address+"/32")
+	n.step()
+	n.account(subscribers.Interim, "alice", 52, 72, address+"/32")
+	n.step("retracted " + address + " merged")
+}
+
 // The first update of a young session proves its flows, if it says when it was made.
 func TestUpdateReplacesLostStart(t *testing.T) {
 	const address = "198.51.100.1"
