@@ -373,7 +373,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/CaseDetails"}}
         "400":
-          description: The request is invalid, or the case does not exist, is gone or was merged into another case. A case that lists servers always takes a verdict.
+          description: The request is invalid, or the case does not exist, is gone or was merged into another case. A case that lists servers always takes a verdict. The case `other targets` of the kinds `c2` and `popular-server` takes neither `botnet` nor `harmless`.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -2128,6 +2128,12 @@ components:
             unreviewed_servers:
               description: The number of servers that joined after the verdict `botnet`, counted per port. Repeat the verdict to list them.
               type: integer
+            reviewed_members:
+              description: The number of customers that the verdict `botnet` covers. Their notices need no review of their own.
+              type: integer
+            unreviewed_members:
+              description: The number of customers that joined after the verdict `botnet`. Repeat the verdict to cover them.
+              type: integer
 
     Verdict:
       description: A verdict on a case.
@@ -2155,6 +2161,9 @@ components:
           description: The end of the last slice before the verdict.
           type: string
           format: date-time
+        future_members:
+          description: True if the verdict `botnet` also covers the members that join later.
+          type: boolean
 
     VerdictRequest:
       description: A new verdict. `family`, `by` and `note` must not contain an IP address or a MAC address.
@@ -2189,6 +2198,13 @@ components:
           description: The `verdict.place` that you last read, or 0 if the case had no verdict. If the case has a newer verdict, the request fails with status 409. Omit this field to overwrite any verdict.
           type: integer
           format: int64
+        seen_at:
+          description: The `seen` of the case as you last read it. The verdict `botnet` does not cover the members and servers that joined later. By default, it covers those of the latest epoch.
+          type: string
+          format: date-time
+        future_members:
+          description: With `botnet`, also send the notices of members that join later, without a review.
+          type: boolean
       additionalProperties: false
 
     Cases:

@@ -182,8 +182,8 @@ func (x *notifyingISP) wantOnlyBots() {
 	}
 }
 
-// One verdict notifies the quiet bots. After a key rotation and a restart it still catches new ones, and
-// its undo retracts the notices.
+// One verdict notifies the quiet bots. After a key rotation and a restart it still catches new ones, which
+// wait for review. Its undo retracts the notices.
 func TestCampaignFromVerdictToNotice(t *testing.T) {
 	x := startCampaignISP(t, "")
 	numbers := x.findCampaigns()
@@ -204,6 +204,19 @@ func TestCampaignFromVerdictToNotice(t *testing.T) {
 	x.stop()
 	x.start(exec.Command("flowhound", "run", "--config", x.config))
 	x.await("readiness", hangTimeout, x.ready)
+	for _, c := range campaigns {
+		x.await("finding of "+c.latecomer.String(), hangTimeout, func() bool {
+			x.play(connectLatecomers)
+			return len(x.desk(x.stateDir).infected[c.latecomer].Findings) > 0
+		})
+	}
+	d := x.desk(x.stateDir)
+	for _, c := range campaigns {
+		if late, shown := d.infected[c.latecomer].Findings[0], d.infected[lastBot(c)].Findings[0]; late.Reviewed || !shown.Reviewed {
+			t.Errorf("got %+v for the latecomer and %+v for a member, want only the member reviewed", late, shown)
+		}
+	}
+	x.run("judge", numbers[0], numbers[1], "botnet", "--family", "mirai", "--future-members")
 	x.wantNotices(connectLatecomers, latecomer)
 	x.wantOnlyBots()
 
@@ -248,7 +261,7 @@ func TestCampaignInRing(t *testing.T) {
 		other, _ := invoke(t, "case", numbers[1], "--server", ring[2].http)
 		return status == 0 && other == 0
 	})
-	if status, said := invoke(t, "judge", numbers[0], numbers[1], "botnet", "--family", "mirai", "--server", ring[2].http); status != 0 {
+	if status, said := invoke(t, "judge", numbers[0], numbers[1], "botnet", "--family", "mirai", "--future-members", "--server", ring[2].http); status != 0 {
 		t.Fatal(said)
 	}
 	x.wantNotices(keepAlive, lastBot)

@@ -18,12 +18,12 @@ import (
 )
 
 const retractionSettings = `  customers: [%s]
-  feeds: {tracker: {path: %q, role: c2}}
+  feeds: {tracker: {path: %q, role: c2%s}}
   harmless: {exempt: {scan: [192.0.2.1]}}
 report:
   interval: 100ms
   listen: ""
-  automatic: [scan, c2]
+  automatic: [%s]
   outputs:
     tickets: {format: flowhound, file: %q}
 `
@@ -31,19 +31,29 @@ report:
 // notifyingISP is an appliance with a C2 feed, and the report service beside it.
 type notifyingISP struct {
 	*appliance
+	service                         *appliance
 	stateDir, config, feed, tickets string
 	rng                             *rand.Rand
 }
 
 func startNotifyingISP(t *testing.T, servers ...netip.Addr) *notifyingISP {
-	x := &notifyingISP{stateDir: t.TempDir(), feed: feedFile(t, servers...), tickets: filepath.Join(t.TempDir(), "tickets.jsonl"), rng: rand.New(rand.NewPCG(46, 0))}
+	return startISPWith(t, "scan, c2", feedFile(t, servers...), "")
+}
+
+// startISPWith takes the automatic kinds, the feed's file, and more settings of the feed.
+func startISPWith(t *testing.T, automatic, feed, feedSettings string) *notifyingISP {
+	x := &notifyingISP{stateDir: t.TempDir(), feed: feed, tickets: filepath.Join(t.TempDir(), "tickets.jsonl"), rng: rand.New(rand.NewPCG(46, 0))}
 	x.appliance = startConfigured(t, x.stateDir, func(config string) string {
-		return config + fmt.Sprintf(retractionSettings, subscriber.Network, x.feed, x.tickets)
+		return config + fmt.Sprintf(retractionSettings, subscriber.Network, x.feed, feedSettings, automatic, x.tickets)
 	})
 	x.config = x.cmd.Args[len(x.cmd.Args)-1]
-	service := &appliance{t: t}
-	service.start(exec.Command("flowhound", "report", "--config", x.config))
+	x.startService()
 	return x
+}
+
+func (x *notifyingISP) startService() {
+	x.service = &appliance{t: x.t}
+	x.service.start(exec.Command("flowhound", "report", "--config", x.config))
 }
 
 // play delivers the traffic of the last two minutes.
@@ -145,22 +155,26 @@ func TestRemediesRetract(t *testing.T) {
 	x.want(bot, "infected")
 }
 
-// With 14 C2 servers the smallest share a case. One of these gains clients, and a case of its own.
+// With 14 scanned ports the smallest share a case. One of these gains scanners, and a case of its own.
 func TestVerdictRetractsAFindingThatChangedItsCase(t *testing.T) {
-	var servers []netip.Addr
-	for i := range 14 {
-		servers = append(servers, outsider(45, i+1))
+	x := startNotifyingISP(t, outsider(45, 1))
+	scan := func(s *situations, hosts []netip.Addr, port uint16) {
+		for _, host := range hosts {
+			for range 100 {
+				s.sometime(host, outsider(24, s.rng.IntN(60_000)), port, unanswered)
+			}
+		}
 	}
-	x := startNotifyingISP(t, servers...)
 	first, neighbour, latecomers := subscriber.Address(0), subscriber.Address(10), subscribers(1, 9)
 	x.play(func(s *situations) {
-		s.beacon([]netip.Addr{first}, servers[0], 8080)
-		for i, server := range servers[1:] {
-			s.beacon(subscribers(10+10*i, min(2+i, 3)), server, 8080)
+		scan(s, []netip.Addr{first}, 7000)
+		for i := range 13 {
+			scan(s, subscribers(10+10*i, min(2+i, 3)), uint16(7001+i))
 		}
 	})
+	x.want(neighbour, "infected")
 	shared := x.want(first, "infected")[0].Findings[0].Case
-	x.play(func(s *situations) { s.beacon(latecomers, servers[0], 8080) })
+	x.play(func(s *situations) { scan(s, latecomers, 7000) })
 	x.want(latecomers[0], "infected")
 	var own uint32
 	x.await("case of its own", hangTimeout, func() bool {

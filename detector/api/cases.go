@@ -90,6 +90,10 @@ type Case struct {
 	// that verdict. Both count each port of a server.
 	ListedServers     int `json:"listed_servers,omitempty"`
 	UnreviewedServers int `json:"unreviewed_servers,omitempty"`
+	// ReviewedMembers counts the customers that the verdict botnet covers, and UnreviewedMembers those that
+	// joined after it. Their notices wait for a review.
+	ReviewedMembers   int `json:"reviewed_members,omitempty"`
+	UnreviewedMembers int `json:"unreviewed_members,omitempty"`
 }
 
 // CaseVerdict says who judged a case. Who judges it next can name its place, and is told if
@@ -101,6 +105,8 @@ type CaseVerdict struct {
 	By     string    `json:"by,omitempty"`
 	Note   string    `json:"note,omitempty"`
 	Time   time.Time `json:"time,omitzero"` // end of the slice before it
+	// FutureMembers says that botnet covers the members that join later, too.
+	FutureMembers bool `json:"future_members,omitempty"`
 }
 
 // CaseDetails is the answer of /api/v1/cases/{number}.
@@ -261,6 +267,7 @@ func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 		Since: e.End(x.Since), Seen: e.End(x.Seen), Family: x.Verdict.Family, Dismissed: x.Dismissed,
 	}
 	c.ListedServers, c.UnreviewedServers = x.CountEndpoints()
+	c.ReviewedMembers, c.UnreviewedMembers = x.CountReviewed()
 	if x.Delisted {
 		c.Feeds = nil
 	}
@@ -268,7 +275,7 @@ func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 		c.Until = e.End(x.Verdict.Until)
 	}
 	if v := x.Verdict; v.Is != cases.Open || v.Place > 0 {
-		c.Verdict = &CaseVerdict{Place: v.Place, Is: v.Is, Reason: v.Reason, By: v.By, Note: v.Note}
+		c.Verdict = &CaseVerdict{Place: v.Place, Is: v.Is, Reason: v.Reason, By: v.By, Note: v.Note, FutureMembers: v.FutureMembers}
 		if v.Since > 0 {
 			c.Verdict.Time = e.End(v.Since)
 		}

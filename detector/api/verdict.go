@@ -6,10 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sort"
 	"strings"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // verdictRequest is the body of a request that judges a case.
@@ -18,6 +21,19 @@ type verdictRequest struct {
 	// After is the place of the verdict that the person saw, 0 for none: a newer one is not
 	// overwritten. Without it nobody looks.
 	After *uint64 `json:"after"`
+	// SeenAt is [Case.Seen] as the person saw it. Without it they saw the newest epoch.
+	SeenAt time.Time `json:"seen_at"`
+}
+
+// seenSlice returns the slice of the epoch that the person saw. The next epoch may be under way, and bring more
+// members or servers.
+func (a *API) seenSlice(v *verdictRequest, newest flow.Slice) flow.Slice {
+	e, _ := a.detector.Epoch()
+	if e == nil || v.SeenAt.IsZero() {
+		return newest
+	}
+	seen := sort.Search(int(newest), func(s int) bool { return e.End(flow.Slice(s + 1)).After(v.SeenAt) })
+	return flow.Slice(max(1, seen)) // 0 would mean the newest
 }
 
 // postVerdict writes a person's verdict on a case into the log, from where the
@@ -43,12 +59,9 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	known := a.detector.Cases()
+	v.Seen = a.seenSlice(&v, known.At)
 	if err := known.Check(v.Verdict); err != nil {
 		return &apiError{http.StatusBadRequest, err.Error()}
-	}
-	v.Seen = 0
-	if known.Find(number).Campaign != nil { // the next epoch may be under way, and bring another server
-		v.Seen = known.At
 	}
 	last, err := a.log.Last(r.Context(), wire.VerdictKey(number))
 	if err != nil {

@@ -80,15 +80,23 @@ func (x *Case) absorb(s flow.Slice, star *Case, why string) {
 	}
 	x.tell(event)
 
-	if x.isCampaign() { // its verdict covers the members by when they joined it
-		return
+	if x.Verdict.Is == Botnet && star.Verdict.Is == Botnet {
+		x.addShown(s, star.Shown)
 	}
+	if !x.isCampaign() { // its verdict covers the members by when they joined it
+		x.joinedAsIn(star)
+	}
+}
+
+// joinedAsIn dates the members of a case back to when they joined another one. They are no new hosts of a
+// confirmed botnet.
+func (x *Case) joinedAsIn(other *Case) {
 	x.Members = slices.Clone(x.Members)
-	for i := range x.Members { // they are no new hosts of a confirmed botnet
+	for i := range x.Members {
 		m := &x.Members[i]
-		if place, was := find(star.Members, m.Host); was && star.Members[place].Since < m.Since {
-			m.Since = star.Members[place].Since
-			m.First = star.Members[place].First
+		if place, was := find(other.Members, m.Host); was && other.Members[place].Since < m.Since {
+			m.Since = other.Members[place].Since
+			m.First = other.Members[place].First
 		}
 	}
 }

@@ -180,11 +180,17 @@ func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, settle fun
 	overlaps := c.overlaps(groups)
 	of := c.continued(overlaps, len(groups))
 	c.byKey(groups, of)
+	shared := c.judgedShared()
 	for i, g := range groups {
 		if of[i] == none {
 			of[i] = c.begin(i, overlaps)
 		}
-		c.Known[of[i]].see(s, g, bots, c.day)
+		x := &c.Known[of[i]]
+		parent := c.parentOf(&g, x, shared)
+		x.see(s, g, bots, c.day)
+		if parent != nil {
+			x.inherit(s, parent)
+		}
 	}
 	settle()
 	c.leave(overlaps, of)
@@ -257,6 +263,7 @@ func (c *Cases) review() {
 			x.Life = x.live(c.At, c.day)
 			x.reconsider(c.At)
 		}
+		x.followShown(c.At, c.day)
 	}
 }
 
@@ -271,8 +278,10 @@ func (c *Cases) forget() {
 	slices.SortStableFunc(bySeen, func(a, b *Case) int { return int(int64(a.Seen) - int64(b.Seen)) })
 	for _, x := range bySeen {
 		if weight > maxWeight { // there is always room for the groups of now without them
-			weight -= len(x.Former)
+			weight -= x.weight()
 			x.Former = nil
+			x.keepShownMembers()
+			weight += x.weight()
 		}
 	}
 	gone := map[uint32]bool{}

@@ -76,7 +76,7 @@ func (c *Cases) followJoins(groups []result.Group) {
 }
 
 func (c *Cases) followJoinsIn(x *Case, joins map[behaviour][]*result.Join) {
-	var named Members
+	var named, shown Members
 	for i, m := range x.Members {
 		candidates := joins[behaviour{m.Host.Pseudonym, x.Kind}]
 		// With a flow from before the tenure, the place is that of an earlier holder.
@@ -93,10 +93,14 @@ func (c *Cases) followJoinsIn(x *Case, joins map[behaviour][]*result.Join) {
 			named = slices.Clone(x.Members)
 		}
 		named[i] = c.names.now(m.as(j))
+		if x.hasReviewed(m.Host.Pseudonym) && j.Since <= x.Verdict.Since { // else the person saw an earlier holder
+			shown = append(shown, named[i])
+		}
 	}
 	if named == nil {
 		return
 	}
+	x.addShown(x.Seen, shown)
 	x.Group = x.withSubscribers(named)
 	x.Former = slices.DeleteFunc(slices.Clone(x.Former), func(m Member) bool {
 		_, isMember := find(x.Members, m.Host)

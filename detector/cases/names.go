@@ -44,6 +44,7 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 		x.Group = c.names.rename(x.Group)
 		c.names.renameEndpoints(x)
 		x.Served = c.names.all(x.Served)
+		x.Shown = Former(c.names.all(Members(x.Shown)))
 		former := c.names.all(Members(x.Former))
 		x.Former = Former(slices.DeleteFunc(former, func(m Member) bool { _, still := find(x.Members, m.Host); return still }))
 	}

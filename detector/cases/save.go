@@ -10,9 +10,16 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
+// checkpoint is a saved state.
+type checkpoint struct {
+	state
+	// HasShown is false if an earlier release saved it, which has no [Case.Shown].
+	HasShown bool
+}
+
 // Save returns the state: the same bytes for the same state.
 func (c *Cases) Save() []byte {
-	s := c.state
+	s := checkpoint{state: c.state, HasShown: true}
 	s.Known = slices.Clone(s.Known)
 	for i := range s.Known {
 		s.Known[i].packContacts()
@@ -28,7 +35,7 @@ func (c *Cases) Save() []byte {
 
 // Restore sets the cases to a saved state. After an error they are as before.
 func (c *Cases) Restore(b []byte) error {
-	var s state
+	var s checkpoint
 	if err := json.Unmarshal(b, &s); err != nil {
 		return fmt.Errorf("cases: %w", err)
 	}
@@ -51,7 +58,10 @@ func (c *Cases) Restore(b []byte) error {
 	if !slices.IsSortedFunc(s.Dismissals, compareDismissals) {
 		return errors.New("cases: the dismissals are out of order")
 	}
-	c.state = s
+	c.state = s.state
+	if !s.HasShown {
+		c.showPresentMembers()
+	}
 	return nil
 }
 
@@ -63,6 +73,7 @@ func (x *Case) valid() bool {
 	return x.Since <= x.Seen && len(x.Members) > 0 && x.Hosts >= len(x.Members) && isVerdict(x.Verdict.Is) &&
 		len(x.Sizes) > 0 && !slices.ContainsFunc(x.Sizes, late) && len(x.History) > 0 &&
 		x.Members.canonical() && !slices.ContainsFunc(x.Members, future) && x.Former.valid(x) && x.Served.canonical() &&
+		Members(x.Shown).canonical() &&
 		slices.IsSortedFunc(x.Pairs, comparePairs) && !slices.ContainsFunc(x.Pairs, outside)
 }
 

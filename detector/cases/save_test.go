@@ -24,6 +24,10 @@ func TestCheckpointRoundTrip(t *testing.T) {
 			c.At = max(c.At, x.Seen)
 			x.Members, x.Former = unique(append(x.Members, Member{Host: host(1)})), Former(unique(Members(x.Former)))
 			x.Pairs, x.Served = Pairs{{0, 1}}, servers(x.Served)
+			x.Shown = Former(servers(Members(x.Shown)))
+			for j := range x.Shown {
+				x.Shown[j].Last = x.Seen
+			}
 			for j := range x.Members {
 				x.Members[j].Last = 0 // it has not left
 			}

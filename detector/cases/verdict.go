@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,6 +52,8 @@ type Verdict struct {
 	By    string `json:",omitempty"`
 	Note  string `json:",omitempty"`
 	Place uint64 `json:",omitempty"`
+	// FutureMembers says that botnet is the review of all members, not only of [Case.Shown].
+	FutureMembers bool `json:",omitempty"`
 }
 
 // Judge takes a person's verdict, which has a place in the log. One that was taken
@@ -71,7 +74,14 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 		x.tell(Event{Slice: c.At, What: v.Is, By: v.By, Note: v.Note})
 		return nil
 	}
+	if x.Verdict.Is != Botnet || v.Is != Botnet {
+		x.Shown = nil
+	}
 	x.Verdict = Verdict{Is: v.Is, Reason: v.Reason, Family: v.Family, Since: c.At, Hosts: x.Hosts, Seeds: x.Seeds, By: v.By, Note: v.Note, Place: at}
+	if v.Is == Botnet {
+		x.Verdict.FutureMembers = v.FutureMembers
+		x.addShown(c.At, x.membersAt(cmp.Or(v.Seen, c.At)))
+	}
 	if v.Is == Later {
 		x.Verdict.Until = c.At + flow.Slice(v.Days)*c.day
 	}
@@ -83,6 +93,9 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 	why := v.Reason
 	if v.Family != "" {
 		why = strings.TrimPrefix(why+", family "+v.Family, ", ")
+	}
+	if v.FutureMembers {
+		why = strings.TrimPrefix(why+", also for future members", ", ")
 	}
 	x.tell(Event{Slice: c.At, What: v.Is, Reason: why, By: v.By, Note: v.Note})
 	return nil
@@ -104,6 +117,8 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("reason %q: the verdict %s takes one of %s", v.Reason, v.Is, strings.Join(reasons, ", "))
 	case v.Family != "" && v.Is != Botnet:
 		return fmt.Errorf("family %.40q: only the verdict botnet takes a family", v.Family)
+	case v.FutureMembers && v.Is != Botnet:
+		return fmt.Errorf("the verdict %s releases no notices: only the verdict botnet can cover future members", v.Is)
 	case v.Family != "" && wire.CheckName(v.Family) != nil:
 		return fmt.Errorf("family: %w", wire.CheckName(v.Family))
 	case wire.CheckRemark(v.Family) != nil:
@@ -122,6 +137,8 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("there is no case %d", v.Case)
 	case (x.Into != 0 || c.over(x)) && v.Is != Revealed && !x.ListsServers():
 		return c.gone(x)
+	case x.isShared() && decidesFindings(v.Is) && v.Seen != 0: // an earlier release gave no Seen, and its verdict holds
+		return fmt.Errorf("case %d has the clients of many servers, which cannot share the verdict %s: review their tickets, or correct the feed", v.Case, v.Is)
 	case v.Is == Open && x.Verdict.Is == Open:
 		return fmt.Errorf("case %d: there is no verdict to undo", v.Case)
 	}
@@ -151,6 +168,10 @@ func (x *Case) reconsider(s flow.Slice) {
 	v := x.Verdict
 	if v.Is == Botnet && x.isCampaign() && !x.ListsServers() {
 		x.reopen(s, "none of its servers is listed any more")
+	}
+	if x.isShared() && decidesFindings(v.Is) && x.Seen == s {
+		x.reopen(s, "different servers cannot share a verdict")
+		return
 	}
 	if v.Is != Harmless && v.Is != Later {
 		return

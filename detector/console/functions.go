@@ -136,7 +136,8 @@ func judged(c api.ListedCase) any {
 		State   string           `json:"state"`
 		Family  string           `json:"family,omitempty"`
 		Verdict *api.CaseVerdict `json:"verdict,omitempty"`
-	}{c.Number, c.Kind, c.State, c.Family, c.Verdict}
+		Seen    time.Time        `json:"seen"`
+	}{c.Number, c.Kind, c.State, c.Family, c.Verdict, c.Seen}
 }
 
 func inJSON(v any) (string, error) {

@@ -223,42 +223,44 @@ func TestCaseEndsWithItsEntry(t *testing.T) {
 	})
 }
 
-// Of many listed servers the smallest are folded into one case, unless their clients are a star.
+// Of many listed servers the smallest share a case, unless their clients are a star. That case takes no verdict.
 func TestFoldedServers(t *testing.T) {
+	const own = 511 // servers that are not folded
 	var clocks [][4]float64
 	var entries []wire.Seed
-	add := func(clients, first, server int) {
-		clocks = append(clocks, star(clients, first, server, 1200+70*float64(len(entries)), .03)...)
+	add := func(clients, first, server int, period float64) {
+		clocks = append(clocks, star(clients, first, server, period, .03)...)
 		entries = append(entries, qakbot(server, 8080))
 	}
-	for i := range 11 {
-		add(16, 100+16*i, 2001+i)
+	for i := range own {
+		add(13, 10_000+13*i, 3000+i, 40_000)
 	}
-	add(12, firstBot, c2Server)
-	add(2, 10, 2100)
-	add(2, 20, 2101)
+	add(12, firstBot, c2Server, 1200)
+	add(2, 10, 2100, 1270)
+	add(2, 20, 2101, 1340)
 	d := newDesk(t, beaconingDay(clocks))
 	d.step(entries...)
 	if f, _ := d.epoch.Finding("c2", clockHost(firstBot)); !f.Folded {
 		t.Fatalf("got the finding %+v, want a folded one", f)
 	}
-	titles := map[string]bool{}
-	for _, x := range d.known.All() {
-		_, title, _ := strings.Cut(x.Judge().Always, "hosts")
-		titles[title] = true
-	}
 	others := d.known.ByKey()("c2", finding.Others, flow.Pseudonym{})
-	if len(d.known.All()) != 13 || len(titles) != 13 || others.Hosts != 4 {
-		t.Errorf("got %d cases, %d folded hosts and the titles %v, want 13 that differ and 4", len(d.known.All()), others.Hosts, titles)
+	if len(d.known.All()) != own+2 || others.Hosts != 4 {
+		t.Errorf("got %d cases and %d folded hosts, want %d and 4", len(d.known.All()), others.Hosts, own+2)
 	}
-	own, _ := d.known.Of(clockHost(c2Server).Pseudonym)
+	ofStar, _ := d.known.Of(clockHost(c2Server).Pseudonym)
 	for _, p := range score.Compute(d.epoch, d.known).Of(clockHost(firstBot).Pseudonym).Parts {
-		if p.Case != own.Number {
-			t.Errorf("got %+v, want the case %d", p, own.Number)
+		if p.Case != ofStar.Number {
+			t.Errorf("got %+v, want the case %d", p, ofStar.Number)
 		}
 	}
-	d.step(entries[:12]...)
-	if got := d.known.Find(others.Number); !got.Delisted || d.known.CountOpen() != 12 {
+	for _, v := range []wire.Verdict{{Is: cases.Botnet}, {Is: cases.Harmless, Reason: "mistake"}, {Is: cases.Later, Days: 1}} {
+		v.Case, v.Seen = others.Number, d.known.At
+		if err := d.known.Check(v); (err == nil) != (v.Is == cases.Later) {
+			t.Errorf("%s on the shared case: got %v, want only later taken", v.Is, err)
+		}
+	}
+	d.step(entries[:own+1]...)
+	if got := d.known.Find(others.Number); !got.Delisted || d.known.CountOpen() != own+1 {
 		t.Errorf("got %d open cases and %+v, want the folded one closed", d.known.CountOpen(), got.History)
 	}
 }

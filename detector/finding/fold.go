@@ -10,8 +10,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// mostCases is how many cases the rules make, whatever the size of the network: a person looks at each.
-const mostCases = 12
+const (
+	// mostCases is how many cases the rules make, whatever the size of the network: a person looks at each.
+	mostCases = 12
+	// mostServers is how many more servers of a rule keep a case of their own. A verdict on one server says
+	// nothing about another.
+	mostServers = 500
+)
 
 // compareCases orders matches by the case that they belong to.
 func compareCases(a, b *match) int {
@@ -25,7 +30,7 @@ func (w *Window) fold(rules []Rule, matches []match) (groups []group.Group) {
 	for _, h := range w.Bots {
 		known[h] = true
 	}
-	for _, of := range foldSmallest(byCase(matches)) {
+	for _, of := range foldSmallest(rules, byCase(matches)) {
 		g := newGroup(&rules[of[0].Rule], of)
 		locate(&g, w.View, known)
 		groups = append(groups, g)
@@ -54,8 +59,9 @@ func byCase(matches []match) (cases [][]*match) {
 	return cases
 }
 
-// foldSmallest makes one case of the smallest ones of each rule, until mostCases are left.
-func foldSmallest(cases [][]*match) [][]*match {
+// foldSmallest makes one case of the smallest ones of each rule, until mostCases are left. It spares the
+// largest mostServers of a rule whose targets are servers.
+func foldSmallest(rules []Rule, cases [][]*match) [][]*match {
 	small, own := map[int][][]*match{}, len(cases) // by rule
 	for own > 0 && own+len(small) > mostCases {
 		own--
@@ -64,9 +70,18 @@ func foldSmallest(cases [][]*match) [][]*match {
 	}
 	cases = cases[:own:own]
 	for _, rule := range slices.Sorted(maps.Keys(small)) {
-		all := slices.Concat(small[rule]...)
+		folded := small[rule] // the smallest first
+		if rules[rule].Target == Server {
+			beyond := max(0, len(folded)-mostServers)
+			cases = append(cases, folded[beyond:]...)
+			folded = folded[:beyond]
+		}
+		if len(folded) == 0 {
+			continue
+		}
+		all := slices.Concat(folded...)
 		for _, m := range all {
-			m.Finding.Folded = len(small[rule]) > 1
+			m.Finding.Folded = len(folded) > 1
 		}
 		slices.SortFunc(all, func(a, b *match) int { return a.Bot.Compare(b.Bot.Host) })
 		cases = append(cases, all)

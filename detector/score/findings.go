@@ -1,6 +1,8 @@
 package score
 
 import (
+	"cmp"
+
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -11,7 +13,7 @@ func (s *scorer) addFindings() {
 	byKey := s.known.ByKey()
 	for _, subject := range s.Subjects {
 		for _, f := range subject.Findings {
-			x, holds := s.caseOf(&f, byKey)
+			x, holds := s.caseOf(subject.Host, &f, byKey)
 			j := s.JoinOf(subject.Host, &f)
 			if !holds || s.isExempt(j) {
 				continue
@@ -19,7 +21,7 @@ func (s *scorer) addFindings() {
 			ev := s.ofJoined(subject.Host, subject.Generation, j)
 			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: j.Flow(f.Flow).Evidence()}
 			p.setListing(f.Listing)
-			p.setCase(x)
+			p.setCase(s.known, x, ev.host.Pseudonym)
 			part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
 			switch dismissal := s.dismissedAs(ev, subject.Pseudonym, f.Kind, f.Target); {
 			case isHarmless(x):
@@ -35,9 +37,9 @@ func (s *scorer) addFindings() {
 	}
 }
 
-// caseOf returns the case of a finding, nil if it has none. holds is false if the finding rests on nothing
+// caseOf returns the case of a host's finding, nil if it has none. holds is false if the finding rests on nothing
 // but a verdict that was undone after the epoch.
-func (s *scorer) caseOf(f *finding.Finding, byKey func(kind, key string, centre flow.Pseudonym) *cases.Case) (x *cases.Case, holds bool) {
+func (s *scorer) caseOf(host flow.Host, f *finding.Finding, byKey func(kind, key string, centre flow.Pseudonym) *cases.Case) (x *cases.Case, holds bool) {
 	if f.Listing.IsConfirmed() {
 		campaign, stands := s.known.OfListing(f.Listing)
 		switch {
@@ -49,8 +51,16 @@ func (s *scorer) caseOf(f *finding.Finding, byKey func(kind, key string, centre 
 	}
 	x = byKey(f.Kind, f.Key, f.Target)
 	hasOwnCase := x != nil && x.Seen == s.known.At // the server of a star is not folded
-	if f.Folded && !isHarmless(x) && !hasOwnCase {
-		x = byKey(f.Kind, finding.Others, flow.Pseudonym{})
+	if isHarmless(x) || hasOwnCase {
+		return x, true
+	}
+	if f.Folded {
+		return byKey(f.Kind, finding.Others, flow.Pseudonym{}), true
+	}
+	// After an upgrade, the first epoch may be one that the cases have had with the server in a shared case.
+	if f.Key != "" && f.Listing != nil {
+		server := cases.Server{Kind: f.Kind, Host: f.Target, Clients: cases.Members{{Host: host}}, Own: x}
+		x = cmp.Or(s.known.SharedCase(server), x)
 	}
 	return x, true
 }
@@ -73,15 +83,15 @@ func isHarmless(x *cases.Case) bool { return x != nil && x.State() == cases.Harm
 // confirmedWeight is the least weight of a part whose case a person judged a botnet.
 const confirmedWeight = 90
 
-// setCase notes the case of a part, which may be nil. The verdict botnet halves what the weight
+// setCase notes the case of a host's part, which may be nil. The verdict botnet halves what the weight
 // lacks of 100.
-func (p *Part) setCase(x *cases.Case) {
+func (p *Part) setCase(known *cases.Cases, x *cases.Case, host flow.Pseudonym) {
 	if x == nil {
 		return
 	}
 	p.Case = x.Number
 	if x.Verdict.Is == cases.Botnet {
 		p.Confirmed, p.Family, p.Weight = true, x.Verdict.Family, max(confirmedWeight, (100+p.Weight)/2)
-		p.Reviewed = true
+		p.Reviewed = known.IsReviewed(x, host)
 	}
 }

@@ -132,7 +132,7 @@ func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts boo
 	peering := g.peering(m)
 	switch {
 	case g.confirmed() && peering >= result.OnePartner:
-		p.setCase(g.known)
+		p.setCase(s.known, g.known, ev.host.Pseudonym)
 	case groupConvicts && peering == result.ManyPartners && !lacksRank:
 		p.Weight = groupWeight
 	}

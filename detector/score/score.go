@@ -36,8 +36,6 @@ type Part struct {
 	// Confirmed says that a person judged the case a botnet, of Family if they named one.
 	Confirmed bool   `json:"confirmed,omitempty"`
 	Family    string `json:"family,omitempty"`
-	// Reviewed says that this verdict covers the host, so that its notice needs no review of its own.
-	Reviewed bool `json:"reviewed,omitempty"`
 	// Feeds are the threat feeds that it rests on, and FeedFamily is the malware that they name. Server
 	// is the pseudonym of the listed server that the host connected to.
 	Feeds      []string `json:"feeds,omitempty"`
@@ -46,6 +44,8 @@ type Part struct {
 	// Flow is the newest known flow that the host sent as a part of this, nil if there is none. Time
 	// is its time then.
 	Flow *flow.Evidence `json:"flow,omitempty"`
+	// Reviewed says that the verdict botnet covers the host, so that its notice needs no review of its own.
+	Reviewed bool `json:"reviewed,omitempty"`
 }
 
 // Malware returns the family that a person named, or else a feed.

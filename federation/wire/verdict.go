@@ -26,8 +26,10 @@ type Verdict struct {
 	By     string `json:"by,omitempty"`     // who decided it
 	Note   string `json:"note,omitempty"`   // a ticket, or what else others should know
 	// Seen is the slice of the epoch that the person saw, 0 for the newest. Servers that the case got later are
-	// not listed.
+	// not listed, and later members are not reviewed.
 	Seen flow.Slice `json:"seen,omitempty"`
+	// FutureMembers says that botnet is also the review of the members that nobody has seen yet.
+	FutureMembers bool `json:"future_members,omitempty"`
 }
 
 // Message implements Control.

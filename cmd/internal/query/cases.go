@@ -177,7 +177,22 @@ func headline(c api.Case) string {
 	if c.ListedServers > 0 {
 		state += ", lists " + finding.Plural(c.ListedServers, "C2 server")
 	}
-	return fmt.Sprintf("case %d: %s, %s, %s", c.Number, state, c.Life, c.Size())
+	return fmt.Sprintf("case %d: %s, %s, %s%s", c.Number, state, c.Life, c.Size(), coverage(c))
+}
+
+// coverage says which customers of a case the verdict botnet covers, "" for any other verdict.
+func coverage(c api.Case) string {
+	if c.State != cases.Botnet {
+		return ""
+	}
+	text := "; the verdict covers " + finding.Plural(c.ReviewedMembers, "member")
+	switch {
+	case c.Verdict != nil && c.Verdict.FutureMembers:
+		text += " and all future ones"
+	case c.UnreviewedMembers > 0:
+		text += ", and not the " + finding.Count(uint64(c.UnreviewedMembers)) + " that joined later"
+	}
+	return text
 }
 
 func listCase(c *api.CaseDetails) cli.Listing {

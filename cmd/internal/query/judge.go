@@ -32,6 +32,10 @@ restarts. A harmless or postponed case reopens automatically when it gains liste
 or doubles in size. Open cases that behave like a named family are marked as such.
 To clear one customer instead of a whole case, use flowhound dismiss.
 
+The verdict botnet releases the notices of the customers that the case has now. Those of
+later members wait for review, unless their kind is in report.automatic. Repeat the verdict
+to cover them, or add --future-members to send their notices unseen.
+
 On a case of shared servers, botnet lists its servers as C2 servers for ` + strconv.Itoa(cases.ListingDays) + ` days, or for
 --days. From the next epoch, their clients get the finding c2. Repeat the verdict to renew
 the listing, and to add servers that joined later. Any other verdict ends the listing.
@@ -48,6 +52,7 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 	ask := AddServerFlag(cmd)
 	reason := cmd.Flags().String("reason", "", "the `reason` for the verdict; required for harmless")
 	family := cmd.Flags().String("family", "", "with botnet: the `name` of the malware family")
+	future := cmd.Flags().Bool("future-members", false, "with botnet: also send the notices of members that join later, without a review")
 	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses or subscribers' names")
 	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: list its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -63,7 +68,7 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		v := wire.Verdict{Is: args[len(args)-1], Reason: *reason, Family: *family, By: cli.UserName(), Note: *note}
+		v := wire.Verdict{Is: args[len(args)-1], Reason: *reason, Family: *family, By: cli.UserName(), Note: *note, FutureMembers: *future}
 		if v.Is == cases.Later || cmd.Flags().Changed("days") {
 			v.Days = *days
 		}

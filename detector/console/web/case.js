@@ -6,7 +6,7 @@ import { about, count, help, host, kind, listed, minute, plural, services } from
 import { servers, unreviewed } from "./campaign.js";
 import { curve } from "./curve.js";
 import { doubt, entry } from "./entry.js";
-import { judgeButton, told } from "./judge.js";
+import { covers, judgeButton, told } from "./judge.js";
 import { former, members, perPage } from "./members.js";
 import { picture } from "./picture.js";
 import { level, signs, sure } from "./signs.js";
@@ -74,6 +74,7 @@ function draw([c, links, page, tickets]) {
     unreviewed(c),
     breakdown(c),
     c.verdict && c.state !== "open" ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
+    covers(c),
     centre(c),
     el("p", { class: "muted" }, facts(c)),
     servers(c),

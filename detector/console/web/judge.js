@@ -3,7 +3,7 @@ import { byId, el, show } from "./dom.js";
 import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
 import { get, post, refresh, Refusal } from "./server.js";
-import { minute, plural } from "./words.js";
+import { count, minute, plural } from "./words.js";
 
 const dialog = byId("judge");
 const form = dialog.querySelector("form");
@@ -11,6 +11,7 @@ const fault = form.querySelector("[role=alert]");
 const picked = new Map(); // cases that are to be judged together, by number, as they were when ticked
 let listsServers; // whether a case that is asked about is of shared servers
 let judged; // of the cases that are asked about, by number, the place of the verdict that was seen
+let seen; // of the same cases, the epoch whose members were shown
 
 const place = (c) => c.place ?? c.verdict?.place ?? 0;
 
@@ -56,14 +57,23 @@ byId("main").addEventListener("click", ({ target }) => {
 // told says who judged a case, and what.
 export const told = (v) => [v.is, v.reason ? `, ${v.reason}` : "", v.by ? ` by ${v.by}` : "", v.time ? [", ", minute(v.time)] : "", v.note ? `: ${v.note}` : ""];
 
+// covers says which customers of a case its verdict botnet covers.
+export function covers(c) {
+  if (c.state !== "botnet") return null;
+  const rest = c.verdict?.future_members ? " and all future ones" : c.unreviewed_members ? `, and not the ${count(c.unreviewed_members)} that joined later` : "";
+  return el("p", { id: "covers" }, `The verdict covers ${plural(c.reviewed_members ?? 0, "member")}${rest}.`);
+}
+
 function ask(cases) {
   const [c] = cases.length === 1 ? cases : [];
   judged = new Map(cases.map((c) => [c.number, place(c)]));
+  seen = new Map(cases.map((c) => [c.number, c.seen]));
   listsServers = cases.some((c) => c.kind === "shared-servers");
   byId("judge-title").textContent = c ? `Verdict for case ${c.number}` : `Verdict for ${cases.length} cases`;
   form.reset();
   show(byId("judged"), c?.verdict ? ["Current verdict: ", told(c.verdict)] : null);
   form.family.value = c?.family ?? "";
+  form.future.checked = Boolean(c?.verdict?.future_members);
   fault.textContent = "";
   offerFamilies().catch((error) => console.info(error.message)); // a name can be written without
   signIn(form.by).catch((error) => console.info(error.message));
@@ -81,20 +91,20 @@ async function offerFamilies() {
 
 // effects say what each verdict does to the customers of a case.
 const effects = {
-  botnet: "Its customers count as infected, and notices that wait for review are sent.",
+  botnet: "Its customers count as infected, and the notices of its present members are sent. Later members wait for review.",
   harmless: "Its findings stop counting, and their notices are retracted. The reason is only a record: choose mistake for a wrong feed entry.",
   later: "Its customers and their notices stay as they are.",
   open: "Its findings count as they did before the verdict.",
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "Its servers are listed as C2 servers for 30 days. From the next epoch, their clients count as infected and get notices.";
+const listingEffect = "Its servers are listed as C2 servers for 30 days. From the next epoch, their clients count as infected, and its present members get notices.";
 
 // choose says what a verdict does. It asks for days only where a case is put off, and for the family of a botnet only.
 function choose() {
   const [chosen] = form.verdict.value.split(" ");
   byId("judge-effect").textContent = chosen === "botnet" && listsServers ? listingEffect : effects[chosen] ?? "";
-  for (const [field, is] of [[form.days, "later"], [form.family, "botnet"]]) {
+  for (const [field, is] of [[form.days, "later"], [form.family, "botnet"], [form.future, "botnet"]]) {
     field.disabled = !form.verdict.value.startsWith(is);
     field.parentElement.hidden = field.disabled;
   }
@@ -104,7 +114,7 @@ function choose() {
 // judges again then overwrites it.
 async function judge(number, verdict) {
   try {
-    await post(`api/v1/cases/${number}/verdict`, { ...verdict, after: judged.get(number) });
+    await post(`api/v1/cases/${number}/verdict`, { ...verdict, after: judged.get(number), seen_at: seen.get(number) });
     judged.delete(number);
     picked.delete(number);
   } catch (error) {
@@ -123,7 +133,7 @@ form.addEventListener("submit", async (event) => {
   const [is, reason = ""] = form.verdict.value.split(" ");
   const verdict = {
     is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
-    by: form.by.value.trim(), note: form.note.value.trim(),
+    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(),
   };
   try {
     checkRemark("note", verdict.note);

@@ -68,7 +68,7 @@ export function caseTickets(c, { service, counts, summary }) {
     el("h2", {}, "Tickets"),
     warning(service),
     el("p", {}, summary.map((some) => [badge(some), ` ${count(some.count)} · `]), el("a", { href: `tickets?case=${c.number}` }, "show the tickets")),
-    counts.review ? el("p", {}, "The verdict botnet sends the notices that wait for review.") : null);
+    counts.review ? el("p", {}, "The verdict botnet sends the waiting notices of the case's present members.") : null);
 }
 
 // noticeStage is a stage of health.js.
