@@ -223,7 +223,7 @@ func TestDismissalsThatStayWithTheAddress(t *testing.T) {
 	f("of a NAT's address", 12, port, sent(telnet, 3500))
 	earlier := sent(telnet, 500)
 	earlier.Key = "TCP 22"
-	f("that also covers another holder", 12, tenure(), sent(telnet, 3500), earlier)
+	f("that also covers another holder", 12, tenure(), earlier, sent(telnet, 3500))
 }
 
 func TestJoinOfAnExemptSubscriber(t *testing.T) {
