@@ -435,6 +435,38 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "503": {$ref: "#/components/responses/NoEpoch"}
 
+  /api/v1/tickets/send:
+    post:
+      operationId: sendNotices
+      tags: [Tickets]
+      summary: Send several notices that wait for review
+      description: Works like `sendNotice` for each ticket, in one write. A ticket that does not wait has an error in its result, and does not stop the others.
+      x-role: triage
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SendAllRequest"}
+            example: {tickets: [{pseudonym: p1.1.abcdefghijklmnopqrstuvwxya, kinds: [scan]}]}
+      responses:
+        "200":
+          description: The result for each ticket.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SendResults"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500":
+          description: The state or the audit file cannot be written. Nothing was released.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "503":
+          description: The service is busy with a poll. Nothing was released.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+
   /api/v1/tickets/{pseudonym}/send:
     post:
       operationId: sendNotice
@@ -811,7 +843,7 @@ paths:
     post:
       operationId: reveal
       tags: [Key holder]
-      summary: Show the address of a host, or of the servers of a case
+      summary: Show the addresses of hosts, of tickets, or of the servers of a case
       description: Works like `flowhound reveal`, on a node with a collector. Each host is logged in the audit file before the response is sent.
       x-role: read
       x-right: reveal
@@ -830,7 +862,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404":
-          description: The case does not exist or has no server, or the key file cannot reveal the pseudonym.
+          description: The case does not exist or has no server or victim, or the key file cannot reveal any of the pseudonyms.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "415": {$ref: "#/components/responses/NotJSON"}
@@ -2727,13 +2759,55 @@ components:
           type: string
           format: date-time
         reason:
-          description: Why it was retracted.
+          description: Why it was retracted, or `named` if the last event brought the subscriber's name.
           type: string
-          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged]
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged, named]
         undelivered:
           description: The outputs that have not accepted an event of this customer.
           type: array
           items: {type: string}
+
+    SendAllRequest:
+      description: The tickets to release from the review queue.
+      type: object
+      required: [tickets]
+      properties:
+        tickets:
+          description: The tickets.
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items:
+            allOf:
+              - $ref: "#/components/schemas/SendRequest"
+              - type: object
+                required: [pseudonym]
+                properties:
+                  pseudonym:
+                    description: The `pseudonym` of the ticket.
+                    type: string
+
+    SendResults:
+      description: What became of each ticket.
+      type: object
+      required: [results]
+      properties:
+        results:
+          description: The results, in the order of the request.
+          type: array
+          items:
+            type: object
+            required: [pseudonym]
+            properties:
+              pseudonym:
+                description: The `pseudonym` of the ticket.
+                type: string
+              ticket:
+                description: The updated ticket, if it was released.
+                allOf: [{$ref: "#/components/schemas/Ticket"}]
+              error:
+                description: Why it was not released.
+                type: string
 
     SendRequest:
       description: The findings to release from the review queue.
@@ -3535,7 +3609,7 @@ components:
           type: string
           format: date-time
         reason:
-          description: Why you need the answer, for the audit file. One line without an address.
+          description: Why you need the answer, for the audit file. One line without an address or a subscriber's name.
           type: string
           maxLength: 200
 
@@ -3614,7 +3688,7 @@ components:
               format: date-time
 
     RevealRequest:
-      description: A request for addresses. Set either `pseudonym` or `case`.
+      description: A request for addresses. Set one of `pseudonym`, `case`, `pseudonyms` and `tickets`.
       type: object
       required: [reason]
       properties:
@@ -3622,10 +3696,20 @@ components:
           description: The host to reveal.
           type: string
         case:
-          description: The case whose present and former servers to reveal.
+          description: The case whose present and former servers or victims to reveal.
           type: integer
+        pseudonyms:
+          description: The hosts to reveal.
+          type: array
+          maxItems: 1000
+          items: {type: string}
+        tickets:
+          description: The pseudonyms of tickets. Their customers are revealed with the flows of the tickets' findings. A pseudonym without a ticket is left out.
+          type: array
+          maxItems: 1000
+          items: {type: string}
         reason:
-          description: Why you need the answer, for the audit file. One line without an address.
+          description: Why you need the answer, for the audit file. One line without an address or a subscriber's name.
           type: string
           maxLength: 200
 
@@ -3657,6 +3741,10 @@ components:
           description: The evidence flows of the host's findings.
           type: array
           items: {$ref: "#/components/schemas/RevealedFlow"}
+        notice:
+          description: For a ticket that waits, the event that the customer gets once its findings are released, in the format `flowhound`.
+          type: object
+          additionalProperties: true
         listings:
           description: The entries in this collector's threat feeds that contain the address.
           type: array
@@ -3690,6 +3778,9 @@ components:
           description: Whether the flow is the subscriber's. If it is `disputed`, the flow may be somebody else's and names nobody.
           type: string
           enum: [confirmed, unconfirmed, disputed]
+        victim:
+          description: The address of the host that the finding's case attacks. For a subscriber without a known address, its name.
+          type: string
         flow: {$ref: "#/components/schemas/Flow"}
 
     Listing:

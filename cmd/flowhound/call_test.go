@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
 	"net/http/httptest"
@@ -17,8 +16,8 @@ import (
 )
 
 const callSettings = `  customers: [%s]
-report:
-  interval: 100ms
+%sreport:
+%s  interval: 100ms
   listen: ""
   http_config: %q
   outputs:
@@ -37,6 +36,11 @@ const (
 // startCalledISP starts an appliance with logins, and its report service with a read-only one. It returns
 // the console's URL.
 func startCalledISP(t *testing.T, stateDir, webhook string) (*appliance, string) {
+	return startISPWithDesk(t, stateDir, webhook, "", "")
+}
+
+// startISPWithDesk is startCalledISP with more lines in the sections collector and report.
+func startISPWithDesk(t *testing.T, stateDir, webhook, collector, report string) (*appliance, string) {
 	write := func(name, text string) string {
 		path := filepath.Join(t.TempDir(), name)
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -47,7 +51,7 @@ func startCalledISP(t *testing.T, stateDir, webhook string) (*appliance, string)
 	plain, address, udp := writeConfig(t, stateDir)
 	text := strings.Replace(textOf(plain), "http: {", fmt.Sprintf(callRoles, write("web.yml", callLogins)), 1)
 	login := write("login.yml", "basic_auth: {username: service, password: hound}")
-	config := write("flowhound.yaml", text+fmt.Sprintf(callSettings, subscriber.Network, login, webhook))
+	config := write("flowhound.yaml", text+fmt.Sprintf(callSettings, subscriber.Network, collector, report, login, webhook))
 
 	a := &appliance{t: t, http: "service:hound@" + address, udp: udp}
 	a.start(exec.Command("flowhound", "run", "--config", config))
@@ -78,9 +82,7 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	notices := system.await(a, "notices", &system.accepted, 2)
 
 	v := reviewer{peer.Browse(t), t, console}
-	credentials := "Basic " + base64.StdEncoding.EncodeToString([]byte("desk:hound"))
-	v.Call("Network.enable", nil, nil)
-	v.Call("Network.setExtraHTTPHeaders", map[string]any{"headers": map[string]string{"Authorization": credentials}}, nil)
+	v.logIn("desk")
 	v.Screen(390, 844, "dark")
 	v.open("", "Find a customer")
 	v.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", relay))

@@ -395,6 +395,9 @@ func undocumented(s *openapi3.Schema, v any, path string) error {
 			}
 		}
 	case map[string]any:
+		if isOpaque := s.AdditionalProperties.Has != nil && *s.AdditionalProperties.Has; isOpaque {
+			return nil
+		}
 		properties, _ := propertiesOf(s)
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			field := cmp.Or(properties[name], s.AdditionalProperties.Schema)

@@ -36,6 +36,11 @@ func (c *apiClient) sendNotice(a *appliance) {
 	for _, name := range []string{waiting.Pseudonym, absentHost} {
 		c.want(http.StatusOK, apiRequest{route: "GET /api/v1/tickets", query: url.Values{"host": {name}}})
 	}
+	c.want(http.StatusOK, apiRequest{route: "POST /api/v1/reveal", login: "read", body: fmt.Sprintf(`{"tickets": [%q], "reason": "review"}`, waiting.Pseudonym)})
+	c.succeed("POST /api/v1/tickets/send", "", fmt.Sprintf(`{"tickets": [{"pseudonym": %q, "kinds": ["scan"]}]}`, absentHost))
+	for _, body := range []string{`{"tickets": []}`, `{"tickets": [{"pseudonym": "198.51.100.7", "kinds": ["scan"]}]}`} {
+		c.want(http.StatusBadRequest, apiRequest{route: "POST /api/v1/tickets/send", body: body})
+	}
 	c.succeed(route, waiting.Pseudonym, fmt.Sprintf(`{"kinds": [%q]}`, waiting.Findings[0].Kind))
 	c.succeed("GET /api/v1/tickets", "", "")
 }

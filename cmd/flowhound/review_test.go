@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/base64"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -16,7 +17,7 @@ import (
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
-var ticketShots = flag.String("ticket-shots", "", "write screenshots of TestReviewInConsole into this `directory`")
+var ticketShots = flag.String("ticket-shots", "", "write screenshots of the tests of tickets into this `directory`")
 
 const reviewSettings = `report:
   interval: 100ms
@@ -114,6 +115,18 @@ func (v reviewer) run(args []string, texts ...string) {
 			v.t.Errorf("%v: want %q in\n%s", args, text, said)
 		}
 	}
+}
+
+// logIn sends a login with the password "hound" from now on.
+func (v reviewer) logIn(name string) {
+	credentials := "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":hound"))
+	v.Call("Network.enable", nil, nil)
+	v.Call("Network.setExtraHTTPHeaders", map[string]any{"headers": map[string]string{"Authorization": credentials}}, nil)
+}
+
+func (v reviewer) press(selector string) {
+	v.t.Helper()
+	v.Eval(fmt.Sprintf("document.querySelector(%q).click()", selector))
 }
 
 func (v reviewer) open(path string, texts ...string) {

@@ -101,7 +101,16 @@ func Reveal(k *Keys, path string, r Request) ([]Revealed, error) {
 // Note leaves one line about a use of the keys that shows nobody an address. The request names
 // no pseudonyms, and outcome says what was done.
 func Note(path string, r Request, outcome string) error {
-	if err := appendAudit(path, r, []entry{{outcome: outcome}}); err != nil {
+	return NoteEach(path, r, []string{outcome})
+}
+
+// NoteEach is [Note] for several outcomes of one request. It writes their lines at once.
+func NoteEach(path string, r Request, outcomes []string) error {
+	entries := make([]entry, len(outcomes))
+	for i, outcome := range outcomes {
+		entries[i].outcome = outcome
+	}
+	if err := appendAudit(path, r, entries); err != nil {
 		return fmt.Errorf("audit file %s: %w", path, err)
 	}
 	return nil

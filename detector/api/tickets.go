@@ -100,7 +100,7 @@ type Ticket struct {
 	LastNotice  time.Time `json:"last_notice,omitzero"`
 	Quiet       time.Time `json:"quiet,omitzero"`
 	Retracted   time.Time `json:"retracted,omitzero"`
-	Reason      string    `json:"reason,omitempty"`      // of the retraction
+	Reason      string    `json:"reason,omitempty"`      // of the last event
 	Undelivered []string  `json:"undelivered,omitempty"` // outputs that lack an event
 }
 
@@ -108,4 +108,27 @@ type Ticket struct {
 type SendRequest struct {
 	// Kinds are those of the findings that the person saw. Others stay in the review queue.
 	Kinds []string `json:"kinds"`
+}
+
+// SendAllRequest is the body of POST /api/v1/tickets/send.
+type SendAllRequest struct {
+	Tickets []TicketToSend `json:"tickets"`
+}
+
+// TicketToSend is a ticket with the findings that a person saw.
+type TicketToSend struct {
+	Pseudonym string `json:"pseudonym"`
+	SendRequest
+}
+
+// SendResults is the answer of POST /api/v1/tickets/send, in the order of the request.
+type SendResults struct {
+	Results []SendResult `json:"results"`
+}
+
+// SendResult has either the ticket that was released, or why it was not.
+type SendResult struct {
+	Pseudonym string  `json:"pseudonym"`
+	Ticket    *Ticket `json:"ticket,omitempty"`
+	Error     string  `json:"error,omitempty"`
 }

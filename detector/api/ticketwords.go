@@ -25,7 +25,7 @@ var reasonWords = map[string]string{
 	"exemption":   "the host is exempt from the finding",
 	"feed":        "the threat feed no longer supports it",
 	"evidence":    "the evidence is only a hint now",
-	"attribution": "later accounting shows that the flow was not this subscriber's",
+	"attribution": "by later accounting, not this subscriber's flow",
 	"merged":      "the incident goes on in another ticket",
 	"named":       "the subscriber's name has become known",
 }

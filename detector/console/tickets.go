@@ -19,6 +19,17 @@ type ticketList struct {
 
 const reviewList = "review"
 
+// reviewPage is the length of a page that has the review queue alone. All of it can be sent at once.
+const reviewPage = 500
+
+// pageSize returns the length of a page that has the list alone.
+func (l ticketList) pageSize() int {
+	if l.Name == reviewList {
+		return reviewPage
+	}
+	return perPage
+}
+
 var ticketLists = []ticketList{
 	{reviewList, "Review queue", []string{api.TicketReview, api.TicketReleased}, perPage},
 	{"held", "Held by the hourly limit", []string{api.TicketHeld}, 10},
@@ -56,7 +67,7 @@ func newTickets(s source) any {
 	for _, l := range lists {
 		query := url.Values{"state": l.states, "case": {t.Case}, "top": {strconv.Itoa(l.top)}}
 		if only >= 0 {
-			query.Set("top", strconv.Itoa(perPage))
+			query.Set("top", strconv.Itoa(l.pageSize()))
 			query.Set("offset", asked.Get("offset"))
 		}
 		section := ticketSection{ticketList: l}
@@ -86,7 +97,7 @@ func (t *tickets) pages(s ticketSection, isAlone bool) (links []link) {
 		links = append(links, link{Label: label, Address: "tickets?" + query.Encode()})
 	}
 	if s.Offset > 0 {
-		add("← Previous", min(s.Offset, s.Total)-perPage)
+		add("← Previous", min(s.Offset, s.Total)-s.pageSize())
 	}
 	next := s.Offset + len(s.Tickets.Tickets)
 	switch {
@@ -101,6 +112,11 @@ func (t *tickets) pages(s ticketSection, isAlone bool) (links []link) {
 
 // IsSetUp reports whether this node has tickets.
 func (t *tickets) IsSetUp() bool { return isSetUp(t.Service) }
+
+// HasRows reports whether the page shows a ticket.
+func (t *tickets) HasRows() bool {
+	return slices.ContainsFunc(t.Sections, func(s ticketSection) bool { return len(s.Rows()) > 0 })
+}
 
 // Repairs returns what keeps notices from being sent.
 func (t *tickets) Repairs() []step { return repairs(t.Service) }

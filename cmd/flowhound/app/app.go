@@ -87,6 +87,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	}
 	a := &App{cfg: cfg, role: role, deps: deps, registry: metric.NewRegistry()}
 	a.registry.MustRegister(a.identityMetrics()...)
+	a.desk = report.NewDesk(cfg.Report, report.StoreIn(cfg.StateDir), a.revealKeyFile())
 	a.reveals = a.newRevealHandler()
 	a.routes = routes(a.registry, a.healthy, a.Ready, a.notices, a.status, map[string]http.Handler{
 		"/api/v1/exporters":         a.component(a.collectorHandler, "collector"),

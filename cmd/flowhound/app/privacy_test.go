@@ -177,6 +177,7 @@ func (d *desk) walk(login string) {
 	bodies := []string{
 		`{"search": "ottoline", "reason": "x"}`, `{"search": "100.64.0.0/24", "reason": "x"}`,
 		`{"pseudonym": "` + host + `", "reason": "x"}`, `{"case": ` + number + `, "reason": "x"}`,
+		`{"pseudonyms": ["` + host + `"], "reason": "x"}`, `{"tickets": ["` + host + `"], "reason": "x"}`,
 	}
 	var patterns []string
 	for _, h := range []http.Handler{d.routes, d.reveals, d.collectorHandler(), d.detectorHandler(), console.Handler(nil)} {

@@ -23,7 +23,8 @@ import (
 const (
 	defaultTickets = 100
 	maxTickets     = 10_000 // of a page
-	maxSendBody    = 4 << 10
+	maxSent        = 1000   // tickets of one request
+	maxSendBody    = 256 << 10
 	// sendPatience is how long a release waits for a poll of flowhound report to end. It is shorter than
 	// the console waits for the answer.
 	sendPatience = 8 * time.Second
@@ -36,14 +37,11 @@ type ticketRoutes struct {
 }
 
 func (a *App) addTicketRoutes() {
-	keyFile := a.cfg.Collector.Keys.File
-	if a.role == DetectorOnly {
-		keyFile = ""
-	}
-	a.desk = report.NewDesk(a.cfg.Report, report.StoreIn(a.cfg.StateDir), keyFile)
 	t := ticketRoutes{a.desk, a.component(a.detectorHandler, "detector")}
 	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
 	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
+	a.routes.Handle("POST /api/v1/tickets/send", api.Handle(api.Triage, t.sendAll))
+	a.routes.Handle("/api/v1/tickets/send", api.Handle(api.Read, refuseMethod))
 	a.routes.Handle("/api/v1/tickets", api.Handle(api.Read, refuseMethod))
 	a.routes.Handle("/api/v1/tickets/{pseudonym}/send", api.Handle(api.Read, refuseMethod))
 }
@@ -129,29 +127,61 @@ func readNumber(query url.Values, name string, otherwise, least, most int) (int,
 }
 
 func (t ticketRoutes) send(r *http.Request) (any, error) {
-	name := r.PathValue("pseudonym")
-	kinds, err := readKinds(r)
-	if err := cmp.Or(checkPseudonym(name), err); err != nil {
+	asked := api.TicketToSend{Pseudonym: r.PathValue("pseudonym")}
+	if !readBody(r, &asked.SendRequest) {
+		asked.Kinds = nil
+	}
+	if err := checkTicketToSend(asked); err != nil {
 		return nil, api.WithStatus(http.StatusBadRequest, err)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), sendPatience)
 	defer cancel()
-	ticket, err := t.desk.Send(ctx, name, kinds, cmp.Or(api.LoginOf(r).Name, "console"))
-	switch {
-	case errors.Is(err, report.ErrNotWaiting):
-		return nil, api.WithStatus(http.StatusConflict, err)
-	case errors.Is(err, context.DeadlineExceeded):
-		return nil, api.WithStatus(http.StatusServiceUnavailable, errors.New("flowhound report is busy, and nothing was released: try again"))
-	}
-	return ticket, err
+	ticket, err := t.desk.Send(ctx, asked.Pseudonym, asked.Kinds, senderOf(r))
+	return ticket, withSendStatus(err)
 }
 
-func readKinds(r *http.Request) ([]string, error) {
-	var request api.SendRequest
+func (t ticketRoutes) sendAll(r *http.Request) (any, error) {
+	var asked api.SendAllRequest
+	if !readBody(r, &asked) || len(asked.Tickets) == 0 || len(asked.Tickets) > maxSent {
+		const example = `{"tickets": [{"pseudonym": "p1.1.…", "kinds": ["scan"]}]}`
+		return nil, api.WithStatus(http.StatusBadRequest, fmt.Errorf("request body: want 1 to %d tickets, as in %s", maxSent, example))
+	}
+	for i, ticket := range asked.Tickets {
+		if err := checkTicketToSend(ticket); err != nil {
+			return nil, api.WithStatus(http.StatusBadRequest, fmt.Errorf("ticket %d: %w", i+1, err))
+		}
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), sendPatience)
+	defer cancel()
+	results, err := t.desk.SendAll(ctx, asked.Tickets, senderOf(r))
+	return api.SendResults{Results: results}, withSendStatus(err)
+}
+
+// readBody reports whether the body of a request is JSON with no other fields than those of v.
+func readBody(r *http.Request, v any) bool {
 	d := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxSendBody))
 	d.DisallowUnknownFields()
-	if err := d.Decode(&request); err != nil || len(request.Kinds) == 0 {
-		return nil, errors.New(`request body: want the kinds of the findings to send, as in {"kinds": ["scan"]}`)
+	return d.Decode(v) == nil
+}
+
+func checkTicketToSend(t api.TicketToSend) error {
+	if err := checkPseudonym(t.Pseudonym); err != nil {
+		return err
 	}
-	return request.Kinds, nil
+	if len(t.Kinds) == 0 {
+		return errors.New(`request body: want the kinds of the findings to send, as in {"kinds": ["scan"]}`)
+	}
+	return nil
+}
+
+func senderOf(r *http.Request) string { return cmp.Or(api.LoginOf(r).Name, "console") }
+
+func withSendStatus(err error) error {
+	switch {
+	case errors.Is(err, report.ErrNotWaiting):
+		return api.WithStatus(http.StatusConflict, err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return api.WithStatus(http.StatusServiceUnavailable, errors.New("flowhound report is busy, and nothing was released: try again"))
+	}
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"math"
 	"net/netip"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -40,14 +41,17 @@ flowhound report resume. SIGHUP reloads collector.customers.`,
 	}
 	load := addReportFlags(cmd)
 	dryRun := cmd.Flags().Bool("dry-run", false, "print what would be sent now, with pseudonyms, and change nothing")
+	reason := cmd.Flags().String("reason", "", "with --dry-run: show the events with addresses and names, and write `why` to the audit file")
 	output := cli.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		cfg, deps, err := load()
 		switch {
 		case err != nil:
 			return err
+		case cmd.Flags().Changed("reason") && (!*dryRun || strings.TrimSpace(*reason) == ""):
+			return errors.New("--reason needs a text and --dry-run")
 		case *dryRun:
-			preview, err := report.DryRun(cmd.Context(), cfg.Report, deps)
+			preview, err := report.DryRunFor(cmd.Context(), cfg.Report, deps, strings.TrimSpace(*reason))
 			if err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -12,10 +13,12 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/query"
+	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/escape"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.Format) error {
@@ -25,6 +28,12 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 	list := cli.Listing{Columns: []string{"event", "time", "case", "host"}, Sentences: true}
 	for _, e := range slices.Concat(p.Events, p.Held) {
 		list.Rows = append(list.Rows, []any{string(e.Type), e.Flow().Time, query.UnlessZero(int(e.Findings[0].Case)), e.Pseudonym + "\n" + e.Findings[0].Text})
+	}
+	if p.Revealed != nil {
+		var err error
+		if list, err = listRevealed(p.Revealed); err != nil {
+			return err
+		}
 	}
 	list.Outro = fmt.Sprintf("\ndry run: %s would be sent\n", finding.Plural(len(p.Events), "event"))
 	if len(p.Held) > 0 {
@@ -39,6 +48,30 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 		return err
 	}
 	return printReviewQueue(w, p.Review, output)
+}
+
+// listRevealed lists events as a ticket system reads them.
+func listRevealed(events []report.RevealedEvent) (cli.Listing, error) {
+	list := cli.Listing{Columns: []string{"event", "waits", "flow", "host"}, Sentences: true}
+	for _, revealed := range events {
+		var e struct {
+			Type, Address, Subscriber, Attribution, Message string
+			flow.Evidence
+		}
+		if err := json.Unmarshal(revealed.Event, &e); err != nil {
+			return list, err
+		}
+		host := e.Address
+		if e.Public != "" {
+			host += " behind " + e.Public
+		}
+		if e.Subscriber != "" {
+			host += fmt.Sprintf(", %s (%s)", e.Subscriber, e.Attribution)
+		}
+		e.Public = ""
+		list.Rows = append(list.Rows, []any{e.Type, cmp.Or(revealed.Waits, "-"), words.Flow(&e.Evidence), escape.Line(host) + "\n" + e.Message})
+	}
+	return list, nil
 }
 
 func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
@@ -103,7 +136,7 @@ func printReviewQueue(w io.Writer, queue []api.Ticket, output cli.Format) error 
 	}
 	list := listByCase(waiting)
 	list.Intro = fmt.Sprintf("\nwaiting for review: %s\n", finding.Plural(len(queue), "customer"))
-	list.Outro = "\nto send one notice:   Tickets in the console\nto send a whole case: flowhound judge N botnet --reason malware\n"
+	list.Outro = "\nto send notices:      Tickets in the console\nto send a whole case: flowhound judge N botnet --reason malware\n"
 	return list.Print(w, output)
 }
 

@@ -2,13 +2,11 @@
 // in this module alone, so they outlast a refresh and end with the page.
 import { byId, el, fact, show } from "./dom.js";
 import { behaviour, flow } from "./findings.js";
+import { askReason, mayReveal } from "./reason.js";
 import { requestButton } from "./request.js";
-import { post, Refusal } from "./server.js";
+import { post } from "./server.js";
 import { bytes, count, help, host, minute, plural, service } from "./words.js";
 
-const dialog = byId("reveal"); // null for a login without the right
-const form = dialog?.querySelector("form");
-let asked; // the body of the request without its reason, and what draws the answer
 let revealed; // the hosts of the answer
 
 const code = (text) => el("strong", { class: "code" }, text);
@@ -29,7 +27,8 @@ function holder(f) {
 
 function source(f) {
   const nat = f.public_address ? [" behind ", code(f.public_address)] : null;
-  return el("li", {}, `${behaviour(f)}: `, flow(f.flow), ", sent by ", code(f.address), nat, holder(f));
+  const victim = f.victim ? [" against ", code(f.victim)] : null;
+  return el("li", {}, `${behaviour(f)}: `, flow(f.flow), ", sent by ", code(f.address), nat, victim, holder(f));
 }
 
 function listing(l) {
@@ -73,49 +72,34 @@ function drawServers(servers) {
 // place returns the addresses if they were revealed, and else the button that asks for them.
 function place(label, body, draw) {
   const button = el("button", { type: "button", id: "show-address" }, label);
-  button.addEventListener("click", () => {
-    asked = { body, draw };
-    form.querySelector("[role=alert]").textContent = "";
-    dialog.showModal();
-  });
+  const reveal = async (reason) => {
+    revealed = (await post("api/v1/reveal", { ...body, reason })).hosts;
+  };
+  button.addEventListener("click", () => askReason(label, reveal, () => {
+    show(byId("address"), draw(revealed));
+    byId("address").focus();
+  }));
   return el("div", { id: "address", tabindex: "-1" }, revealed ? draw(revealed) : button);
 }
-
-async function reveal(event) {
-  event.preventDefault();
-  try {
-    const answer = await post("api/v1/reveal", { ...asked.body, reason: form.reason.value });
-    revealed = answer.hosts;
-  } catch (error) {
-    form.querySelector("[role=alert]").textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
-    return;
-  }
-  dialog.close();
-  show(byId("address"), asked.draw(revealed));
-  byId("address").focus();
-}
-
-form?.addEventListener("submit", reveal);
-form?.cancel.addEventListener("click", () => dialog.close());
 
 // hostAddress offers the address of a host. Without the right, it can be requested for the host's case c.
 export function hostAddress(h, c) {
   const { pseudonym } = h;
-  if (dialog) return place("Show address", { pseudonym }, ([shown]) => describe(shown));
+  if (mayReveal) return place("Show address", { pseudonym }, ([shown]) => describe(shown));
   if (!c) return null;
   const member = h.left ? { pseudonym, until: h.left } : { pseudonym, since: h.suspect?.since ?? c.since };
   return requestButton(c, member);
 }
 
-// caseAddresses offers the addresses of a case's servers. Those of all members can only be requested.
+// caseAddresses offers the addresses of a case's servers. Without the right, those of all members can be requested.
 export function caseAddresses(c) {
   const title = el("h2", {}, "IP addresses");
   const hasServer = Boolean(c.servers) || [...c.members, ...c.former].some((m) => m.acts_as === "server");
-  if (!dialog) {
+  if (!mayReveal) {
     return [title, el("p", {}, "This login sees only ", help("Pseudonym", "pseudonyms"),
       ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."), requestButton(c)];
   }
-  const members = el("p", { class: "muted" }, "The page of each member has a button for its address. ",
+  const members = el("p", { class: "muted" }, el("a", { href: "#members" }, "Members"), " has a button for their names and addresses. ",
     el("code", {}, `flowhound reveal --case ${c.number} --reason TEXT`), " lists them all.");
   return [title, hasServer ? place(c.servers?.length > 1 ? "Show addresses of the servers" : "Show address of the server", { case: c.number }, drawServers) : null, members];
 }

@@ -8,6 +8,7 @@ import { curve } from "./curve.js";
 import { doubt, entry } from "./entry.js";
 import { covers, judgeButton, told } from "./judge.js";
 import { former, members, perPage } from "./members.js";
+import { showNames } from "./names.js";
 import { picture } from "./picture.js";
 import { level, signs, sure } from "./signs.js";
 import { caseTickets, readTickets } from "./ticket.js";
@@ -91,6 +92,7 @@ function draw([c, links, page, tickets]) {
         el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
     members(c, page.members, offset),
     former(c));
+  showNames();
   if (location.hash === "#members" && !hasScrolled) byId("members").scrollIntoView();
   hasScrolled = true;
 }

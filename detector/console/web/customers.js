@@ -1,4 +1,5 @@
 // The lists of customers.
 import { live } from "./live.js";
+import { showNames } from "./names.js";
 
-live();
+live(showNames);

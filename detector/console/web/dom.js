@@ -47,3 +47,10 @@ export function table(caption, columns, rows) {
 
 // fact is one entry of a list of facts.
 export const fact = (name, ...value) => el("div", {}, el("dt", {}, name), el("dd", {}, value));
+
+// save puts a text into the downloads.
+export function save(name, type, text) {
+  const link = el("a", { href: URL.createObjectURL(new Blob([text], { type })), download: name });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60000);
+}

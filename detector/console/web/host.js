@@ -3,6 +3,7 @@ import { hostAddress } from "./address.js";
 import { dismissButton } from "./dismiss.js";
 import { byId, el, show } from "./dom.js";
 import { behaviour, convicting, findings } from "./findings.js";
+import { showNames } from "./names.js";
 import { get, watch } from "./server.js";
 import { signs } from "./signs.js";
 import { hostTicket, readTickets } from "./ticket.js";
@@ -63,6 +64,7 @@ function draw([h, c, window, now, tickets]) {
     h.seed || h.suspect && searched ? [el("h2", {}, "Evidence"), c && h.findings.length ? membership(h, c) : null, why(h)] : null,
     searched && !h.left && c.state !== "gone" ? [el("h2", {}, "When this host clears"), clears(c, window)] : null,
     beacons(h), peers(h), ranks(h));
+  showNames();
 }
 
 async function read() {

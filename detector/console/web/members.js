@@ -2,6 +2,7 @@
 import { part } from "./campaign.js";
 import { el, table } from "./dom.js";
 import { flow } from "./findings.js";
+import { nameOf, namesBar } from "./names.js";
 import { count, help, host, minute } from "./words.js";
 
 export const perPage = 100;
@@ -13,7 +14,7 @@ const role = (m) => m.role === "caller" ? "client" : m.role;
 
 const dismissed = (m) => m.dismissed ? [" ", el("span", { class: "state" }, "dismissed")] : null;
 
-const hostColumn = { heading: ["Host", "name wide"], cell: (m) => [host(m.pseudonym), dismissed(m)] };
+const hostColumn = { heading: ["Host", "name wide"], cell: (m) => [nameOf(m.pseudonym), host(m.pseudonym), dismissed(m)] };
 const customerColumn = { heading: ["Customer", "wide"], cell: (m) => m.customer ? el("strong", {}, "yes") : "no" };
 const partColumn = { heading: ["Role", "wide"], cell: (m) => m.known_bot ? el("strong", {}, part(m)) : part(m) };
 const scoreColumn = { heading: ["Bot score", "n wide", () => help("Bot score")], cell: (m) => String(m.bot_score) };
@@ -67,6 +68,7 @@ export function members(c, hosts, offset) {
   return [
     el("h2", { id: "members" }, `Members (${isWhole || !hosts.length ? "" : range}${count(c.hosts)})`),
     c.key ? null : explanation,
+    namesBar(),
     hosts.length ? hostTable(c, hosts, order + centre, joinedColumn) : el("p", {}, "This page is empty."),
     pages(c, offset),
   ];

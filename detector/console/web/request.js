@@ -1,5 +1,5 @@
 // Saves a request for the addresses of hosts, which whoever holds the key answers.
-import { byId, el, show } from "./dom.js";
+import { byId, el, save, show } from "./dom.js";
 import { checkRemark } from "./remark.js";
 import { get, Refusal } from "./server.js";
 import { minute, plural } from "./words.js";
@@ -58,12 +58,6 @@ function finish(name, hosts) {
   handed.focus();
 }
 
-function save(name, text) {
-  const link = el("a", { href: URL.createObjectURL(new Blob([text], { type: "application/json" })), download: name });
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60000);
-}
-
 form.cancel.addEventListener("click", () => dialog.close());
 form.addEventListener("submit", async (event) => {
   event.preventDefault();
@@ -78,7 +72,7 @@ form.addEventListener("submit", async (event) => {
       Object.assign(found, { members: [listed ?? member], former: [] });
     }
     const name = `flowhound-case-${number}${member ? "-host" : ""}.json`;
-    save(name, JSON.stringify({ reason, ...found }));
+    save(name, "application/json", JSON.stringify({ reason, ...found }));
     const record = { name, reason, time: new Date().toISOString(), answers };
     localStorage.setItem(key(number, member), JSON.stringify(record));
     show(byId("asked"), was(record));

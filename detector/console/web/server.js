@@ -9,10 +9,13 @@ export const patience = 10000; // ms for an answer
 // Refusal is an answer of the appliance that says no.
 export class Refusal extends Error {}
 
+// explain says why a request has failed.
+export const explain = (error) => error instanceof Refusal ? error.message : "FlowHound is not responding.";
+
 async function ask(path, options) {
   const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(patience) });
   const body = await answer.json();
-  if (!answer.ok) throw new Refusal(body.error);
+  if (!answer.ok) throw Object.assign(new Refusal(body.error), { status: answer.status });
   return body;
 }
 

@@ -1,6 +1,7 @@
 // What flowhound report has done, for the pages of a host, of a case and of the health.
 import { el, fact } from "./dom.js";
 import { behaviour } from "./findings.js";
+import { nameOf, namesBar } from "./names.js";
 import { askToSend } from "./send.js";
 import { get } from "./server.js";
 import { count, host, minute, plural } from "./words.js";
@@ -43,13 +44,15 @@ function facts(t) {
 function sendButton(t) {
   if (t.state !== "review" || "readOnly" in document.body.dataset) return null;
   const button = el("button", { type: "button", class: "main", id: `send-${t.pseudonym}` }, "Send notice");
-  button.addEventListener("click", () => askToSend(t));
+  button.addEventListener("click", () => askToSend([t]));
   return button;
 }
 
 function describe(t) {
   const waiting = t.state === "review" ? ` Findings: ${t.findings.map(behaviour).join(", ")}.` : "";
-  return [el("p", {}, badge(t), " ", t.says, waiting), facts(t), sendButton(t)];
+  const notice = el("details", { class: "notice", id: "ticket-notice", hidden: "" }, el("summary", {}, "The notice as it will be sent"), el("div"));
+  return el("div", { "data-ticket": JSON.stringify(t) },
+    el("p", {}, badge(t), " ", t.says, waiting), nameOf(t.pseudonym), facts(t), notice, namesBar(), sendButton(t));
 }
 
 // hostTicket is the section of a host's page, null if there is nothing to say. page was asked for the host.

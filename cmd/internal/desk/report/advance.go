@@ -8,7 +8,6 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
-	"github.com/flowhound/flowhound/detector/api"
 )
 
 // progress is what one reading of the list brought.
@@ -56,36 +55,4 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	p.events = outcome.Events
 	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
 	return p, nil
-}
-
-// Preview is what the service would do now.
-type Preview struct {
-	Events  []notice.Event `json:"events"`  // that it would deliver
-	Held    []notice.Event `json:"held"`    // notices that the limit would hold back
-	Skipped map[string]int `json:"skipped"` // listed hosts without a notice, by reason
-	Review  []api.Ticket   `json:"review"`  // customers who would wait for a person
-}
-
-// DryRun reads the list once. It changes no file, and reveals no address.
-func DryRun(ctx context.Context, cfg Config, deps Deps) (*Preview, error) {
-	if len(deps.Customers) == 0 {
-		return nil, errNoCustomers
-	}
-	keys, err := openKeyring(deps.KeyFile)
-	if err != nil {
-		return nil, err
-	}
-	defer keys.Wipe()
-	st, _, err := deps.Store.load()
-	if err != nil {
-		return nil, err
-	}
-	if _, err := keys.adopt(st); err != nil {
-		return nil, err
-	}
-	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, subscribers.NewReader(deps.SubscribersFile))
-	if err != nil {
-		return nil, err
-	}
-	return &Preview{append([]notice.Event{}, p.events...), append([]notice.Event{}, st.Held()...), p.skipped, reviewQueue(st)}, nil
 }

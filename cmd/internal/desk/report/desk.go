@@ -186,29 +186,59 @@ func (k *keyring) inGeneration(name string, g flow.Generation) string {
 	return k.permuters[g].Host(flow.AddrFrom(a)).Pseudonym.Text(g)
 }
 
-// Send releases a customer's findings of some kinds from the review queue, with a line in the
-// service's audit file. The service sends the notice at its next poll. name is that of the ticket.
-func (d *Desk) Send(ctx context.Context, name string, kinds []string, user string) (t api.Ticket, err error) {
-	if d.store.exists() != nil {
-		return t, ErrNotWaiting
+// Send is [Desk.SendAll] for one ticket, whose failure is [ErrNotWaiting].
+func (d *Desk) Send(ctx context.Context, name string, kinds []string, user string) (api.Ticket, error) {
+	results, err := d.SendAll(ctx, []api.TicketToSend{{Pseudonym: name, SendRequest: api.SendRequest{Kinds: kinds}}}, user)
+	if err != nil {
+		return api.Ticket{}, err
 	}
-	_, err = d.store.updateContext(ctx, func(st *state) error {
-		released := waitingKinds(st, name, kinds)
-		if len(released) == 0 {
-			return ErrNotWaiting
+	if results[0].Ticket == nil {
+		return api.Ticket{}, ErrNotWaiting
+	}
+	return *results[0].Ticket, nil
+}
+
+// SendAll releases findings from the review queue in one write, with a line for each ticket in the
+// service's audit file. The service sends the notices at its next poll. After an error nothing is released.
+func (d *Desk) SendAll(ctx context.Context, tickets []api.TicketToSend, user string) ([]api.SendResult, error) {
+	results := make([]api.SendResult, len(tickets))
+	for i, t := range tickets {
+		results[i] = api.SendResult{Pseudonym: t.Pseudonym, Error: ErrNotWaiting.Error()}
+	}
+	if d.store.exists() != nil {
+		return results, nil
+	}
+	_, err := d.store.updateContext(ctx, func(st *state) error {
+		var outcomes []string
+		for i, asked := range tickets {
+			name := asked.Pseudonym
+			released := waitingKinds(st, name, asked.Kinds)
+			if len(released) == 0 {
+				continue
+			}
+			st.Release(name, released)
+			t := ticketOf(name, st.Customers[name])
+			results[i] = api.SendResult{Pseudonym: name, Ticket: &t}
+			outcomes = append(outcomes, fmt.Sprintf("released from review: %s (%s)", name, strings.Join(released, ", ")))
 		}
-		audit := d.store.health().AuditFile
-		if audit == "" {
-			return errors.New("the audit file of flowhound report is not known: start that service")
+		if len(outcomes) > 0 {
+			st.audit = func() error { return d.auditReleases(user, outcomes) }
 		}
-		st.Release(name, released)
-		t = ticketOf(name, st.Customers[name])
-		r := pseudonym.Request{Time: time.Now(), User: user, Case: auditCase, Reason: "send notice"}
-		outcome := fmt.Sprintf("released from review: %s (%s)", name, strings.Join(released, ", "))
-		st.audit = func() error { return pseudonym.Note(audit, r, outcome) }
 		return nil
 	})
-	return t, err
+	if err != nil {
+		return nil, err
+	}
+	return results, nil
+}
+
+func (d *Desk) auditReleases(user string, outcomes []string) error {
+	file := d.store.health().AuditFile
+	if file == "" {
+		return errors.New("the audit file of flowhound report is not known: start that service")
+	}
+	r := pseudonym.Request{Time: time.Now(), User: user, Case: auditCase, Reason: "send notice"}
+	return pseudonym.NoteEach(file, r, outcomes)
 }
 
 // waitingKinds returns those of some kinds that a customer has in the review queue.

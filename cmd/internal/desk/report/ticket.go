@@ -56,6 +56,7 @@ func describeIncident(t *api.Ticket, in *notice.Incident) {
 	t.Incident = last.Incident
 	t.FirstNotice = in.First
 	t.LastNotice = in.Latest
+	t.Reason = string(last.Reason)
 	switch last.Type {
 	case notice.Quiet:
 		t.State = api.TicketQuiet
@@ -63,7 +64,6 @@ func describeIncident(t *api.Ticket, in *notice.Incident) {
 	case notice.Retracted:
 		t.State = api.TicketRetracted
 		t.Retracted = last.Created
-		t.Reason = string(last.Reason)
 	}
 }
 

@@ -1,7 +1,9 @@
 package reveal
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -17,11 +19,29 @@ import (
 	"github.com/flowhound/flowhound/internal/route"
 )
 
-// Request is the body of /api/v1/reveal. It names either a host or a case.
+// Request is the body of /api/v1/reveal. It has the reason and one of the other fields.
 type Request struct {
-	Pseudonym string `json:"pseudonym,omitempty"`
-	Case      uint32 `json:"case,omitempty"` // whose servers are wanted
-	Reason    string `json:"reason"`
+	Pseudonym  string   `json:"pseudonym,omitempty"`
+	Case       uint32   `json:"case,omitempty"`       // whose servers or victim are wanted
+	Pseudonyms []string `json:"pseudonyms,omitempty"` // the hosts of a list
+	Tickets    []string `json:"tickets,omitempty"`    // by pseudonym
+	Reason     string   `json:"reason"`
+}
+
+func (r Request) check() error {
+	subjects := 0
+	for _, isSet := range []bool{r.Pseudonym != "", r.Case > 0, len(r.Pseudonyms) > 0, len(r.Tickets) > 0} {
+		if isSet {
+			subjects++
+		}
+	}
+	if subjects != 1 {
+		return refuse(http.StatusBadRequest, "body: want either a pseudonym or a case, or one of the lists pseudonyms and tickets")
+	}
+	if r.Pseudonym != "" {
+		return checkList("pseudonym", []string{r.Pseudonym})
+	}
+	return cmp.Or(checkList("pseudonyms", r.Pseudonyms), checkList("tickets", r.Tickets))
 }
 
 // Revealed is the answer of /api/v1/reveal.
@@ -39,6 +59,8 @@ type Host struct {
 	// the Services on which others connect to it.
 	Listings []Listing         `json:"listings,omitempty"`
 	Services []api.HostService `json:"services,omitempty"`
+	// Notice is the event that the customer of a ticket gets once its findings are released.
+	Notice json.RawMessage `json:"notice,omitempty"`
 }
 
 // Flow is the evidence flow of a finding with its source.
@@ -51,6 +73,8 @@ type Flow struct {
 	Subscriber  string         `json:"subscriber,omitempty"`
 	Session     string         `json:"session,omitempty"`
 	Attribution holder.Verdict `json:"attribution,omitempty"`
+	// Victim is the address of the host that the finding's case attacks, or else its subscriber's name.
+	Victim string `json:"victim,omitempty"`
 }
 
 // Listing is an entry of a threat feed.
@@ -71,14 +95,18 @@ func (h *Handler) reveal(r *http.Request) (any, error) {
 	if err := decode(r, &asked, `{"pseudonym": "p1.1.…", "reason": "ticket 117"}`); err != nil {
 		return nil, err
 	}
-	if (asked.Pseudonym == "") == (asked.Case == 0) {
-		return nil, refuse(http.StatusBadRequest, "body: want either a pseudonym or a case")
+	if err := asked.check(); err != nil {
+		return nil, err
 	}
 	c, err := h.begin(r, asked.Reason)
 	if err != nil {
 		return nil, err
 	}
 	defer c.wipe()
+	c.audit.Case = noCase
+	if len(asked.Tickets) > 0 {
+		return h.revealTickets(r.Context(), c, asked.Tickets)
+	}
 	names, err := h.wanted(r.Context(), asked)
 	if err != nil {
 		return nil, err
@@ -95,23 +123,22 @@ func (h *Handler) reveal(r *http.Request) (any, error) {
 		hosts[i].Pseudonym = name
 	}
 	number := asked.Case
-	if number == 0 {
+	if asked.Pseudonym != "" {
 		number = hosts[0].Case
 	}
-	c.audit.Case = noCase
 	if number > 0 {
 		c.audit.Case = strconv.Itoa(int(number))
 	}
-	return h.identify(c, hosts)
+	return h.identify(r.Context(), c, hosts)
 }
 
-// wanted returns the pseudonym of a request, or those of the present and former servers of its case.
+// wanted returns the pseudonyms of a request, or those of the present and former servers and victims of its case.
 func (h *Handler) wanted(ctx context.Context, asked Request) (names []string, err error) {
-	if asked.Case == 0 {
-		if _, _, err := flow.ParsePseudonym(asked.Pseudonym); err != nil { // it would quote the text
-			return nil, refuse(http.StatusBadRequest, "pseudonym: want p1.GENERATION.LETTERS")
-		}
+	if asked.Pseudonym != "" {
 		return []string{asked.Pseudonym}, nil
+	}
+	if asked.Case == 0 {
+		return asked.Pseudonyms, nil
 	}
 	if h.deps.Detector == nil {
 		return nil, refuse(http.StatusServiceUnavailable, "this node runs no detector, so it knows no case: ask for the server's pseudonym")
@@ -122,7 +149,7 @@ func (h *Handler) wanted(ctx context.Context, asked Request) (names []string, er
 		return nil, err
 	}
 	for _, m := range slices.Concat(details.Members, details.Former) {
-		if details.RoleOf(m) == finding.Server {
+		if role := details.RoleOf(m); role == finding.Server || role == finding.Victim {
 			names = append(names, m.Pseudonym)
 		}
 	}
@@ -132,34 +159,38 @@ func (h *Handler) wanted(ctx context.Context, asked Request) (names []string, er
 		}
 	}
 	if names == nil {
-		return nil, refuse(http.StatusNotFound, "case "+number+" has no server: ask for a member's pseudonym")
+		return nil, refuse(http.StatusNotFound, "case "+number+" has no server or victim: ask for a member's pseudonym")
 	}
 	return names, nil
 }
 
-// identify reveals hosts, and the sources of their evidence flows.
-func (h *Handler) identify(c *call, hosts []api.Host) (Revealed, error) {
+// identify reveals hosts, the sources of their evidence flows, and their victims.
+func (h *Handler) identify(ctx context.Context, c *call, hosts []api.Host) (Revealed, error) {
+	victims, err := h.victims(ctx, hosts)
+	if err != nil {
+		return Revealed{}, err
+	}
+	attacks := slices.Sorted(maps.Keys(victims))
 	var subjects []holder.Subject
+	for _, number := range attacks {
+		subjects = append(subjects, holder.Subject{Pseudonym: victims[number]})
+	}
 	for _, host := range hosts {
 		subjects = append(subjects, holder.Subject{Pseudonym: host.Pseudonym})
 		for _, p := range host.Findings {
 			subjects = append(subjects, holder.Subject{Pseudonym: host.Pseudonym, Flow: p.Flow})
 		}
 	}
-	identities, err := c.Reveal(h.deps.AuditFile, c.audit, subjects, true)
+	identities, err := h.audited(c, subjects)
 	if err != nil {
 		return Revealed{}, err
 	}
-	var added []flow.Addr
-	for _, id := range identities {
-		if !id.Added.IsZero() {
-			added = append(added, id.Added)
-		}
+	attacked := map[uint32]string{}
+	for i, number := range attacks {
+		attacked[number] = cmp.Or(printed(identities[i].Host), identities[i].Name)
 	}
-	if err := holder.Note(c.Keys, h.deps.AuditFile, c.audit, added); err != nil {
-		return Revealed{}, err
-	}
-	var answer Revealed
+	identities = identities[len(attacks):]
+	answer := Revealed{Hosts: []Host{}}
 	var refused error
 	for _, host := range hosts {
 		own := identities[:1+len(host.Findings)]
@@ -168,16 +199,31 @@ func (h *Handler) identify(c *call, hosts []api.Host) (Revealed, error) {
 			refused = own[0].Err
 			continue
 		}
-		answer.Hosts = append(answer.Hosts, c.describe(host, own[0], own[1:]))
+		answer.Hosts = append(answer.Hosts, c.describe(host, own[0], own[1:], attacked))
 	}
-	if answer.Hosts == nil {
+	if len(answer.Hosts) == 0 && refused != nil {
 		return answer, refuse(http.StatusNotFound, "the key file of this node cannot reveal the host: "+refused.Error())
 	}
 	return answer, nil
 }
 
-// describe returns a host with its identity, and with that of each finding's flow.
-func (c *call) describe(host api.Host, id holder.Identity, ofFindings []holder.Identity) Host {
+// audited returns the identities of subjects, once the audit file has all that these disclose.
+func (h *Handler) audited(c *call, subjects []holder.Subject) ([]holder.Identity, error) {
+	identities, err := c.Reveal(h.deps.AuditFile, c.audit, subjects, true)
+	if err != nil {
+		return nil, err
+	}
+	var added []flow.Addr
+	for _, id := range identities {
+		if !id.Added.IsZero() {
+			added = append(added, id.Added)
+		}
+	}
+	return identities, holder.Note(c.Keys, h.deps.AuditFile, c.audit, added)
+}
+
+// describe returns a host with its identity, and with that of each finding's flow. victims are by case.
+func (c *call) describe(host api.Host, id holder.Identity, ofFindings []holder.Identity, victims map[uint32]string) Host {
 	described := Host{Pseudonym: host.Pseudonym, Address: printed(id.Host), Subscriber: id.Name, Listings: c.listings(id.Host)}
 	for i, source := range ofFindings {
 		if !source.Flow.IsUsable() {
@@ -185,7 +231,7 @@ func (c *call) describe(host api.Host, id holder.Identity, ofFindings []holder.I
 		}
 		f := Flow{
 			Kind: host.Findings[i].Kind, Flow: source.Flow, Address: printed(source.Host),
-			Subscriber: source.Name, Session: source.Session, Attribution: source.Verdict,
+			Subscriber: source.Name, Session: source.Session, Attribution: source.Verdict, Victim: victims[host.Findings[i].Case],
 		}
 		if source.Public.IsValid() {
 			f.Public = source.Public.String()

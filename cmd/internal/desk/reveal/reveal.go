@@ -17,6 +17,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/remark"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -25,8 +26,8 @@ import (
 	"github.com/flowhound/flowhound/internal/route"
 )
 
-// maxBody bounds the body of a request, in bytes.
-const maxBody = 4 << 10
+// maxBody bounds the body of a request, in bytes. It has room for [maxList] pseudonyms.
+const maxBody = 64 << 10
 
 // Collector is what the collector of this process knows of addresses.
 type Collector interface {
@@ -43,6 +44,7 @@ type Deps struct {
 	Collector func() Collector
 	// Detector serves /api/v1/. It is nil in a process without a detector.
 	Detector http.Handler
+	Desk     *report.Desk
 	Now      func() time.Time
 }
 
@@ -99,7 +101,7 @@ func decode(r *http.Request, v any, example string) error {
 	decoder := json.NewDecoder(r.Body)
 	decoder.DisallowUnknownFields()
 	if decoder.Decode(v) != nil {
-		return refuse(http.StatusBadRequest, "body: want at most 4 KiB of JSON, such as "+example)
+		return refuse(http.StatusBadRequest, "body: want at most 64 KiB of JSON, such as "+example)
 	}
 	return nil
 }
@@ -161,8 +163,7 @@ func (h *Handler) host(ctx context.Context, name string) (*api.Host, error) {
 	}
 	host := new(api.Host)
 	err := route.Get(ctx, h.deps.Detector, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", host)
-	var refusal *route.Error
-	if errors.As(err, &refusal) && refusal.Status == http.StatusNotFound {
+	if isMissing(err) {
 		return nil, nil
 	}
 	return host, err
