@@ -1,6 +1,7 @@
 package subscribers
 
 import (
+	"cmp"
 	"crypto/cipher"
 	"crypto/rand"
 	"crypto/sha256"
@@ -125,6 +126,15 @@ func (d *dayReader) bucket(n uint32) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", d.file.Name(), ErrDamaged)
 	}
 	return records, nil
+}
+
+// search passes on the records in the buckets of some keys. A bucket that cannot be read holds up no other.
+func (d *dayReader) search(keys []bucketKey, use func(r *record, text []byte)) (failed error) {
+	for _, key := range keys {
+		records, err := d.bucket(d.bucketOf(key))
+		failed = cmp.Or(failed, err, eachRecord(records, use))
+	}
+	return failed
 }
 
 // eachRecord passes each record of b to use, with its bytes.

@@ -32,7 +32,7 @@ func (t *Table) ofSubscriber(subscriber *flow.Addr, at second) *Table {
 	}
 	var addresses []flow.Addr
 	isOwn := func(r *record) bool { return r.holderAddr == *subscriber && r.isPrefix() }
-	for _, r := range x.search(only(subscriber), isOwn) {
+	for _, r := range x.search(question{addr: *subscriber}, only(subscriber), isOwn) {
 		addresses = append(addresses, r.addr)
 	}
 	t.mu.RLock()
@@ -75,7 +75,7 @@ func (x *excerpt) addAddress(a *flow.Addr) {
 		return keys
 	}
 	covers := func(r *record) bool { return r.isPrefix() && r.addr == masked(a, r.bits) }
-	x.fromDisk = append(x.fromDisk, x.search(networks, covers)...)
+	x.fromDisk = append(x.fromDisk, x.search(question{addr: *a}, networks, covers)...)
 
 	x.whole.mu.RLock()
 	defer x.whole.mu.RUnlock()
@@ -88,7 +88,7 @@ func (x *excerpt) addPort(a *flow.Addr, port uint16) {
 		return
 	}
 	hasPort := func(r *record) bool { return r.isPorts() && r.addr == *a && r.first <= port && port <= r.last }
-	x.fromDisk = append(x.fromDisk, x.search(only(a), hasPort)...)
+	x.fromDisk = append(x.fromDisk, x.search(question{addr: *a, port: port, isOfPort: true}, only(a), hasPort)...)
 
 	x.whole.mu.RLock()
 	x.addFromMemory(slices.Collect(x.whole.ports.overlapping(a, port, port, 0)))
@@ -120,21 +120,21 @@ func only(a *flow.Addr) func(*dayHeader) []bucketKey {
 	return func(*dayHeader) []bucketKey { return []bucketKey{{addr: *a}} }
 }
 
-// search returns the wanted records under some keys of each file, if they fit the time.
-func (x *excerpt) search(keysOf func(*dayHeader) []bucketKey, isWanted func(*record) bool) (found []record) {
-	take := func(r *record, _ []byte) {
-		if r.fits(x.at, x.at) && isWanted(r) {
-			found = append(found, *r)
-		}
-	}
+// search returns the wanted records under some keys of each file, if they fit the time. The question must
+// decide keysOf and isWanted.
+func (x *excerpt) search(q question, keysOf func(*dayHeader) []bucketKey, isWanted func(*record) bool) (found []record) {
+	q.at = x.at
 	for _, d := range x.days {
-		err := d.read(func(r *dayReader) (failed error) {
-			for _, key := range keysOf(&r.dayHeader) {
-				records, err := r.bucket(r.bucketOf(key))
-				failed = cmp.Or(failed, err, eachRecord(records, take))
+		records, err := x.whole.answers.get(d.path, q, func() (records []record, err error) {
+			take := func(r *record, _ []byte) {
+				if r.fits(x.at, x.at) && isWanted(r) {
+					records = append(records, *r)
+				}
 			}
-			return failed
+			err = d.read(func(r *dayReader) error { return r.search(keysOf(&r.dayHeader), take) })
+			return records, err
 		})
+		found = append(found, records...)
 		x.err = cmp.Or(x.err, err)
 	}
 	return found

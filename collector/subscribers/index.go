@@ -32,7 +32,22 @@ func (x *index[R]) filled(hashOf func(R) uint64) {
 	x.slots = make([]R, 2*len(old))
 	for _, ref := range old {
 		if ref != 0 {
-			*x.find(hashOf(ref), func(R) bool { return false }) = ref
+			*x.free(hashOf(ref)) = ref
 		}
 	}
+}
+
+// free returns the slot for a key that the index lacks.
+func (x *index[R]) free(hash uint64) *R { return x.find(hash, func(R) bool { return false }) }
+
+// reset removes all references.
+func (x *index[R]) reset() {
+	clear(x.slots)
+	x.used = 0
+}
+
+// insert puts back a reference after a reset, so the index has room for it.
+func (x *index[R]) insert(hash uint64, ref R) {
+	*x.free(hash) = ref
+	x.used++
 }

@@ -159,6 +159,9 @@ func (l *lease) yieldTo(next *lease) bool {
 	return true
 }
 
+// nameOnly returns a lease without a place, which keeps the name of a lease's holder.
+func (l *lease) nameOnly() lease { return lease{holder: l.holder, until: l.until, flags: ended} }
+
 // holder is a subscriber, the unnamed user of one session, or an address behind a NAT.
 type holder struct {
 	addr   flow.Addr

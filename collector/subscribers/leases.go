@@ -17,8 +17,8 @@ const (
 	maxText      = 1 << 31 // bytes
 )
 
-// leases stores leases and finds them by prefix, port and holder. It only grows: a [Store] replaces it by a
-// copy without the past. Nothing large in it has pointers, so the garbage collector does not read it.
+// leases stores leases and finds them by prefix, port and holder. It grows until a [Store] makes it
+// forget the past. Nothing large in it has pointers, so the garbage collector does not read it.
 type leases struct {
 	all     []lease
 	holders []holder
@@ -114,6 +114,12 @@ func (ls *leases) addHolder(a *flow.Addr, name string) holderRef {
 // hasName reports whether a lease is a subscriber's.
 func (ls *leases) hasName(ref leaseRef) bool { return ls.holders[ls.all[ref].holder].isLine() }
 
+// isNewestOfSubscriber reports whether a lease is the one that keeps its holder's name.
+func (ls *leases) isNewestOfSubscriber(ref leaseRef) bool {
+	h := &ls.holders[ls.all[ref].holder]
+	return h.name != 0 && h.newest == ref
+}
+
 // heldBy yields the leases of a holder, the one that was added last first.
 func (ls *leases) heldBy(h holderRef) iter.Seq2[leaseRef, *lease] {
 	return func(yield func(leaseRef, *lease) bool) {
@@ -193,17 +199,24 @@ func (ls *leases) add(l lease, name, session string) leaseRef {
 	if string(ls.textAt(h.name)) != name {
 		ls.spellings[l.spelt()] = ls.addText(name)
 	}
+	ls.all = append(ls.all, l)
+	ls.link(ref)
+	if l.isPorts() {
+		ls.ports.add(ref, &l)
+	}
+	return ref
+}
+
+// link makes a lease the newest of its holder and of its prefix.
+func (ls *leases) link(ref leaseRef) {
+	l := &ls.all[ref]
+	h := &ls.holders[l.holder]
 	l.olderHeld = h.newest
 	h.newest = ref
 	h.leases++
-	ls.all = append(ls.all, l)
-	switch {
-	case l.isPorts():
-		ls.ports.add(ref, &l)
-	case l.isPrefix():
+	if l.isPrefix() {
 		ls.indexPrefix(ref)
 	}
-	return ref
 }
 
 func (ls *leases) indexPrefix(ref leaseRef) {

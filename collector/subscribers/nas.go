@@ -68,17 +68,6 @@ func (n *nas) adopt(s nasState) {
 	}
 }
 
-// inheritNASes gives a copy of a table what that knows of its routers, also of those without a lease.
-func (ls *leases) inheritNASes(original *leases) {
-	for _, n := range original.nases {
-		if n.same != 0 {
-			n.same = ls.nasOf(original.nases[n.same].nasKey)
-		}
-		ref := ls.nasOf(n.nasKey)
-		ls.nases[ref] = n
-	}
-}
-
 // router returns the one NAS that stands for all sources of a router.
 func (ls *leases) router(ref nasRef) nasRef {
 	for ls.nases[ref].same != 0 {

@@ -146,6 +146,7 @@ func (t *Table) findPast(journal string, keys ciphers, since second) error {
 		}
 	}
 	t.past.Store(p)
+	t.answers.keepOnly(p.days)
 	return nil
 }
 

@@ -190,6 +190,28 @@ func TestOperatorSetsTheTime(t *testing.T) {
 	f(180*24*time.Hour, "4000h", "anna")
 }
 
+// A day file is searched once for a question, until late accounting changes it.
+func TestAnswersAreKept(t *testing.T) {
+	d := newDisk(t)
+	d.save(d.open(), visit("anna", 0, home)...)
+	store, _ := d.after("48h")
+	reader := NewReader(d.path)
+	table := d.read(reader)
+	wantHolders(t, table, home, "30m", "anna")
+	wantHolders(t, table, elsewhere, "30m", nobody)
+
+	d.set("50h")
+	d.save(store)
+	table = d.read(reader)
+	table.past.Load().days[0].aead = nil // a search would panic
+	wantHolders(t, table, home, "30m", "anna")
+
+	store.Apply(visit("ben", 0, elsewhere)...)
+	d.set("52h")
+	d.save(store)
+	wantHolders(t, d.read(reader), elsewhere, "30m", "ben")
+}
+
 // Former holders outlast a rotation, and go with their key.
 func TestPastOfAFormerKey(t *testing.T) {
 	d := newDisk(t)

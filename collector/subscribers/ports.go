@@ -75,6 +75,10 @@ func (ps *ports) add(ref leaseRef, l *lease) {
 	p.blocks = slices.Insert(p.blocks, p.behind(l.first), block{l.first, l.last, l.until, ref})
 	p.widest = max(p.widest, l.last-l.first)
 	ps.steps[key.addr>>16] |= 1 << (l.step - 1)
+	ps.count(l)
+}
+
+func (ps *ports) count(l *lease) {
 	ps.blocks++
 	if l.proto == 0 {
 		ps.blocks++

@@ -78,7 +78,7 @@ func (r *Reader) catchUp(j *journal, keys *pseudonym.Keys) error {
 	hasSameKeys := keys.Fingerprint() == r.fingerprint && slices.Equal(keys.Generations(), r.generations)
 	if isSameFile && hasSameKeys {
 		j.offset = r.offset
-	} else if r.table, err = r.withArchives(keys); err != nil {
+	} else if err := r.begin(keys, hasSameKeys); err != nil {
 		return err
 	}
 	if err := j.readInto(r.table); err != nil && !errors.Is(err, ErrDamaged) {
@@ -86,6 +86,19 @@ func (r *Reader) catchUp(j *journal, keys *pseudonym.Keys) error {
 	}
 	r.first, r.offset = first, j.offset
 	r.fingerprint, r.generations = keys.Fingerprint(), keys.Generations()
+	return nil
+}
+
+// begin starts a new table. Most day files outlast a journal, and so do their answers.
+func (r *Reader) begin(keys *pseudonym.Keys, hasSameKeys bool) error {
+	t, err := r.withArchives(keys)
+	if err != nil {
+		return err
+	}
+	if r.table != nil && hasSameKeys {
+		t.answers = r.table.answers
+	}
+	r.table = t
 	return nil
 }
 

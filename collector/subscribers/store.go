@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -134,11 +133,11 @@ func (s *Store) archive(keys *pseudonym.Keys, g flow.Generation) error {
 
 // appendName appends a record with only the name, if a lease is the newest one of a subscriber.
 func (s *Store) appendName(b []byte, ref leaseRef) []byte {
-	l := &s.all[ref]
-	if h := &s.holders[l.holder]; h.name == 0 || h.newest != ref {
+	if !s.isNewestOfSubscriber(ref) {
 		return b
 	}
-	return s.appendRecord(b, &lease{holder: l.holder, until: l.until, flags: ended})
+	name := s.all[ref].nameOnly()
+	return s.appendRecord(b, &name)
 }
 
 // inBlocks passes on what appendLease makes of each lease. It holds the table's lock for one block at a time.
@@ -161,7 +160,7 @@ func (s *Store) inBlocks(appendLease func([]byte, leaseRef) []byte, take func(re
 
 // Sync returns when all that the table was told before is on disk. After an error the table has lost
 // nothing, and the next call tries again. Now and then it moves the past out of memory, which takes seconds for a
-// million sessions. Flows are attributed meanwhile.
+// million sessions. Flows are attributed for most of that time.
 func (s *Store) Sync() error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -206,7 +205,7 @@ func (t *Table) takeUnsaved() []byte {
 	return records
 }
 
-// compact replaces the table's leases and the file by copies without the past, which goes under the key
+// compact removes the past from the table and the file. It goes under the key
 // of generation g. If that is a former one, its archive has the names of the past.
 func (s *Store) compact(g flow.Generation) error {
 	_ = s.closeFile() // all that it has is written again
@@ -217,32 +216,25 @@ func (s *Store) compact(g flow.Generation) error {
 	if g != s.generation {
 		namesFrom = now
 	}
-	fresh := s.emptyCopy(leasesFrom)
-	s.mu.Lock()
-	s.horizon.advance(horizon{(now + compactEvery).minus(s.keep), leasesFrom})
-	fresh.horizon = s.horizon
-	first := s.appendHorizon(nil)
-	s.mu.Unlock()
-	keep := func(b []byte, ref leaseRef) []byte { return s.appendKept(b, ref, leasesFrom, namesFrom) }
-	err := s.rewrite(func(write func([]byte) error) error {
-		if err := write(first); err != nil {
-			return err
-		}
-		return s.inBlocks(keep, func(records []byte) error { return errors.Join(fresh.load(records), write(records)) })
-	})
-	if err != nil {
+	s.dropPast(horizon{(now + compactEvery).minus(s.keep), leasesFrom}, namesFrom)
+	if err := s.rewrite(); err != nil {
 		return err
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := fresh.load(s.unsaved); err != nil { // what has changed meanwhile
-		panic("BUG: a table cannot read its own records: " + err.Error())
-	}
-	fresh.inheritNASes(s.leases)
-	s.leases = fresh.leases
-	s.blocks.Store(int64(s.ports.blocks))
 	s.appended, s.compacted = 0, now
 	return nil
+}
+
+// dropPast removes from memory the leases that are shelved.
+func (t *Table) dropPast(h horizon, namesFrom second) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.horizon.advance(h)
+	t.forget(h.journalFrom, namesFrom)
+	if err := t.load(t.unsaved); err != nil { // what has changed since it was shelved
+		panic("BUG: a table cannot read its own records: " + err.Error())
+	}
+	t.unsaved = nil
+	t.blocks.Store(int64(t.ports.blocks))
 }
 
 // movePast brings the day files up to date, and returns from which end on a lease must stay in memory.
@@ -283,50 +275,31 @@ func (s *Store) inMemory() second {
 	return history
 }
 
-// emptyCopy returns an empty table with room for the leases that end from a time on, and for all holders.
-func (s *Store) emptyCopy(from second) *Table {
-	t := New(s.namer, s.hostBits)
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	staying := 0
-	for i := range s.all {
-		if l := &s.all[i]; l.until >= from || s.holders[l.holder].newest == leaseRef(i) {
-			staying++
-		}
-	}
-	t.all = slices.Grow(t.all, staying)
-	t.holders = slices.Grow(t.holders, len(s.holders))
-	t.text = slices.Grow(t.text, len(s.text))
-	return t
-}
-
-// appendKept appends the record of a lease, or of its subscriber's name, unless that is past too.
-func (s *Store) appendKept(b []byte, ref leaseRef, leasesFrom, namesFrom second) []byte {
-	switch l := &s.all[ref]; {
-	case l.until >= leasesFrom:
-		return s.appendRecord(b, l)
-	case l.until >= namesFrom:
-		return s.appendName(b, ref)
-	}
-	return b
-}
-
-// rewrite replaces the file by one with the blocks that fill writes, and opens it for more.
-func (s *Store) rewrite(fill func(write func(records []byte) error) error) (err error) {
+// rewrite replaces the file by one with the table as it is, and opens it for more.
+func (s *Store) rewrite() (err error) {
 	if s.path == "" {
-		return fill(func([]byte) error { return nil })
+		return nil
 	}
-	err = atomicfile.Write(s.path, func(w io.Writer) error {
-		if err := writeHeader(w, s.generation, s.aead); err != nil {
-			return err
-		}
-		return fill(func(records []byte) error { return writeBlock(w, s.aead, records) })
-	})
-	if err != nil {
+	if err := atomicfile.Write(s.path, s.writeTable); err != nil {
 		return err
 	}
 	s.file, err = os.OpenFile(s.path, os.O_WRONLY|os.O_APPEND, 0)
 	return err
+}
+
+func (s *Store) writeTable(w io.Writer) error {
+	if err := writeHeader(w, s.generation, s.aead); err != nil {
+		return err
+	}
+	appendLease := func(b []byte, ref leaseRef) []byte { return s.appendRecord(b, &s.all[ref]) }
+	write := func(records []byte) error { return writeBlock(w, s.aead, records) }
+	s.mu.RLock()
+	first := s.appendHorizon(nil)
+	s.mu.RUnlock()
+	if err := write(first); err != nil {
+		return err
+	}
+	return s.inBlocks(appendLease, write)
 }
 
 func (s *Store) closeFile() error {

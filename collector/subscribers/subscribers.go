@@ -32,6 +32,7 @@ type Table struct {
 	// Where there are hosts behind a NAT, and leased prefixes: spares most addresses the lock.
 	inside, leased classes
 	past           atomic.Pointer[past] // nil for a table without files
+	answers        *answers             // of those files
 
 	mu sync.RWMutex // guards all below
 	*leases
@@ -42,7 +43,7 @@ type Table struct {
 // New returns an empty table. IPv6 addresses that share hostBits leading bits are one host, so the table
 // ignores longer prefixes.
 func New(namer pseudonym.Namer, hostBits int) *Table {
-	return &Table{namer: namer, hostBits: hostBits, leases: newLeases(hostBits)}
+	return &Table{namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits)}
 }
 
 // InUse reports whether the table has had a subscriber.
@@ -209,14 +210,12 @@ type Lease struct {
 // table meanwhile. Changes made meanwhile may be missing, and a lease may come twice.
 func (t *Table) Leases() iter.Seq[Lease] {
 	return func(yield func(Lease) bool) {
-		t.mu.RLock()
-		ls := t.leases
-		n := len(ls.all)
-		t.mu.RUnlock()
-		for ref := 1; ref < n; ref++ {
+		// Backwards, because a compaction moves leases towards the front.
+		for ref := t.Size(); ref > 0; ref-- {
 			t.mu.RLock()
-			l := ls.all[ref]
-			h := ls.holders[l.holder]
+			ref = min(ref, len(t.all)-1)
+			l := t.all[ref]
+			h := t.holders[l.holder]
 			t.mu.RUnlock()
 			if !l.isPrefix() || !h.isLine() {
 				continue

@@ -5,7 +5,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -70,7 +72,8 @@ func (w week) account(s *Store, day, first, end int, reconnect bool) error {
 }
 
 // BenchmarkMillionLinesForAWeek gives the heap of a collector and of a reader just before the hourly
-// compaction, the size of the files, and the time of a lookup with the files in the page cache.
+// compaction, the collector's largest heap and longest pause during it, the size of the files, and the time of
+// a lookup with the files in the page cache.
 func BenchmarkMillionLinesForAWeek(b *testing.B) {
 	const days = 8
 	must := func(err error) {
@@ -94,33 +97,79 @@ func BenchmarkMillionLinesForAWeek(b *testing.B) {
 	must(store.PastError())
 	must(w.account(store, days-1, lastHour, w.lines, true))
 	heap := heapMB() - empty
-	must(store.Close())
 
-	began := time.Now()
+	began := cpuTime(b)
 	table, err := NewReader(path).Read(keys)
 	if err != nil {
 		b.Fatal(err)
 	}
-	read, readerHeap := time.Since(began), heapMB()-empty
-	rng := rand.New(rand.NewPCG(1, 0))
-	var slowest time.Duration
-	for b.Loop() {
+	read, readerHeap := cpuTime(b)-began, heapMB()-empty-heap
+	lookUp := func(rng *rand.Rand) time.Duration {
 		line, day := rng.IntN(w.lines), rng.IntN(days-1)
 		when := w.began(line, day).Add(12 * time.Hour)
 		want := w.record(Interim, line, day, when)
-		began := time.Now()
+		began := cpuTime(b)
 		got := table.Holder(want.Prefixes[line%2].Addr(), tcp, 443, when)
-		slowest = max(slowest, time.Since(began))
 		if got.Name != want.Name || got.Certainty != Confirmed {
 			b.Fatalf("line %d on day %d: got %+v", line, day, got)
 		}
+		return cpuTime(b) - began
 	}
-	runtime.KeepAlive(table)
+	var slowest, first, repeated time.Duration
+	for rng := rand.New(rand.NewPCG(1, 0)); b.Loop(); {
+		took := lookUp(rng)
+		first += took
+		slowest = max(slowest, took)
+	}
+	rng := rand.New(rand.NewPCG(1, 0))
+	for range b.N {
+		repeated += lookUp(rng)
+	}
 	b.ReportMetric(heap, "heap-MB")
 	b.ReportMetric(readerHeap, "reader-heap-MB")
 	b.ReportMetric(sizeMB(b, filepath.Dir(path)), "disk-MB")
-	b.ReportMetric(read.Seconds(), "read-s")
-	b.ReportMetric(slowest.Seconds()*1000, "slowest-lookup-ms")
+	b.ReportMetric(read.Seconds(), "read-cpu-s")
+	b.ReportMetric(slowest.Seconds()*1000, "slowest-lookup-cpu-ms")
+	b.ReportMetric(first.Seconds()*1000/float64(b.N), "lookup-cpu-ms")
+	b.ReportMetric(repeated.Seconds()*1000/float64(b.N), "repeated-lookup-cpu-ms")
+
+	table = nil
+	now = now.Add(time.Hour)
+	peak, pause := watch(store, func() { must(store.Close()) })
+	b.ReportMetric(peak-empty, "peak-heap-MB")
+	b.ReportMetric(pause.Seconds(), "pause-s")
+}
+
+// watch returns the largest heap while work runs, and the longest wait for the store's lock.
+func watch(s *Store, work func()) (peakMB float64, pause time.Duration) {
+	var watchers sync.WaitGroup
+	var done atomic.Bool
+	often := func(measure func()) {
+		for !done.Load() {
+			measure()
+			time.Sleep(20 * time.Millisecond)
+		}
+	}
+	watchers.Go(func() { often(func() { peakMB = max(peakMB, heapMB()) }) })
+	watchers.Go(func() {
+		often(func() {
+			began := time.Now()
+			s.Size()
+			pause = max(pause, time.Since(began))
+		})
+	})
+	work()
+	done.Store(true)
+	watchers.Wait()
+	return peakMB, pause
+}
+
+func cpuTime(b *testing.B) time.Duration {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 func sizeMB(b *testing.B, dir string) (size float64) {
