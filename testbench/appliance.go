@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -35,6 +36,7 @@ type Appliance struct {
 	permuter *pseudonym.Permuter
 	namer    pseudonym.Namer
 	names    map[flow.Addr]string // of the subscribers, by their cut addresses
+	sessions []subscribers.Update // their Starts
 	secret   string               // of RADIUS accounting
 	end      func() error
 }

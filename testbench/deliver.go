@@ -76,5 +76,8 @@ func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], s
 	}
 	d = Delivery{Flows: t.sent, Lost: t.sent - min(t.sent, a.Received()), Packets: t.packets()}
 	_, _ = fmt.Fprintln(progress, "all flows sent, waiting for the analysis")
-	return d, a.AwaitEpoch(ctx)
+	if err := a.AwaitEpoch(ctx); err != nil {
+		return d, err
+	}
+	return d, a.updateSessions(ctx)
 }

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -53,21 +54,39 @@ func (a *Appliance) listenForAccounting() (radius.Config, error) {
 	return c, os.WriteFile(c.SecretFile, []byte(a.secret), 0o600)
 }
 
-// account sends an interim update for the session of each customer, as a BNG does whose sessions are
-// older than the appliance. It returns when all are acknowledged.
+// account starts a session for each customer, as a BNG does whose queue has the Starts of a day ago. It
+// returns when all are acknowledged.
 func (a *Appliance) account(ctx context.Context, customers []netip.Addr) error {
 	a.namer = a.keys.Namer()
 	a.names = make(map[flow.Addr]string, len(customers))
-	updates := make([]subscribers.Update, len(customers))
+	a.sessions = make([]subscribers.Update, len(customers))
+	began := time.Now().Add(-sessionAge)
 	for i, addr := range customers {
 		name := accountName(i)
 		a.names[a.permuter.Cut(flow.AddrFrom(addr))] = name
 		held := seeds.Cut(netip.PrefixFrom(addr, addr.BitLen()), a.permuter.IPv6Prefix())
-		updates[i] = subscribers.Update{
-			Kind: subscribers.Interim, Name: name, Session: fmt.Sprintf("%08X", i+1), NAS: "bng-1",
-			Prefixes: []netip.Prefix{held}, Elapsed: sessionAge,
+		a.sessions[i] = subscribers.Update{
+			Kind: subscribers.Start, Name: name, Session: fmt.Sprintf("%08X", i+1), NAS: "bng-1",
+			Prefixes: []netip.Prefix{held}, Time: began,
 		}
 	}
+	return a.sendAccounting(ctx, a.sessions)
+}
+
+// updateSessions sends an interim update for each session, which proves its holder for all flows until now.
+func (a *Appliance) updateSessions(ctx context.Context) error {
+	if !a.HasSubscribers() {
+		return nil
+	}
+	updates, now := slices.Clone(a.sessions), time.Now()
+	for i := range updates {
+		u := &updates[i]
+		u.Kind, u.Elapsed, u.Time = subscribers.Interim, now.Sub(u.Time), now
+	}
+	return a.sendAccounting(ctx, updates)
+}
+
+func (a *Appliance) sendAccounting(ctx context.Context, updates []subscribers.Update) error {
 	ctx, cancel := context.WithTimeout(ctx, accountingTime)
 	defer cancel()
 	bng := exporter.Accounting{Server: a.Collector().AccountingAddress().String(), Secret: a.secret}
