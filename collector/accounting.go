@@ -2,6 +2,8 @@ package collector
 
 import (
 	"fmt"
+	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -57,6 +59,37 @@ func silence(records growth, started, now time.Time) string {
 	return fmt.Sprintf("no RADIUS accounting for %d minutes%s", pause/time.Minute, advice)
 }
 
+// silenceEvery is how often single sources are checked for silence.
+const silenceEvery = time.Minute
+
+// findSilent notes the NASes and lease files that have stopped. Only run may call it.
+func (h *holders) findSilent() {
+	now := h.now()
+	if now.Sub(h.read().silenceChecked).Abs() < silenceEvery {
+		return
+	}
+	nases, files := h.SilentNASes(now), h.kea.Silent(now)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.counts.silentNASes, h.counts.silentFiles, h.counts.silenceChecked = nases, files, now
+}
+
+// silentNASes says that some routers have stopped. It names one, but not by its address.
+func silentNASes(names []string) string {
+	who := "1 NAS"
+	if len(names) > 1 {
+		who = fmt.Sprintf("%d NASes", len(names))
+	}
+	isIdentifier := func(name string) bool {
+		_, err := netip.ParseAddr(name)
+		return err != nil && name != ""
+	}
+	if i := slices.IndexFunc(names, isIdentifier); i >= 0 {
+		who += fmt.Sprintf(" (%q)", names[i])
+	}
+	return "no more interim updates from " + who + ", so flows can count for the former holder of an address: check the accounting of each BNG"
+}
+
 // watch notes new records and refusals, and logs the refusals.
 func (h *holders) watch() {
 	h.mu.Lock()
@@ -85,6 +118,10 @@ func (h *holders) problem() string {
 		return "the table of subscribers has reached a limit: it refuses leases, and their accounting is not acknowledged"
 	case h.radius != nil && silent != "":
 		return silent
+	case len(counts.silentNASes) > 0:
+		return silentNASes(counts.silentNASes)
+	case len(counts.silentFiles) > 0:
+		return counts.silentFiles[0] + " gets no more DHCP leases, so new ones are unknown: check the DHCP server"
 	case pastErr != nil:
 		return "the files of former holders cannot be kept up to date: " + pastErr.Error()
 	case counts.keepsLines:
@@ -115,7 +152,7 @@ func (c *Collector) accounting() *Accounting {
 const (
 	conflictsEvery = 5 * time.Second
 	conflictNotice = "%d sessions or leases claim an address that another subscriber holds too, so their flows count by address " +
-		"and notices name nobody: check whether several BNGs use one pool"
+		"and notices name nobody: if several BNGs use one pool, give each its own entry in collector.exporters, with its NAS address"
 )
 
 func (h *holders) countConflicts() {

@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -56,6 +57,33 @@ func TestAccountingProblems(t *testing.T) {
 		if got := unheard.problem(); !strings.Contains(got, "no RADIUS accounting") {
 			t.Errorf("later, without a record: got %q", got)
 		}
+	})
+}
+
+// Health shows one NAS that falls silent, and not its address.
+func TestSilentNAS(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startRig(t, setup{})
+		defer r.stop()
+		update := func() {
+			prefixes := []netip.Prefix{netip.MustParsePrefix("203.0.113.1/32")}
+			r.holders.Apply(subscribers.Update{Kind: subscribers.Interim, Name: "anna", Session: "a1", NAS: "192.0.2.5", Prefixes: prefixes, Time: time.Now()})
+			time.Sleep(2 * time.Minute)
+		}
+		f := func(silent float64) {
+			t.Helper()
+			notice, metric := r.Notice(), r.metric("silent_subscriber_sources")
+			if metric != silent || strings.Contains(notice, "from 1 NAS,") != (silent > 0) {
+				t.Errorf("got %v silent sources and the notice %q, want %v", metric, notice, silent)
+			}
+		}
+		update()
+		update()
+		f(0)
+		time.Sleep(15 * time.Minute)
+		f(1)
+		update()
+		f(0)
 	})
 }
 

@@ -156,6 +156,8 @@ func (m *metrics) subscribers() {
 		func(r *reading) float64 { return float64(r.leases) })
 	m.add(gauge, "conflicting_leases", "Leases on an address or port block that another subscriber holds at the same time. Their flows count for the address.",
 		func(r *reading) float64 { return float64(r.holders.conflicts) })
+	m.add(gauge, "silent_subscriber_sources", "NASes whose interim updates have stopped, and DHCP lease files that get no more leases.",
+		func(r *reading) float64 { return float64(len(r.holders.silentNASes) + len(r.holders.silentFiles)) })
 	m.add(counter, "radius_records_total", "RADIUS accounting records that were saved and acknowledged.",
 		func(r *reading) float64 { return float64(r.radius.Accepted) })
 	m.labelled(counter, "radius_refused_total", "RADIUS packets that were not acknowledged, by reason.", func(r *reading, set setter) {

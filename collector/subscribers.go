@@ -108,6 +108,9 @@ type holderCounts struct {
 
 	conflicts        int // leases
 	conflictsCounted time.Time
+
+	silentNASes, silentFiles []string
+	silenceChecked           time.Time
 }
 
 // openHolders reads the table and its sources, so that the first flow finds its subscriber.
@@ -192,6 +195,7 @@ func (h *holders) run(ctx context.Context) {
 		}
 		h.readKea()
 		h.countConflicts()
+		h.findSilent()
 		if err := h.save(); err != nil && h.warning.Due() {
 			h.logger.Warn("cannot save the subscribers", "err", err)
 		}

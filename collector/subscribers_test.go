@@ -224,3 +224,37 @@ func TestPortBlocksOfAnEarlierRelease(t *testing.T) {
 		}
 	})
 }
+
+// Two BNGs give out one address, and each exports its own flows. The second also has a session without accounting.
+func TestPoolsOfTwoRouters(t *testing.T) {
+	const both, lost, north, south = "100.64.0.1", "100.64.0.2", "192.0.2.1", "192.0.2.2"
+	synctest.Test(t, func(t *testing.T) {
+		r := startRig(t, setup{})
+		connect := func(name, nas, address string) {
+			prefix := netip.PrefixFrom(netip.MustParseAddr(address), 32)
+			r.holders.Apply(subscribers.Update{Name: name, Session: name, NAS: nas, Prefixes: []netip.Prefix{prefix}, Time: r.deps.Now()})
+		}
+		send := func(router, address string, port uint16) {
+			r.sources[0].feed(r.v5(router, record{src: address, dst: webServer, sport: port, dport: 443}))
+			time.Sleep(time.Minute)
+		}
+		connect("anna", north, both)
+		connect("ben", south, both)
+		connect("carl", north, lost)
+		time.Sleep(time.Minute)
+		send(north, both, 40001)
+		send(south, both, 40002)
+		send(south, both, 40003)
+		send(south, lost, 40004)
+		send(north, lost, 40005)
+		if problem := r.subscribersNotice(); problem != "" {
+			t.Errorf("got the problem %q", problem)
+		}
+
+		visitors := r.visitors()
+		wantFlows(t, visitors, map[flow.Host]uint64{r.subscriber("anna"): 1, r.subscriber("ben"): 2, r.subscriber("carl"): 1, r.host(lost): 1})
+		if c := visitors[r.subscriber("ben")][0]; !c.OutFlow.Translated || c.Public != r.host(both).Pseudonym {
+			t.Errorf("the flow %+v lacks its own address", c.OutFlow)
+		}
+	})
+}

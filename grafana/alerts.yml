@@ -122,7 +122,7 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} sessions or leases on addresses with two holders."
           runbook: >-
             Their flows count by address, and notices name no account. If several BNGs use one private
-            pool, give each its own pool, or send its flows and accounting to a collector of its own.
+            pool, give each its own entry in collector.exporters, and list its NAS-IP-Address there.
 
       - alert: FlowHoundAccountingRefused
         # Anybody on the Internet can cause unknown_source, and not_stored has its own alert.
@@ -143,13 +143,14 @@ groups:
         expr: >-
           increase(flowhound_collector_radius_records_total[1h]) == 0
           and increase(flowhound_collector_radius_records_total[1d]) > 480
+          or flowhound_collector_silent_subscriber_sources > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has received no RADIUS accounting for an hour."
+          summary: "{{ $labels.instance }} no longer gets the RADIUS accounting or DHCP leases of a source."
           runbook: >-
             Reconnects go unnoticed, so flows can count for the former holder of an address. Check the
             BNG or RADIUS proxy that sends the copy, the firewall, and that its address is in
-            collector.subscribers.radius.from.
+            collector.subscribers.radius.from. `flowhound exporters` says if only one NAS or lease file is silent.
 
       - alert: FlowHoundSubscribersNotSaved
         expr: increase(flowhound_collector_subscriber_errors_total{reason="save"}[5m]) > 0

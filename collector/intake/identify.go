@@ -29,6 +29,7 @@ func (x *identifier) identify(local, remote *flow.Addr, c *flow.Contact) bool {
 	for side, a := range [...]*flow.Addr{local, remote} {
 		subscriber, ok := x.table.Identify(a, c.FirstMS, c.LastMS)
 		if !ok {
+			x.noteSharedAddress(side, a, c)
 			continue
 		}
 		if subscriber == flow.Ambiguous {
@@ -46,6 +47,17 @@ func (x *identifier) identify(local, remote *flow.Addr, c *flow.Contact) bool {
 		x.keepAddress(c, isReplaced)
 	}
 	return *local != *remote // else two addresses of one subscriber
+}
+
+// noteSharedAddress passes on the address of a subscriber that was found by the exporter of its records.
+func (x *identifier) noteSharedAddress(side int, a *flow.Addr, c *flow.Contact) {
+	if x.holdings == nil || !a.IsSubscriber() {
+		return
+	}
+	if address, ok := x.table.SharedAddress(a, c.LastMS); ok {
+		x.addrs[side] = address
+		x.holdings.Holds(a, &x.addrs[side])
+	}
 }
 
 // keepAddress gives a subscriber's flow the address that it had. A contact has room for one: that of a NAT

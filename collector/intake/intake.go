@@ -37,6 +37,7 @@ type Config struct {
 // duplicates and the records that continue a connection. They are not safe for concurrent use.
 type Steps struct {
 	nat        *subscribers.Table
+	realms     realms
 	transition *transition.Rules
 	unresolved Unresolved
 	orient     func([]flow.Record)
@@ -60,6 +61,7 @@ func New(cfg Config) *Steps {
 		readings:   cfg.Exporters.NewReadings(),
 		dedup:      filter.NewDedup(cfg.FirstCome),
 		nat:        cfg.NAT,
+		realms:     realms{table: cfg.NAT, exporters: cfg.Exporters},
 		transition: cfg.Transition,
 		orient:     cfg.Orient,
 		probes:     probe.NewRecords(cfg.Seed[0]),
@@ -81,6 +83,7 @@ func (s *Steps) Apply(customers *probe.Customers, records []flow.Record, spans [
 	}
 	records = s.probes.Apply(customers, records, spans, nowMS)
 	records, s.slices = s.filter.Apply(records, spans, s.slices[:0], nowMS)
+	s.realms.resolve(records, spans, nowMS)
 	s.dedup.Mark(records, spans, s.filter.SawEgress(), nowMS)
 	s.open.Mark(records)
 	return records, s.slices

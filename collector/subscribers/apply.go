@@ -181,6 +181,7 @@ func (t *Table) Clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.leases = newLeases(t.hostBits)
+	t.nasCount.Store(0)
 	t.blocks.Store(0)
 }
 
@@ -191,7 +192,7 @@ func (t *Table) EndSessions(now time.Time) {
 
 // EndLeases is [Table.EndSessions] for the leases of DHCP.
 func (t *Table) EndLeases(now time.Time) {
-	t.lapseAll(secondOf(now), func(l *lease) bool { return l.session == 0 && l.isPrefix() && l.flags&static == 0 })
+	t.lapseAll(secondOf(now), func(l *lease) bool { return l.source() == fromServer && l.isPrefix() })
 }
 
 func (t *Table) lapseAll(now second, chosen func(*lease) bool) {

@@ -79,8 +79,10 @@ func (p *place) matches(o place) bool {
 }
 
 // isPrivate reports whether several routers may each give out a place at the same time.
-func (p *place) isPrivate() bool {
-	a := p.addr.NetIP()
+func (p *place) isPrivate() bool { return isPrivate(&p.addr) }
+
+func isPrivate(addr *flow.Addr) bool {
+	a := addr.NetIP()
 	return a.IsPrivate() || sharedSpace.Contains(a)
 }
 
@@ -116,6 +118,7 @@ const (
 	static                // it is a static line
 	contested             // another holder has the place at the same time
 	vouched               // it is from format 12 and not settled yet, see [Table.settleFormat12]
+	divided               // it names nobody, and says that several routers use the address, see [realm.divide]
 )
 
 // source is where a lease comes from. Where sources disagree, the greatest names the holder.
@@ -125,6 +128,7 @@ const (
 	fromList    source = iota // of static lines
 	fromServer                // of DHCP, or a NAT's log
 	fromSession               // RADIUS accounting
+	fromFlows                 // which show that several routers use an address
 )
 
 func (l *lease) source() source {
@@ -133,6 +137,8 @@ func (l *lease) source() source {
 		return fromSession
 	case l.flags&static != 0:
 		return fromList
+	case l.flags&divided != 0:
+		return fromFlows
 	}
 	return fromServer
 }

@@ -35,6 +35,7 @@ type leases struct {
 	spellings map[spelt]textRef       // the names that differ from their holder's
 	aliases   map[flow.Addr]holderRef // the unfolded holders, by the host of their canonical name
 	conflicts map[leaseRef]struct{}   // the contested leases
+	routers   map[poolID][]nasRef     // that have sessions there, or have shown that they use it
 
 	// widths has, for IPv4 and IPv6 and the first 16 bits of an address, the sizes of the prefixes there:
 	// bit n for one of 2ⁿ hosts. Most addresses have none, and cost no search.
@@ -56,6 +57,7 @@ func newLeases(hostBits int) *leases {
 		spellings: map[spelt]textRef{},
 		aliases:   map[flow.Addr]holderRef{},
 		conflicts: map[leaseRef]struct{}{},
+		routers:   map[poolID][]nasRef{},
 	}
 }
 
@@ -216,6 +218,7 @@ func (ls *leases) link(ref leaseRef) {
 	h.leases++
 	if l.isPrefix() {
 		ls.indexPrefix(ref)
+		ls.notePools(l)
 	}
 }
 

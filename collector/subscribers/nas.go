@@ -43,17 +43,20 @@ type nasState struct {
 type nas struct {
 	nasKey
 	nasState
-	same nasRef // the same router, heard through another proxy; 0 if none is known
-	skew skew
+	address netip.Addr // that its name spells, if any
+	same    nasRef     // the same router, heard through another proxy; 0 if none is known
+	skew    skew
 }
 
 // nasOf returns the NAS of a key. Beyond 65,535 keys the others count as one.
-func (ls *leases) nasOf(key nasKey) nasRef {
-	ref, known := ls.byName[key]
-	if !known && len(ls.nases) <= math.MaxUint16 {
-		ref = nasRef(len(ls.nases))
-		ls.nases = append(ls.nases, nas{nasKey: key})
-		ls.byName[key] = ref
+func (t *Table) nasOf(key nasKey) nasRef {
+	ref, known := t.byName[key]
+	if !known && len(t.nases) <= math.MaxUint16 {
+		ref = nasRef(len(t.nases))
+		address, _ := netip.ParseAddr(key.name)
+		t.nases = append(t.nases, nas{nasKey: key, address: address})
+		t.byName[key] = ref
+		t.nasCount.Store(int32(ref))
 	}
 	return ref
 }
@@ -125,6 +128,7 @@ func (n *nas) isSilent(at second) bool {
 // resume notes that records may have been lost while the table was not open.
 func (t *Table) resume(now second) {
 	t.settleFormat12(now)
+	t.noteGuess(now)
 	for ref := 1; ref < len(t.nases); ref++ {
 		n := &t.nases[ref]
 		n.resumed = max(n.resumed, now)

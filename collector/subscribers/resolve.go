@@ -58,6 +58,9 @@ func (ls *leases) fitAddress(a *flow.Addr, from, to second) (m match) {
 			break
 		}
 	}
+	if m.source == fromFlows {
+		m.ambiguous, m.lasting = true, true
+	}
 	return m
 }
 
@@ -87,6 +90,14 @@ func (ls *leases) subscriberAt(a *flow.Addr, proto uint8, port uint16, at second
 	behind := ls.fitAddress(inside, at, at)
 	behind.block = m.lease
 	return behind
+}
+
+// wholeAddress returns the address whose holder a match of a is: the one behind its port block, or a itself.
+func (ls *leases) wholeAddress(m match, a *flow.Addr) *flow.Addr {
+	if m.block == 0 {
+		return a
+	}
+	return &ls.holders[ls.all[m.block].holder].addr
 }
 
 // Resolve puts the holder of a port in place of its shared address: a subscriber, or the address behind
@@ -170,6 +181,8 @@ func (t *Table) Conflicts(now time.Time) (n int) {
 		case l.until < at:
 		case l.isPorts():
 			m = t.fitPort(&l.addr, max(l.proto, tcp), l.first, at, at)
+		case l.source() == fromSession && l.addr.Is4() && l.isPrivate() && t.exports(l.nas, at):
+			m = t.claimsOn(&l.addr, l.nas, at, at).own
 		default:
 			m = t.fitAddress(&l.addr, at, at)
 		}

@@ -16,6 +16,11 @@ func (t *Table) open(c *claim, l lease) {
 	if c.session != "" {
 		t.doubtFormerSessions(c, &l)
 	}
+	t.insert(c, l)
+}
+
+// insert adds a lease that is settled with its rivals, if the table has room.
+func (t *Table) insert(c *claim, l lease) {
 	if !t.hasRoom(&l) {
 		t.refused.Add(1)
 		return

@@ -286,6 +286,9 @@ func (t *Table) noteHolder(ref leaseRef) {
 	if h.name != 0 {
 		t.named.Store(true)
 	}
+	if l.source() == fromFlows {
+		t.divides.Store(true)
+	}
 	if !h.addr.IsSubscriber() {
 		_, class := classOf(&h.addr)
 		t.inside.add(class)

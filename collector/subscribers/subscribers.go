@@ -26,9 +26,12 @@ type Table struct {
 	namer    pseudonym.Namer
 	hostBits int
 
-	blocks  atomic.Int64 // see Len
-	named   atomic.Bool  // see InUse
-	refused atomic.Uint64
+	blocks    atomic.Int64 // see Len
+	named     atomic.Bool  // see InUse
+	refused   atomic.Uint64
+	divides   atomic.Bool   // an address has been divided
+	nasCount  atomic.Int32  // see NASes
+	lastGuess atomic.Uint32 // a second, see noteGuess
 	// Where there are hosts behind a NAT, and leased prefixes: spares most addresses the lock.
 	inside, leased classes
 	past           atomic.Pointer[past] // nil for a table without files
@@ -36,14 +39,19 @@ type Table struct {
 
 	mu sync.RWMutex // guards all below
 	*leases
-	journaled bool   // a store takes what has changed
-	unsaved   []byte // records of the leases that have changed since it did
+	sharedPools map[poolID]bool   // two routers have had one of its addresses together
+	exported    map[string]second // when the NAS with a name last sent flows
+	journaled   bool              // a store takes what has changed
+	unsaved     []byte            // records of the leases that have changed since it did
 }
 
 // New returns an empty table. IPv6 addresses that share hostBits leading bits are one host, so the table
 // ignores longer prefixes.
 func New(namer pseudonym.Namer, hostBits int) *Table {
-	return &Table{namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits)}
+	return &Table{
+		namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits),
+		sharedPools: map[poolID]bool{}, exported: map[string]second{},
+	}
 }
 
 // InUse reports whether the table has had a subscriber.
@@ -109,11 +117,36 @@ type Holding struct {
 // Holder returns who held a port of an address at a time; port 0 asks for the whole address. It follows
 // the port block of a NAT to the holder of the inside address, and is as sure as the weaker of the two.
 func (t *Table) Holder(a netip.Addr, proto uint8, port uint16, at time.Time) Holding {
+	return t.HolderFor(flow.Addr{}, a, proto, port, at)
+}
+
+// HolderFor is [Table.Holder] for a flow that the collector has attributed to a host. Where several routers
+// use the address, the collector has chosen by the flow's exporter, so the accused subscriber's router
+// decides. An accused address, or the zero Addr, gets a lasting conflict there.
+func (t *Table) HolderFor(accused flow.Addr, a netip.Addr, proto uint8, port uint16, at time.Time) Holding {
 	t, _ = t.At(a, port, at) // a file that cannot be read counts as lost accounting
 	addr, second := flow.AddrFrom(a), secondOf(at)
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	found := t.subscriberAt(&addr, proto, port, second)
+	if !found.lasting {
+		return t.holdingOf(found, second)
+	}
+	own, divider := t.inRealmOf(&accused, t.wholeAddress(found, &addr), second)
+	if divider == 0 {
+		return t.holdingOf(found, second)
+	}
+	own.block = found.block
+	holding := t.holdingOf(own, second)
+	if mayBeGuess := second < t.all[divider].from; mayBeGuess && !holding.Subscriber.IsZero() {
+		holding.Certainty, holding.Assumed, holding.Awaited = Unconfirmed, false, false
+		holding.Due = (second + leastPatience).time() // a later flow is no guess
+	}
+	return holding
+}
+
+// holdingOf says how sure a match is at a time.
+func (t *Table) holdingOf(found match, second second) Holding {
 	if found.ambiguous {
 		return Holding{Certainty: Ambiguous, Lasting: found.lasting}
 	}
@@ -170,7 +203,11 @@ func (t *Table) Shares(a netip.Addr) bool {
 func (t *Table) Knows(a *flow.Addr, proto uint8, port uint16, atMS int64) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	found := t.subscriberAt(a, proto, port, secondOfMS(atMS))
+	at := secondOfMS(atMS)
+	found := t.subscriberAt(a, proto, port, at)
+	if found.lasting && t.divides.Load() { // each router has its own
+		return t.isDivided(t.wholeAddress(found, a), at)
+	}
 	return !found.ambiguous && t.hasName(found.lease)
 }
 

@@ -144,6 +144,7 @@ const lookAhead = 16
 func (s *sweep) moveLeases() {
 	s.byPrefix.reset()
 	clear(s.conflicts)
+	clear(s.routers)
 	for ref := leaseRef(1); int(ref) < len(s.all); ref++ {
 		if next := int(ref) + lookAhead; next < len(s.all) {
 			l := &s.all[next]

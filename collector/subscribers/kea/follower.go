@@ -40,7 +40,13 @@ func NewFollower(cfg Config) *Follower {
 func (f *Follower) Poll(now time.Time, add func(subscribers.Update)) error {
 	var errs []error
 	for _, t := range f.tails {
-		errs = append(errs, t.poll(now, add))
+		newest := t.activity.newest
+		errs = append(errs, t.poll(now, func(u subscribers.Update) {
+			if !u.Time.After(now) {
+				t.activity.note(u.Time, newest)
+			}
+			add(u)
+		}))
 	}
 	return errors.Join(errs...)
 }
@@ -63,6 +69,8 @@ type tail struct {
 	file   *os.File // nil if none is open
 	parser parser   // of file
 	times  timeline
+
+	activity activity
 }
 
 func (t *tail) poll(now time.Time, add func(subscribers.Update)) error {

@@ -168,3 +168,29 @@ func TestFollowerTimesReleases(t *testing.T) {
 		t.Errorf("got %+v, want a release at the first poll, and then the lease", live)
 	}
 }
+
+// A file is silent when its pause is long for its rows, also after a cleanup has repeated them.
+func TestSilentFile(t *testing.T) {
+	f := func(rows, secondsApart int, pause time.Duration, want bool) {
+		t.Helper()
+		file, text := follow(t), new4
+		for n := range rows {
+			text += row4(n+1, n+1, int64(n*secondsApart), 600, assigned)
+		}
+		now := at(int64(1000 * rows * secondsApart)).Add(pause)
+		for range 5 {
+			write(t, file.path+".new", text)
+			if err := errors.Join(os.Rename(file.path+".new", file.path), file.Poll(now, func(subscribers.Update) {})); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := file.Silent(now); (len(got) > 0) != want {
+			t.Errorf("%d rows %d s apart, then none for %v: got %q, want silence: %t", rows, secondsApart, pause, got, want)
+		}
+	}
+	f(200, 10, 50*time.Minute, false)
+	f(200, 10, 70*time.Minute, true)
+	f(200, 600, 3*time.Hour, false)
+	f(200, 600, 5*time.Hour, true)
+	f(10, 10, 48*time.Hour, false)
+}

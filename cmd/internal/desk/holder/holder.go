@@ -42,8 +42,8 @@ func IsSubscriber(host netip.Addr) bool {
 // Check returns whose flow f is, which host is said to have sent from the address source. The
 // host is a subscriber or an address.
 func Check(t *subscribers.Table, host, source netip.Addr, f *flow.Evidence) Answer {
-	h := t.Holder(source, f.Proto, f.SrcPort, f.Time)
 	accused := flow.AddrFrom(host)
+	h := t.HolderFor(accused, source, f.Proto, f.SrcPort, f.Time)
 	switch {
 	case h.Lasting && !accused.IsSubscriber(): // a conflict counts for the address
 		return Answer{}
@@ -64,10 +64,13 @@ func Check(t *subscribers.Table, host, source netip.Addr, f *flow.Evidence) Answ
 // Inside returns the subscriber's address behind a NAT if flow f came from a port of the shared address
 // source, and the zero Addr if the subscriber held all of source. Without a known inside address it returns source.
 func Inside(t *subscribers.Table, subscriber flow.Addr, source netip.Addr, f *flow.Evidence) netip.Addr {
-	holdsPort := t.Holder(source, f.Proto, f.SrcPort, f.Time).Subscriber == subscriber
-	holdsAddress := t.Holder(source, 0, 0, f.Time).Subscriber == subscriber
+	holdsPort := t.HolderFor(subscriber, source, f.Proto, f.SrcPort, f.Time).Subscriber == subscriber
+	holdsAddress := t.HolderFor(subscriber, source, 0, 0, f.Time).Subscriber == subscriber
 	if !holdsPort || holdsAddress {
 		return netip.Addr{}
+	}
+	if shared, ok := t.SharedAddress(&subscriber, f.Time.UnixMilli()); ok {
+		return shared.NetIP()
 	}
 	var own []netip.Prefix
 	for _, p := range t.Addresses(subscriber, f.Time) {

@@ -27,12 +27,12 @@ func (h holders) Of(cl *notice.Claim, customer string) notice.Holder {
 	if h.IsSubscriber(origin) { // the flow has no address
 		return notice.Holder{}
 	}
-	held := h.table.Holder(h.keys.address(origin), f.Proto, f.SrcPort, f.Time)
+	host := flow.AddrFrom(h.keys.address(cl.Host))
+	held := h.table.HolderFor(host, h.keys.address(origin), f.Proto, f.SrcPort, f.Time)
 	if h.stillHolds(cl, customer, held) {
 		return notice.Holder{Customer: customer, Proof: max(cl.Proof, h.proofOf(held))}
 	}
 
-	host := flow.AddrFrom(h.keys.address(cl.Host))
 	byAddress := notice.Holder{Customer: cl.Host} // behind a NAT, that is the inside address
 	if host.IsSubscriber() {
 		byAddress.Customer = origin
