@@ -138,6 +138,9 @@ func (j *journal) loadBlock(t *Table, sealed []byte) error {
 			return err
 		}
 	}
+	if records, err = t.only.filter(records); err != nil {
+		return err
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.load(records)

@@ -116,6 +116,10 @@ func TestPastBehindNAT(t *testing.T) {
 		if got := table.Holder(public, tcp, port, at(when)).Name; got != want {
 			t.Errorf("port %d at %s: got %q, want %q", port, when, got, want)
 		}
+		part := d.readTopic(Topic{Prefix: prefix(public.String()), Port: port, At: at(when)})
+		if got := part.Holder(public, tcp, port, at(when)).Name; got != want {
+			t.Errorf("only port %d at %s: got %q, want %q", port, when, got, want)
+		}
 	}
 	f(1500, "30m", "anna")
 	f(2500, "30m", "anna")

@@ -14,6 +14,7 @@ import (
 // Reader follows the file of a [Store] from another process. It is not safe for concurrent use.
 type Reader struct {
 	path  string
+	only  *selection // see [ReadTopic]
 	table *Table
 	// What the table was read from, and with.
 	first       [nonceSize]byte
@@ -105,6 +106,7 @@ func (r *Reader) begin(keys *pseudonym.Keys, hasSameKeys bool) error {
 // withArchives returns a table with the names of the former generations.
 func (r *Reader) withArchives(keys *pseudonym.Keys) (*Table, error) {
 	t := New(keys.Namer(), keys.IPv6Prefix())
+	t.only = r.only
 	for _, g := range keys.Generations() {
 		_, err := readFile(t, ArchivePath(r.path, g), keys)
 		if err != nil && !isGone(err) && !errors.Is(err, ErrDamaged) {

@@ -84,6 +84,19 @@ func (r *record) parse(b []byte) (rest []byte, err error) {
 	return rest, err
 }
 
+// sizeOfRecord returns the bytes of the first record of b. ok is false if b lacks some.
+func sizeOfRecord(b []byte) (size int, ok bool) {
+	const texts = 4
+	size = fixedSize
+	for range texts {
+		if size >= len(b) {
+			return 0, false
+		}
+		size += 1 + int(b[size])
+	}
+	return size, size <= len(b)
+}
+
 // parsePlace begins a record with the first placeEnd bytes of b.
 func (r *record) parsePlace(b []byte) {
 	*r = record{holderAddr: flow.Addr(b)}

@@ -332,6 +332,9 @@ func FuzzRecords(f *testing.F) {
 			table.Holder(l.Prefix.Addr(), tcp, 1024, l.From)
 			table.Addresses(l.Subscriber, l.Until)
 		}
+		table.dropPast(horizon{journalFrom: secondOf(at("2h"))}, 0)
+		only := selection{prefixes: []netip.Prefix{prefix(home)}}
+		_, _ = only.filter(bytes.Clone(records))
 	})
 }
 

@@ -25,6 +25,7 @@ import (
 type Table struct {
 	namer    pseudonym.Namer
 	hostBits int
+	only     *selection // of the records of a journal; nil for all
 
 	blocks    atomic.Int64 // see Len
 	named     atomic.Bool  // see InUse

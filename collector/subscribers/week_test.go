@@ -99,6 +99,11 @@ func BenchmarkMillionLinesForAWeek(b *testing.B) {
 	heap := heapMB() - empty
 
 	began := cpuTime(b)
+	_, err = ReadTopic(path, keys, Topic{Prefix: prefix("10.1.2.3"), At: now})
+	must(err)
+	readTopic := cpuTime(b) - began
+
+	began = cpuTime(b)
 	table, err := NewReader(path).Read(keys)
 	if err != nil {
 		b.Fatal(err)
@@ -129,6 +134,7 @@ func BenchmarkMillionLinesForAWeek(b *testing.B) {
 	b.ReportMetric(readerHeap, "reader-heap-MB")
 	b.ReportMetric(sizeMB(b, filepath.Dir(path)), "disk-MB")
 	b.ReportMetric(read.Seconds(), "read-cpu-s")
+	b.ReportMetric(readTopic.Seconds(), "read-topic-cpu-s")
 	b.ReportMetric(slowest.Seconds()*1000, "slowest-lookup-cpu-ms")
 	b.ReportMetric(first.Seconds()*1000/float64(b.N), "lookup-cpu-ms")
 	b.ReportMetric(repeated.Seconds()*1000/float64(b.N), "repeated-lookup-cpu-ms")

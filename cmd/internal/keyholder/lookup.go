@@ -90,7 +90,7 @@ but not for disclosures under a key generation that has been erased.`,
 			return err
 		}
 		defer keys.Wipe()
-		table, err := file.read(keys.Keys)
+		table, err := file.readTopic(keys.Keys, holder.TopicOf(search, at))
 		if err != nil {
 			return err
 		}

@@ -46,6 +46,13 @@ func (f tableFile) read(keys *pseudonym.Keys) (*subscribers.Table, error) {
 	return subscribers.NewReader(f.path()).Read(keys)
 }
 
+func (f tableFile) readTopic(keys *pseudonym.Keys, topic subscribers.Topic) (*subscribers.Table, error) {
+	if err := f.check(); err != nil {
+		return nil, err
+	}
+	return subscribers.ReadTopic(f.path(), keys, topic)
+}
+
 // account is whose a revealed host is.
 type account struct {
 	Subscriber string `json:"subscriber,omitempty"`

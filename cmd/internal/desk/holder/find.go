@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -92,6 +93,15 @@ func (g Register) Find(text string) (found Found, err error) {
 	}
 	found.Matches, err = withPseudonyms(found.Matches, g.Keys)
 	return found, err
+}
+
+// TopicOf returns what [Register.Find] asks its table about, for a text and the register's time.
+func TopicOf(text string, at time.Time) subscribers.Topic {
+	topic := subscribers.Topic{Name: text, At: at}
+	if prefix, port, err := parseSearch(text); err == nil {
+		topic.Prefix, topic.Port = prefix, port
+	}
+	return topic
 }
 
 // findHosts returns the hosts of a prefix, each followed by its holder.
