@@ -12,6 +12,9 @@ func (t *Table) open(c *claim, l lease) {
 		source = fromSession
 	}
 	t.startAfterRivals(&l, source)
+	if wasAnothers := l.from > l.settled+clocks; wasAnothers { // the session began without this place
+		l.settled = c.late
+	}
 	t.displace(&l, source)
 	if c.session != "" {
 		t.doubtFormerSessions(c, &l)

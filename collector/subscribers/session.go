@@ -183,6 +183,7 @@ func (t *Table) extend(c *claim, ref leaseRef) {
 		l.from = l.origin
 		t.startAfterRivals(l, l.source())
 		l.from = min(l.from, before.from)
+		t.retire(before, l)
 	}
 	l.settled = min(l.settled, late)
 	isRetry := c.kind == Start && c.session != ""
@@ -202,6 +203,22 @@ func (t *Table) extend(c *claim, ref leaseRef) {
 	}
 	if *l != before {
 		t.save(ref)
+	}
+}
+
+// retire follows a change of a lease's from, by which the journal and the spellings know it. The journal
+// gets an end for the former lease, which would otherwise go on there.
+func (t *Table) retire(former lease, l *lease) {
+	if former.from == l.from {
+		return
+	}
+	if spelling, differs := t.spellings[former.spelt()]; differs {
+		t.spellings[l.spelt()] = spelling
+	}
+	former.flags |= ended
+	former.until = former.sure
+	if t.journaled {
+		t.unsaved = t.appendRecord(t.unsaved, &former)
 	}
 }
 

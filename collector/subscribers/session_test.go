@@ -75,7 +75,7 @@ func TestSessions(t *testing.T) {
 	f("a late Start with a timestamp", []Update{annaStarts, annaStops, accounting(Start, "ben", "b1", "70m", home).stamped("61m")},
 		"65m", "ben?", "71m", "ben~")
 	f("a late Start without a timestamp", []Update{accounting(Start, "anna", "a1", "8m", home), interim("10m")},
-		"1m", nobody, "9m", "anna")
+		"1m", "anna?", "9m", "anna")
 	f("an address that a session gets later", []Update{accounting(Start, "anna", "a1", "0s", elsewhere), interim("10m"), interim("20m")},
 		"5m", nobody, "15m", "anna")
 	f("a late Stop without a timestamp", []Update{annaStarts, benStarts, accounting(Stop, "anna", "a1", "70m", home).lasting(time.Hour)},

@@ -275,3 +275,22 @@ func TestSpellings(t *testing.T) {
 		t.Errorf("got %+v and %+v, want one subscriber, spelt as in each session", first, second)
 	}
 }
+
+// Acct-Session-Time does not prove an address for a time in which records give it to another line.
+func TestYoungSessionYieldsToProof(t *testing.T) {
+	table := tableOf(t, online("ben", "0s", "20m", home), sent(Stop, "ben", "0s", "22m", home), sent(Interim, "anna", "5m", "30m", home))
+	wantTenures(t, table, home, "15m", "ben", "25m", "anna?")
+}
+
+// A lease that is dated back ends for a reader too.
+func TestBackdatedLeaseIsSaved(t *testing.T) {
+	d := newDisk(t)
+	store := d.open()
+	d.save(store, visit("anna", -2*time.Hour, elsewhere)...)
+	d.save(store, accounting(Start, "Anna", "a1", "5m", home), accounting(Interim, "Anna", "a1", "10m", home).lasting(10*time.Minute))
+	d.save(store, accounting(Stop, "Anna", "a1", "20m", home).lasting(20*time.Minute))
+	d.save(store, online("ben", "30m", "50m", home)...)
+	for _, table := range []*Table{store.Table, d.read(NewReader(d.path)), d.open().Table} {
+		wantHolders(t, table, home, "1m", "Anna", "15m", "Anna", "25m", nobody, "40m", "ben")
+	}
+}
