@@ -32,3 +32,10 @@ func TestLateRelease(t *testing.T) {
 		})
 	}
 }
+
+// Two holders fit a flow only for as long as its time can be wrong.
+func TestLengthOfAHandover(t *testing.T) {
+	table := newTable(t)
+	table.Apply(accounting(Start, "anna", "a1", "0s", home), accounting(Start, "ben", "b1", "10m", home), accounting(Stop, "ben", "b1", "20m", home))
+	wantHolders(t, table, home, "10m2s", two, "10m3s", "ben")
+}

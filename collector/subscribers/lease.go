@@ -143,8 +143,9 @@ func (l *lease) source() source {
 	return fromServer
 }
 
-// fits reports whether a lease may have been in force at some time of a span.
-func (l *lease) fits(from, to second) bool { return l.began() <= to+clocks && from <= l.until+clocks }
+// fits reports whether a lease may have been in force at some time of a span. It ended before the second
+// after until, and a flow's time is off by less than clocks.
+func (l *lease) fits(from, to second) bool { return l.began() <= to+clocks && from < l.until+clocks }
 
 // began returns when a lease may have begun. That is before from if its records came out of order.
 func (l *lease) began() second { return min(l.from, l.settled) }
