@@ -97,12 +97,14 @@ func TestLateStart(t *testing.T) {
 	n := newISP(t)
 	n.session("alice", 0, 50, "198.51.100.2/32")
 	n.finds("alice", "198.51.100.2", 1, 48)
-	n.finds("", address, 1, 55)
+	n.finds("", address, 2, 55)
 	n.step("infected "+address, "infected 198.51.100.2 alice a@198.51.100.2/32")
 	n.account(subscribers.Start, "alice", 62, 62, address+"/32")
 	n.step()
 	n.account(subscribers.Interim, "alice", 52, 72, address+"/32")
 	n.step("retracted " + address + " merged")
+	n.harmless = []uint32{1} // the merged flow is not proven to be hers, and keeps no ticket open
+	n.step("retracted 198.51.100.2 alice a@198.51.100.2/32 verdict")
 }
 
 // The first update of a young session proves its flows, if it says when it was made.
@@ -178,6 +180,18 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
 		n.step(retracted)
 	})
+	t.Run("a table that has forgotten disproves nothing", func(t *testing.T) {
+		n, _ := start(t)
+		n.list.Hosts = nil
+		n.account(subscribers.Start, "alice", 66, 66, "198.51.100.2/32")
+		n.must(n.store.Close())
+		var err error
+		later := func() time.Time { return n.at(30 * 24 * 60) }
+		n.store, err = subscribers.Open(n.deps.SubscribersFile, n.keys.Keys, n.keys.Newest(), later)
+		n.must(err)
+		n.account(subscribers.Start, "alice", 30*24*60, 30*24*60, "198.51.100.3/32")
+		n.idle(2)
+	})
 	t.Run("a lost table disproves nothing", func(t *testing.T) {
 		n, _ := start(t)
 		n.must(os.Remove(n.deps.SubscribersFile))
@@ -193,10 +207,13 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n.account(subscribers.Start, "alice", 65, 65, "198.51.100.2/32")
 		n.idle(2)
 	})
-	t.Run("one flow of two", func(t *testing.T) {
+	t.Run("later flows only", func(t *testing.T) {
 		n, _ := start(t)
 		n.cfg.RemindAfter = 10 * time.Minute
 		n.finds("alice", address, 1, 68)
+		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32")
+		n.step()
+		n.finds("alice", address, 1, 79)
 		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32")
 		n.account(subscribers.Stop, "alice", 0, 60, address+"/32")
 		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named")

@@ -170,9 +170,12 @@ func TestOnlyHoldersAreAccused(t *testing.T) {
 	n.session("frank", 0, 60, "198.51.100.6/32")
 	n.session("grace", 10, 60, "198.51.100.6/32")
 	n.finds("", "198.51.100.6", 1, 50)
+	n.session("heidi", 0, 50, "198.51.100.7/32") // the flow is of the second of a handover
+	n.session("ivan", 50, 60, "198.51.100.7/32")
+	n.finds("", "198.51.100.7", 1, 50)
 	n.step("infected 2001:db8:10::/56 alice a@198.51.100.1/32", "infected 192.0.2.4", "infected 198.51.100.5 erin e@198.51.100.5/32",
 		"infected 198.51.100.6", "infected 198.51.100.2 carol c@198.51.100.2/32")
-	n.wantSkipped(disputed, 1)
+	n.wantSkipped(disputed, 2)
 
 	state, errState := os.ReadFile(n.deps.Store.path(stateName))
 	audit, errAudit := os.ReadFile(n.deps.AuditFile)
@@ -312,8 +315,31 @@ func TestTicketsThatMove(t *testing.T) {
 		wantIncidents(t, n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named"), opened)
 		n.idle(2)
 	})
+	t.Run("its heir is disproved", func(t *testing.T) {
+		n := newISP(t)
+		n.finds("", address, 1, 55)
+		n.step("infected " + address)
+		n.showsNoUpdates()
+		n.account(subscribers.Start, "alice", 60, 60, address+"/32")
+		n.finds("alice", address, 1, 68)
+		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named")
+		n.account(subscribers.Stop, "alice", 60, 62, address+"/32")
+		n.step("retracted 198.51.100.1 alice a@198.51.100.1/32 attribution")
+	})
+	t.Run("a former holder is no heir", func(t *testing.T) {
+		n := newISP(t)
+		n.account(subscribers.Start, "alice", 0, 0, address+"/32")
+		n.account(subscribers.Stop, "alice", 0, 58, address+"/32")
+		n.finds("alice", address, 1, 40)
+		n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+		n.finds("alice", address, 1, 55)
+		n.finds("", address, 1, 66)
+		n.step("infected " + address)
+		n.idle(2)
+	})
 	t.Run("unconfirmed", func(t *testing.T) {
 		n := newISP(t)
+		n.cfg.QuietAfter = 10 * time.Minute
 		n.finds("", address, 1, 55)
 		n.step("infected " + address)
 		n.online("alice", 0, 50, address+"/32")
