@@ -114,6 +114,7 @@ func TestReviewQueueByName(t *testing.T) {
 	v.reads("Victim: " + floodVictim.String())
 	v.Eval(rowOf(lineName(2)) + ".querySelector('summary').click()")
 	v.reads(`"subscriber": "`+lineName(2), "the C2 server "+listedServers[0].String())
+	x.wantTargetsAudited()
 	x.wantExport()
 
 	v.Eval("for (const row of document.querySelectorAll('tr:has(.victim)')) row.querySelector('input').click()")
@@ -199,14 +200,31 @@ func (x *queueISP) wantExport() {
 	}
 }
 
+func (x *queueISP) wantAudited(pseudonym string) {
+	line := fmt.Sprintf(`"user":"desk","case":"console","reason":"daily review","pseudonym":%q`, pseudonym)
+	if !strings.Contains(textOf(filepath.Join(x.stateDir, "audit.jsonl")), line) {
+		x.t.Errorf("%q is shown without an audit line", pseudonym)
+	}
+}
+
+// wantTargetsAudited wants lines for the victim and the C2 server, which have no row among the tickets.
+func (x *queueISP) wantTargetsAudited() {
+	var all api.Cases
+	x.getJSON("/api/v1/cases", &all)
+	if len(all.Cases) != 2 {
+		x.t.Fatalf("got %d cases, want the flood and the C2 server", len(all.Cases))
+	}
+	for _, c := range all.Cases {
+		x.wantAudited(c.Centre)
+	}
+}
+
 // wantOnlyAudited wants each host of the page in the audit file, and no name or address in a file or the browser.
 func (x *queueISP) wantOnlyAudited() {
 	v := x.reviewer
 	audit := textOf(filepath.Join(x.stateDir, "audit.jsonl"))
 	for _, name := range v.Eval("[...document.querySelectorAll('.who')].map((x) => x.dataset.reveal)").([]any) {
-		if !strings.Contains(audit, fmt.Sprintf(`"user":"desk","case":"console","reason":"daily review","pseudonym":%q`, name)) {
-			x.t.Errorf("%s is shown without an audit line", name)
-		}
+		x.wantAudited(name.(string))
 	}
 	var history any
 	v.Call("Page.getNavigationHistory", nil, &history)
