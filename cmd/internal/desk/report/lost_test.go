@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
@@ -238,6 +239,23 @@ func TestReviewStaysWithItsSubscriber(t *testing.T) {
 	n.must(err)
 	n.account(subscribers.Start, "bob", 30, 30, address+"/32")
 	n.idle(2)
+}
+
+// An incident from release 0.5.0 may have got its subscriber without an event. The event that ends it must not
+// be the first to name that subscriber, if the flow is another's by then.
+func TestNoNameForAnothersFlow(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.session("alice", 0, 20, address+"/32")
+	n.session("bob", 30, 60, address+"/32")
+	n.finds("alice", address, 1, 55)
+	keys, err := openKeyring(n.deps.KeyFile)
+	n.must(err)
+	listed := n.list.Hosts[0]
+	e := notice.Event{Type: notice.Retracted, Pseudonym: listed.Pseudonym, Findings: listed.Findings}
+	if got := keys.open(holders{keys, n.store.Table, n.at(60)}.Seal(&e, nil)); got != (account{}) {
+		t.Errorf("got %+v, want no name", got)
+	}
 }
 
 // showsNoUpdates sends the Start of a session that has had no update for hours.
