@@ -45,6 +45,8 @@ func (c *Collector) softwireNotice() string {
 // in previous, which may be empty. warn is told of skipped lines and of suspect entries.
 func (c Config) LoadFeeds(now time.Time, previous seeds.Loaded, warn func(error)) seeds.Loaded {
 	loader := seeds.Loader{Now: now, Customers: plainPrefixes(c.Customers), Previous: previous, Warn: warn}
+	loader.Window = cmp.Or(c.Window, 24*time.Hour)
+	loader.IPv6Prefix = c.Keys.IPv6Prefix
 	return loader.Load(c.Seeds.With(c.Feeds))
 }
 

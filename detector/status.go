@@ -17,6 +17,7 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/ingest"
+	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -227,7 +228,7 @@ func (d *Detector) Seeds() (all []api.Seed) {
 	var names []wire.Name
 	sources := s.Seeds
 	if e := d.newest.Load(); e != nil {
-		sources = withVerdicts(sources, d.Cases().Entries(e.Slice, e.End))
+		sources = withVerdicts(sources, d.Cases().AllEntries(e.Slice, e.End))
 	}
 	for _, source := range slices.Sorted(maps.Keys(sources)) {
 		for _, seed := range sources[source] {
@@ -235,6 +236,7 @@ func (d *Detector) Seeds() (all []api.Seed) {
 			all = append(all, api.Seed{
 				Pseudonym: seed.Host.Pseudonym.Text(seed.Generation), Source: source, Host: seed.Host,
 				Feed: seed.Feed, Role: seed.Role, Port: seed.Port, Family: seed.Family, Doubt: seed.At(now).Doubt,
+				Until: roster.Time(seed.Until).UTC(),
 			})
 		}
 	}

@@ -2160,6 +2160,13 @@ components:
             unreviewed_servers:
               description: The number of servers that joined after the verdict `botnet`, counted per port. Repeat the verdict to list them.
               type: integer
+            listing_lost:
+              description: When the group last lost listed hosts.
+              type: string
+              format: date-time
+            listing_ended:
+              description: True if their feed entries had ended or they had left, and no entry was withdrawn. That retracts no notice.
+              type: boolean
             reviewed_members:
               description: The number of customers that the verdict `botnet` covers. Their notices need no review of their own.
               type: integer
@@ -2929,6 +2936,10 @@ components:
         doubt:
           description: Why the entry gives only hints, such as `offline` or `shared-server`. Omitted if it can put a host on the infected list.
           type: string
+        until:
+          description: When the entry ends, or has ended. An entry that is `outdated` and still has its role convicts the flows from before this time.
+          type: string
+          format: date-time
         in_graph:
           description: True if the host is in the graph of the latest epoch.
           type: boolean

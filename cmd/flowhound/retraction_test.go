@@ -18,12 +18,12 @@ import (
 )
 
 const retractionSettings = `  customers: [%s]
-  feeds: {tracker: {path: %q, role: c2%s}}
+  feeds: {tracker: {path: %q, role: c2}}
   harmless: {exempt: {scan: [192.0.2.1]}}
 report:
   interval: 100ms
   listen: ""
-  automatic: [%s]
+  automatic: [scan, c2]
   outputs:
     tickets: {format: flowhound, file: %q}
 `
@@ -37,14 +37,14 @@ type notifyingISP struct {
 }
 
 func startNotifyingISP(t *testing.T, servers ...netip.Addr) *notifyingISP {
-	return startISPWith(t, "scan, c2", feedFile(t, servers...), "")
+	return startISPWith(t, feedFile(t, servers...))
 }
 
-// startISPWith takes the automatic kinds, the feed's file, and more settings of the feed.
-func startISPWith(t *testing.T, automatic, feed, feedSettings string) *notifyingISP {
+// startISPWith takes the feed's file, and pairs of an old and a new text in the configuration.
+func startISPWith(t *testing.T, feed string, changes ...string) *notifyingISP {
 	x := &notifyingISP{stateDir: t.TempDir(), feed: feed, tickets: filepath.Join(t.TempDir(), "tickets.jsonl"), rng: rand.New(rand.NewPCG(46, 0))}
 	x.appliance = startConfigured(t, x.stateDir, func(config string) string {
-		return config + fmt.Sprintf(retractionSettings, subscriber.Network, x.feed, feedSettings, automatic, x.tickets)
+		return strings.NewReplacer(changes...).Replace(config + fmt.Sprintf(retractionSettings, subscriber.Network, x.feed, x.tickets))
 	})
 	x.config = x.cmd.Args[len(x.cmd.Args)-1]
 	x.startService()

@@ -62,7 +62,7 @@ func TestServersShareNoVerdict(t *testing.T) {
 	for i := range 40 {
 		servers = append(servers, outsider(45, i+1))
 	}
-	x := startISPWith(t, "scan", feedFile(t, servers...), "")
+	x := startISPWith(t, feedFile(t, servers...), "[scan, c2]", "[scan]")
 	connect := func(first, end int) {
 		x.play(func(s *situations) {
 			for i := first; i < end; i++ {

@@ -39,19 +39,27 @@ type Loader struct {
 	Customers []netip.Prefix
 	// Warn is told of lines that were skipped, and of entries that cannot be what the feed says.
 	Warn func(error)
-	// Previous has the entries that a feed keeps if its file cannot be read.
+	// Previous has the entries that a feed keeps if its file cannot be read, and those that may have ended.
 	Previous Loaded
+	// Window is for how long the detector keeps traffic, and so needs an entry that has ended.
+	Window time.Duration
+	// IPv6Prefix is the number of leading bits that the addresses of one host share; 0 means all.
+	IPv6Prefix int
 }
 
 // Load returns what is in the files now. A file that cannot be read affects only its own feed.
 func (l Loader) Load(feeds Feeds) Loaded {
 	loaded := Loaded{Lists: Lists{}, shared: Lists{}}
 	states := map[string]wire.Feed{}
+	ended := Lists{}
 	room := maxEntries
 	for _, name := range slices.Sorted(maps.Keys(feeds)) {
 		f := feeds[name]
-		entries, state, err := l.read(f, room)
-		if err != nil {
+		r, state, err := l.read(f, room)
+		entries := r.stated
+		if err == nil {
+			ended[name] = l.ended(name, f.Role, r)
+		} else {
 			loaded.Err = errors.Join(loaded.Err, fmt.Errorf("feed %s: %w", name, err))
 			entries, state = l.Previous.kept(name, f.Role)
 			state.Problem = problemOf(err)
@@ -74,6 +82,11 @@ func (l Loader) Load(feeds Feeds) Loaded {
 		count(&state, loaded.Lists[name], l.Now)
 		count(&state, loaded.shared[name], l.Now)
 		loaded.States = append(loaded.States, state)
+		if kept := ended[name][:min(len(ended[name]), max(0, room))]; len(kept) > 0 {
+			doubtShared(kept, shared)
+			loaded.Lists[name] = append(loaded.Lists[name], kept...)
+			room -= len(kept)
+		}
 	}
 	return loaded
 }
@@ -87,13 +100,13 @@ func (l Loaded) DoubtShared(others Lists) {
 }
 
 // read returns the entries of a feed, and a state that counts only what was skipped.
-func (l Loader) read(f Feed, room int) ([]Entry, wire.Feed, error) {
+func (l Loader) read(f Feed, room int) (revision, wire.Feed, error) {
 	content, err := f.Content(l.Now)
 	if err != nil {
-		return nil, wire.Feed{}, err
+		return revision{}, wire.Feed{}, err
 	}
 	if len(content.Entries) > room {
-		return nil, wire.Feed{}, fmt.Errorf("%s: more than %d addresses and networks in all feeds", f.Path, maxEntries)
+		return revision{}, wire.Feed{}, fmt.Errorf("%s: more than %d addresses and networks in all feeds", f.Path, maxEntries)
 	}
 	for _, skipped := range content.Skipped {
 		l.Warn(skipped)
@@ -110,7 +123,7 @@ func (l Loader) read(f Feed, room int) ([]Entry, wire.Feed, error) {
 	if len(content.Entries) > 0 {
 		state.Newest = cmp.Or(content.Newest, modified(f.Path, l.Now)).UTC().Truncate(time.Second)
 	}
-	return entries, state, nil
+	return revision{stated: entries, revoked: content.Revoked, isDownload: f.URL != ""}, state, nil
 }
 
 // modified returns when a file changed, at the latest now.

@@ -90,6 +90,9 @@ type Case struct {
 	// that verdict. Both count each port of a server.
 	ListedServers     int `json:"listed_servers,omitempty"`
 	UnreviewedServers int `json:"unreviewed_servers,omitempty"`
+	// ListingLost is when it last lost listed hosts, and ListingEnded says that no entry was withdrawn then.
+	ListingLost  time.Time `json:"listing_lost,omitzero"`
+	ListingEnded bool      `json:"listing_ended,omitempty"`
 	// ReviewedMembers counts the customers that the verdict botnet covers, and UnreviewedMembers those that
 	// joined after it. Their notices wait for a review.
 	ReviewedMembers   int `json:"reviewed_members,omitempty"`
@@ -268,6 +271,10 @@ func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 	}
 	c.ListedServers, c.UnreviewedServers = x.CountEndpoints()
 	c.ReviewedMembers, c.UnreviewedMembers = x.CountReviewed()
+	if x.ListingLost > 0 {
+		c.ListingLost = e.End(x.ListingLost)
+		c.ListingEnded = x.ListingEnded
+	}
 	if x.Delisted {
 		c.Feeds = nil
 	}

@@ -61,6 +61,7 @@ type Seed struct {
 	Port      uint16     `json:"port,omitempty"` // of a C2 server
 	Family    string     `json:"family,omitempty"`
 	Doubt     wire.Doubt `json:"doubt,omitempty"` // why the entry gives only hints
+	Until     time.Time  `json:"until,omitzero"`  // when the entry ends, or has ended
 	InGraph   bool       `json:"in_graph"`        // the last epoch has it
 
 	Host   flow.Host   `json:"-"`

@@ -25,6 +25,8 @@ type Endpoint struct {
 	// more. Both are 0 unless it is one.
 	Listed flow.Slice `json:",omitzero"`
 	Until  flow.Slice `json:",omitzero"`
+	// Expired is the Until of a listing that has run out in the last week, 0 if there is none.
+	Expired flow.Slice `json:",omitzero"`
 }
 
 // IsListed reports whether a verdict lists the endpoint as a C2 server.
@@ -67,7 +69,7 @@ func (x *Case) followEndpoints(s flow.Slice) {
 	x.setEndpoints(endpoints)
 }
 
-// setEndpoints takes over a list, without the endpoints that are neither found nor listed. Of equal
+// setEndpoints takes over a list, without the endpoints that are neither found nor listed, now or lately. Of equal
 // ones, that with the longest listing stays, and then the oldest.
 func (x *Case) setEndpoints(endpoints []Endpoint) {
 	slices.SortFunc(endpoints, func(a, b Endpoint) int {
@@ -76,7 +78,7 @@ func (x *Case) setEndpoints(endpoints []Endpoint) {
 	endpoints = slices.CompactFunc(endpoints, func(a, b Endpoint) bool { return compareEndpoints(a, b) == 0 })
 	x.Endpoints = slices.DeleteFunc(endpoints, func(e Endpoint) bool {
 		_, isFound := x.Found(e)
-		return !isFound && !e.IsListed()
+		return !isFound && !e.IsListed() && e.Expired == 0
 	})
 }
 

@@ -258,7 +258,7 @@ func (c *Cases) leave(overlaps []overlap, of []int) {
 func (c *Cases) review() {
 	for i := range c.Known {
 		x := &c.Known[i]
-		x.unlist(c.At)
+		x.expireListings(c.At, c.day)
 		if x.Life != Gone {
 			x.Life = x.live(c.At, c.day)
 			x.reconsider(c.At)

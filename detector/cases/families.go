@@ -56,6 +56,7 @@ func (c *Cases) Verdicts() finding.Verdicts {
 		}
 	}
 	v.Targets = c.targets(former)
+	v.Convictions = c.convictions(former)
 	v.Confirmed = c.confirmedBy((*Case).botnetName)
 	for _, botnet := range v.Confirmed {
 		for _, bot := range botnet.Bots {

@@ -28,6 +28,10 @@ type Group struct {
 	// FoldedServers are the listed servers whose clients are folded into a group with the key
 	// [finding.Others]. It is nil if they are too many.
 	FoldedServers []flow.Pseudonym `json:",omitempty"`
+	// ListedHosts are the first members that a feed lists, in the group of a search.
+	ListedHosts []flow.Host `json:",omitempty"`
+	// JoinedAddresses are those whose subscribers are members, in a group that rests on feed entries.
+	JoinedAddresses []JoinedAddress `json:",omitempty"`
 	// SearchedAt is the slice of the search that found it, 0 for the group of a rule.
 	SearchedAt flow.Slice `json:",omitzero"`
 }
@@ -113,6 +117,7 @@ func (g Group) cut() Group {
 	g.Members = g.Members[:min(len(g.Members), maxMembers)]
 	n, _ := slices.BinarySearchFunc(g.Pairs, len(g.Members), func(p [2]uint32, n int) int { return int(p[1]) - n })
 	g.Pairs = slices.Clone(g.Pairs[:min(n, MaxPairs)])
+	g.JoinedAddresses = slices.Clone(g.JoinedAddresses[:min(len(g.JoinedAddresses), maxMembers)])
 	g.Ports = slices.Clone(g.Ports[:min(len(g.Ports), maxPorts)])
 	g.Feeds = slices.Clone(g.Feeds[:min(len(g.Feeds), maxFeeds)])
 	g.Evidence = slices.Clone(g.Evidence[:min(len(g.Evidence), maxEvidence)])
@@ -126,7 +131,7 @@ func (g Group) cut() Group {
 }
 
 // weight is what a group takes of the memory for all, in hosts and pairs.
-func (g *Group) weight() int { return len(g.Members) + len(g.Pairs) }
+func (g *Group) weight() int { return len(g.Members) + len(g.Pairs) + len(g.JoinedAddresses) }
 
 // comparable returns how many hosts of g the other group would name if it had
 // them: all, or those up to its last if it names only its first hosts.

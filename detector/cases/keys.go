@@ -78,6 +78,7 @@ func (g Group) union(other *Group) Group {
 		g.Pairs = append(g.Pairs, [2]uint32{first + p[0], first + p[1]})
 	}
 	g.Hosts += other.Hosts
+	g.JoinedAddresses = slices.Concat(g.JoinedAddresses, other.JoinedAddresses)
 	if g.isCampaign() && other.isCampaign() {
 		g.Campaign = withServers(g.Campaign, slices.Concat(g.Campaign.Servers, other.Campaign.Servers))
 	}

@@ -30,27 +30,36 @@ func (c *Cases) list(x *Case, v wire.Verdict) {
 		if isFound && hasPort && e.Joined <= x.Reviewed {
 			e.Listed = cmp.Or(e.Listed, c.At)
 			e.Until = until
+			e.Expired = 0
 		}
 	}
 	x.Endpoints = endpoints
 }
 
-// unlist ends the listings that have ended by a slice.
-func (x *Case) unlist(by flow.Slice) {
-	if !x.ListsServers() {
-		return
-	}
+// unlist takes the listings of a case back.
+func (x *Case) unlist() {
 	endpoints := slices.Clone(x.Endpoints)
 	for i := range endpoints {
-		if e := &endpoints[i]; e.Until <= by {
-			e.Listed, e.Until = 0, 0
-		}
+		e := &endpoints[i]
+		e.Listed, e.Until, e.Expired = 0, 0, 0
 	}
 	x.setEndpoints(endpoints)
 }
 
-// never is a slice by which every listing has ended.
-const never = ^flow.Slice(0)
+// expireListings ends the listings that have run out by a slice. They still convict the flows from before.
+func (x *Case) expireListings(s, day flow.Slice) {
+	endpoints := slices.Clone(x.Endpoints)
+	for i := range endpoints {
+		switch e := &endpoints[i]; {
+		case e.IsListed() && e.Until <= s:
+			e.Expired = e.Until
+			e.Listed, e.Until = 0, 0
+		case s-e.Expired > formerDays*day:
+			e.Expired = 0
+		}
+	}
+	x.setEndpoints(endpoints)
+}
 
 // ListsServers reports whether the verdict on a case lists any server now.
 func (x *Case) ListsServers() bool { return slices.ContainsFunc(x.Endpoints, Endpoint.IsListed) }
@@ -78,6 +87,25 @@ func (c *Cases) Entries(at flow.Slice, end func(flow.Slice) time.Time) (entries 
 	return slices.Compact(entries) // an entry has no protocol
 }
 
+// AllEntries is [Cases.Entries] with the entries that have expired lately. Their Until is in the past.
+func (c *Cases) AllEntries(at flow.Slice, end func(flow.Slice) time.Time) []wire.Seed {
+	entries := c.Entries(at, end)
+	for i := range c.Known {
+		x := &c.Known[i]
+		for _, e := range x.Endpoints {
+			until := cmp.Or(e.Until, e.Expired)
+			if until == 0 || until > at {
+				continue
+			}
+			entries = append(entries, wire.Seed{
+				Host: e.Host, Generation: e.Generation, Feed: wire.VerdictFeed(x.Number), Role: wire.C2, Port: e.Port,
+				Until: uint32(end(until - 1).Unix()),
+			})
+		}
+	}
+	return slices.Compact(entries)
+}
+
 // ListedBy returns the case whose verdict lists a port of a server, with its endpoint. The server may have
 // a name of earlier keys. The case is nil if there is none.
 func (c *Cases) ListedBy(server flow.Pseudonym, port uint16) (*Case, Endpoint) {
@@ -93,7 +121,7 @@ func (c *Cases) ListedBy(server flow.Pseudonym, port uint16) (*Case, Endpoint) {
 }
 
 // OfListing returns the case whose verdict a finding rests on, nil if it rests on none. stands is false if
-// that case no longer lists the server: an epoch's findings are older than the newest verdicts.
+// the listing was taken back: an epoch's findings are older than the newest verdicts.
 func (c *Cases) OfListing(l *finding.Listing) (x *Case, stands bool) {
 	if l == nil {
 		return nil, false
@@ -101,7 +129,8 @@ func (c *Cases) OfListing(l *finding.Listing) (x *Case, stands bool) {
 	server := c.names.newest(l.Server).Pseudonym
 	for _, feed := range l.Feeds {
 		known := c.Find(wire.CaseOfFeed(feed))
-		if known != nil && known.lists(server) {
+		hasExpired := func(e Endpoint) bool { return e.Expired > 0 && e.Host.Pseudonym == server }
+		if known != nil && (known.lists(server) || slices.ContainsFunc(known.Endpoints, hasExpired)) {
 			return known, true
 		}
 		x = cmp.Or(x, known)

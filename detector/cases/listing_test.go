@@ -204,3 +204,20 @@ func TestListingSurvivesRotation(t *testing.T) {
 		t.Errorf("the server acts as %q", role)
 	}
 }
+
+// A listing that has run out still convicts the flows from its time, until a person takes it back.
+func TestExpiredListingStands(t *testing.T) {
+	d := &desk{New(day), t}
+	d.step(1, campaign("abcx"))
+	d.judge(wire.Verdict{Case: 1, Is: Botnet, Days: 1})
+	d.step(day, campaign("abcy"))
+	listing := &finding.Listing{Feeds: []string{"case 1"}, Server: wire.Name{Pseudonym: named('x', 1).Host.Pseudonym}}
+	_, stands := d.OfListing(listing)
+	if got := d.AllEntries(d.At+1, hourEnd); len(got) != 1 || got[0].Until != 3600*day || !stands || !d.Find(1).Open() {
+		t.Errorf("got the entries %+v, standing: %t, want one that has ended, and an open case", got, stands)
+	}
+	d.judge(wire.Verdict{Case: 1, Is: Harmless})
+	if _, stands := d.OfListing(listing); stands || len(d.AllEntries(d.At+1, hourEnd)) > 0 {
+		t.Error("the listing stands after the verdict harmless")
+	}
+}

@@ -34,7 +34,9 @@ func (c *Cases) Advance(r *result.Result) {
 		}
 	}
 	groups = slices.DeleteFunc(groups, func(g Group) bool { return c.listsStar(&g) != nil })
+	before := c.listedHostsByCase()
 	c.step(r.At, groups, listed, func() {
+		c.noteEndedListings(r, before)
 		c.mergeStars(joined)
 		c.releaseStars()
 		c.closeDelisted(r.Entries)
@@ -75,6 +77,8 @@ func (c *Cases) Annotate(r *result.Result, suspects ...result.Suspect) []result.
 func NewGroup(r *result.Result, g *result.Group) Group {
 	kept := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(g.Members), Ports: ports(g)}
 	kept.FoldedServers = foldedServers(r, g)
+	kept.ListedHosts = listedHosts(r, g)
+	kept.JoinedAddresses = joinedAddresses(g)
 	if !g.IsRule() {
 		kept.SearchedAt = r.SearchedAt
 	}

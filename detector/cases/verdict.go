@@ -88,7 +88,7 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 	if v.Is == Botnet && x.isCampaign() {
 		c.list(x, v)
 	} else {
-		x.unlist(never)
+		x.unlist()
 	}
 	why := v.Reason
 	if v.Family != "" {

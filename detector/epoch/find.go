@@ -21,6 +21,7 @@ func (e *computation) newSearch() *Search {
 // applyRules judges single hosts, once the members have agreed on the window. It hands the activity over to
 // the search, and returns the groups of the rules.
 func (e *computation) applyRules(search *Search) ([]group.Group, error) {
+	e.in.Slice = e.Slice
 	e.in.Ring, e.in.Usual = &e.ring, e.Usual
 	e.in.View, e.in.Hosts, e.in.Seeds, e.in.Bots, e.in.League = e.View, e.Hosts, e.Seeds, e.Bots, e.League
 	e.in.Activity, e.in.End, e.in.Exempt, e.in.Feeds = e.Activity, e.End, e.Rules, e.feeds

@@ -133,6 +133,7 @@ type membersMessage struct {
 // gatherMembers takes the second round, and completes the result.
 func (e *computation) gatherMembers(drafts []draft) error {
 	e.At = e.Slice
+	e.OldestSlice = e.Oldest
 	e.EndOf = e.End
 	e.Entries = e.feeds
 	e.CustomersKnown = e.in.Customers() > 0

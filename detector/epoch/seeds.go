@@ -88,11 +88,11 @@ func newFeeds(at time.Time, heard ...map[string][]wire.Seed) feeds {
 // bots there: a host that all its entries doubt speaks against no group, and starts no PageRank. Nor does
 // a server that only a verdict lists: it would raise an alert for each other group of its clients.
 func (e *computation) takeFeeds(heard ...map[string][]wire.Seed) {
-	var end time.Time
+	var begin time.Time // an entry that has ended since still counts for the flows from before
 	if e.End != nil {
-		end = e.End(e.Slice)
+		begin = e.End(min(max(e.Oldest, 1), e.Slice))
 	}
-	e.feeds = newFeeds(end, heard...)
+	e.feeds = newFeeds(begin, heard...)
 	e.in.ListedHosts = e.Seeds
 	e.Seeds = slices.DeleteFunc(slices.Clone(e.Seeds), func(x graph.Vertex) bool {
 		entries := e.feeds[e.View.Host(x).Pseudonym]

@@ -27,4 +27,19 @@ type Verdicts struct {
 	Cleared map[flow.Pseudonym][]string
 	// Targets has, by kind, the servers or victims of the cases of rules that are still found, and not confirmed.
 	Targets map[string][]flow.Pseudonym
+	// Convictions has the members of the cases that rest on feed entries, each with its evidence flow.
+	Convictions map[Conviction]flow.OwnFlow
+}
+
+// Conviction is a host that the entries of a listed host have convicted: of its server, or of itself.
+// Listed is zero in the case that several servers share.
+type Conviction struct{ Host, Listed flow.Pseudonym }
+
+// Conviction returns the evidence flow with which a listed host convicted a host in the last epoch, and whether it did.
+func (v *Verdicts) Conviction(host, listed flow.Pseudonym) (flow.OwnFlow, bool) {
+	f, found := v.Convictions[Conviction{host, listed}]
+	if !found && host != listed {
+		f, found = v.Convictions[Conviction{Host: host}]
+	}
+	return f, found
 }

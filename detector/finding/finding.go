@@ -38,6 +38,7 @@ type Window struct {
 	// Activity has the outbound links of this node's customers, with ports and counters: see
 	// [Window.Links]. Only a [Rule] and a [Reader] see it.
 	Activity *graph.Activity
+	Slice    flow.Slice                 // the last of the window
 	End      func(flow.Slice) time.Time // tells when a slice ended; nil if the window has no times
 	// Exempt has the collectors' exemptions from rules.
 	Exempt map[string]wire.Rules
@@ -56,7 +57,8 @@ type Window struct {
 	// ListedHosts are the hosts in View that a feed lists, ascending: the known bots, and those whose
 	// entries give only hints or come from verdicts.
 	ListedHosts []graph.Vertex
-	// Feeds has what the feeds say of each listed host, ordered by the feed's name.
+	// Feeds has what the feeds say of each listed host, ordered by the feed's name. An entry that has
+	// ended within the window has no doubt: judge it at the time of a flow, with [wire.Seed.At].
 	Feeds map[flow.Pseudonym][]wire.Seed
 
 	// Deprecated: Roles and SharedPeers have no effect, because all nodes of a ring run the same release.

@@ -22,6 +22,8 @@ type Result struct {
 	// the window has no times, as with an edge list.
 	At    flow.Slice
 	EndOf func(flow.Slice) time.Time
+	// OldestSlice is the first slice of the window, 0 if the graph has forgotten nothing.
+	OldestSlice flow.Slice
 	// SearchedAt is the last slice of the window in which the searches found their groups. In a large
 	// graph it is before At. What is known of the members is that of At.
 	SearchedAt flow.Slice
@@ -35,7 +37,7 @@ type Result struct {
 	// Listed are the listed hosts in the window, in a group or not, in canonical order.
 	Listed []Listed
 	// Entries has what the feeds say of each host that they list, in the window or not, and with or
-	// without a doubt.
+	// without a doubt. An entry that has ended within the window has none.
 	Entries map[flow.Pseudonym][]wire.Seed
 	// Centres are the servers that many hosts beacon to, in a group or not. In the first week the
 	// cases remember them as usual.
@@ -69,6 +71,24 @@ type Listed struct {
 func (r *Result) IsListed(h flow.Host) bool {
 	_, found := slices.BinarySearchFunc(r.Listed, h, func(l Listed, h flow.Host) int { return l.Compare(h) })
 	return found
+}
+
+// EndOfListing returns when the last entry that lists a host without a doubt has ended. It returns the zero
+// time if one still holds, or if there is none.
+func (r *Result) EndOfListing(p flow.Pseudonym) (last time.Time) {
+	for _, e := range r.Entries[p] {
+		if e.Doubt != "" {
+			continue
+		}
+		until := time.Unix(int64(e.Until), 0)
+		if e.Until == 0 || r.EndOf == nil || !until.Before(r.EndOf(r.At)) {
+			return time.Time{}
+		}
+		if until.After(last) {
+			last = until
+		}
+	}
+	return last
 }
 
 // FeedsOf returns the names of the lists that have a host, ascending.

@@ -1,6 +1,8 @@
 package score
 
 import (
+	"math"
+
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
@@ -93,14 +95,8 @@ func (s *scorer) isBot(g *searched, m *result.Member) bool {
 }
 
 func (s *scorer) addBots(g *searched) {
-	unlisted := g.Facts
-	unlisted.Seeds = 0
-	if g.Shared != nil {
-		shared := *g.Shared
-		shared.Seeds = 0
-		unlisted.Shared = &shared
-	}
-	convicts := g.kind.Convicts != nil && g.kind.Convicts(g.kind, g.Facts)
+	unlisted := withoutSeeds(g.Facts, math.MaxInt)
+	convicts := s.convictedBy(g)
 	hint := Part{Kind: g.Kind, Text: g.kind.BotDoes(&g.Facts), Weight: hintWeights[all.Judge(unlisted).Level], Count: uint64(g.Hosts)}
 	if g.known != nil {
 		hint.Case = g.known.Number
@@ -113,8 +109,8 @@ func (s *scorer) addBots(g *searched) {
 }
 
 // addBot adds the parts of one bot. p is the hint that every bot of the group gets, and groupConvicts
-// says that the group needs no verdict to convict its bots.
-func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts bool) {
+// says whether the group needs no verdict to convict it.
+func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts func(*evidence) bool) {
 	p.Flow = m.Join().Flow(m.Flow).Evidence()
 	if p.HasFlow() {
 		p.Time = p.Flow.Time
@@ -133,7 +129,7 @@ func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts boo
 	switch {
 	case g.confirmed() && peering >= result.OnePartner:
 		p.setCase(s.known, g.known, ev.host.Pseudonym)
-	case groupConvicts && peering == result.ManyPartners && !lacksRank:
+	case groupConvicts(ev) && peering == result.ManyPartners && !lacksRank:
 		p.Weight = groupWeight
 	}
 	membership := sourced{Part: p, inGroup: true, name: m.Pseudonym}

@@ -125,18 +125,18 @@ func (p *parser) noteDate(t time.Time) {
 	}
 }
 
-// doubt returns the doubt that a record states, apart from its dates.
+// doubt returns the doubt that a record states, apart from its dates. One that the entry was ever true comes first.
 func (r record) doubt() wire.Doubt {
 	hasOfflineStatus := slices.Contains(offlineWords, keyOf(r.get(statusNames...)))
 	isNotOnline := slices.Contains([]string{"0", "false", "f", "no", "n"}, strings.ToLower(r.get(onlineNames...)))
 	tags := r.all("tagname", "attributetag", "eventtag", "labels")
 	switch {
-	case hasOfflineStatus || isNotOnline:
-		return wire.Offline
 	case slices.ContainsFunc(compromisedNames, r.is):
 		return wire.Compromised
 	case isLow(r.get(confidenceNames...)) || tags != "" && doubtingTag.MatchString(tags):
 		return wire.LowConfidence
+	case hasOfflineStatus || isNotOnline:
+		return wire.Offline
 	case r.is("decayed") || r.is("expired"):
 		return wire.Outdated
 	}

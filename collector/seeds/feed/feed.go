@@ -75,6 +75,8 @@ type Feed struct {
 	// Entries has each pair of address and port once, as it was stated first. A pair that is stated
 	// both with and without a doubt is there twice.
 	Entries []Entry
+	// Revoked are the addresses that the feed calls no indicator: revoked, deleted, benign or not for detection.
+	Revoked []Entry
 	// Skipped has one warning for each reason why lines gave no entry or an uncertain one, with
 	// their numbers.
 	Skipped []error
@@ -148,7 +150,7 @@ func (p *parser) read(in io.Reader, name string) (Feed, error) {
 		errorPage = fmt.Errorf("%s:1: %w", name, errErrorPage)
 	}
 	return Feed{
-		Entries: p.sure.entries, Newest: p.newest, Ending: p.ending, ErrorPage: errorPage,
+		Entries: p.sure.entries, Revoked: p.revoked, Newest: p.newest, Ending: p.ending, ErrorPage: errorPage,
 		Skipped:     append(p.sure.warnings(name), p.uncertainties(name)...),
 		UnusedPorts: p.unusedPorts.warning(name, errUnusedPort),
 	}, nil
@@ -209,6 +211,14 @@ type parser struct {
 	comments   int  // lines
 	fields     addressFields
 	stix       indicators
+	revoked    []Entry
+}
+
+// revoke notes addresses that the feed takes back.
+func (p *parser) revoke(entries []Entry) {
+	if len(p.revoked) < MaxEntries {
+		p.revoked = append(p.revoked, entries...)
+	}
 }
 
 // full returns an error once the feed has too many entries.
@@ -221,7 +231,7 @@ func (p *parser) full() error {
 
 // finish settles what only the whole feed tells, and returns why it is refused.
 func (p *parser) finish() error {
-	p.stix.settle(&p.sure)
+	p.settleIndicators()
 	if p.known > 0 {
 		p.sure.skips[outside] = p.guessed.taken
 	} else {

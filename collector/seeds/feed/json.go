@@ -158,6 +158,7 @@ func (w *walker) object(name string, alone bool) error {
 			w.knownRecord(r)
 		}
 	case w.sure.taken.count > before.taken.count && r.is("deleted"): // an object of MISP, with its attributes
+		w.revoke(w.sure.entries[before.entries:])
 		w.sure.undo(&before)
 		w.sure.skip(line, revoked)
 	case name == "Tag":

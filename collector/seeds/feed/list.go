@@ -74,6 +74,9 @@ var reasonTexts = [reasons]string{
 
 func (r reason) Error() string { return reasonTexts[r] }
 
+// takesBack reports whether a line says that its address was listed by mistake.
+func (r reason) takesBack() bool { return r == notForDetection || r == revoked || r == innocent }
+
 // lineSet counts lines or records, and keeps the first different line numbers.
 type lineSet struct {
 	count int

@@ -108,6 +108,9 @@ func (p *parser) unknownRecord(r record) bool {
 		p.fields.note(in, p.line)
 		why = r.withdrawn()
 	}
+	if why.takesBack() {
+		p.revoke(entries)
+	}
 	if why == fine {
 		ports, unused := r.ports(in)
 		if unused && entries[0].Port == 0 {

@@ -66,6 +66,8 @@ func (t *text) command(line string) {
 func (t *text) addToList(r record) {
 	t.known++
 	if r.is("disabled") {
+		entries, _ := value(r.get("address"))
+		t.revoke(entries)
 		t.sure.skip(t.line, revoked)
 		return
 	}

@@ -41,7 +41,11 @@ func (p *parser) knownRecord(r record) bool {
 	}
 	p.known++
 	entries, why := s.read(r)
-	p.qualify(entries, r)
+	if why.takesBack() {
+		p.revoke(entries)
+	} else {
+		p.qualify(entries, r)
+	}
 	if isMISP(r) && r.get("type") == "port" { // an attribute of its own, which is tied to no address here
 		p.unusedPorts.add(p.line)
 	}
@@ -123,7 +127,8 @@ func misp(r record) ([]Entry, reason) {
 		return nil, noAddress
 	}
 	if why := r.withdrawn(); why != fine {
-		return nil, why
+		entries, _ := value(r.get("value"))
+		return entries, why
 	}
 	tags := r.all("tagname", "attributetag", "eventtag")
 	entries, why := listed(r.get("value"), "", galaxyFamily(tags), roleOf(tags+","+r.get("category")))

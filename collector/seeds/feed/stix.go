@@ -97,6 +97,12 @@ func (p *parser) indicator(r record) {
 	_, ok := timeOf(r.get("validuntil"))
 	labels, why := r.all("indicatortypes", "labels"), noAddress
 	switch language, pattern := keyOf(r.get("patterntype")), strings.ReplaceAll(r.get("pattern"), "\u00a0", " "); {
+	case language == "stix" || language == "":
+		x.entries, why = stixPattern(pattern)
+	case isRule(pattern):
+		x.entries, why = rule(pattern)
+	}
+	switch {
 	case x.modified == never:
 		why = revoked
 	case !readable || !ok:
@@ -105,10 +111,9 @@ func (p *parser) indicator(r record) {
 		why = innocent
 	case strings.Contains(labels, `misp:to_ids="False"`):
 		why = notForDetection
-	case language == "stix" || language == "":
-		x.entries, why = stixPattern(pattern)
-	case isRule(pattern):
-		x.entries, why = rule(pattern)
+	}
+	if why.takesBack() {
+		p.revoke(x.entries)
 	}
 	if why != fine {
 		p.sure.skip(p.line, why)
@@ -132,11 +137,13 @@ func timeOf(text string) (t time.Time, ok bool) {
 	return t, false
 }
 
-// settle puts the indicators that are in force into a list.
-func (s *indicators) settle(l *list) {
+// settleIndicators takes the indicators that are in force.
+func (p *parser) settleIndicators() {
+	s, l := &p.stix, &p.sure
 	for _, x := range s.pending {
 		if x.modified < s.newest[x.id] {
 			l.skip(x.line, revoked)
+			p.revoke(x.entries)
 			continue
 		}
 		if malware, ok := s.indicate[x.id]; ok && s.malware[malware] != "" {

@@ -41,20 +41,17 @@ func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit
 }
 
 // check returns the heaviest hit of a customer's connections to listed hosts. It leaves those to
-// [Popular] that the server's other clients explain. A server that a person has confirmed comes first,
-// because its hit needs no review.
+// [Popular] that the server's other clients explain. The weight decides only among
+// connections of the same precedence.
 func (p popularServers) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
-	isConfirmed := false // the server of hit
+	best := 0 // the precedence of hit
 	for c := range connections(w, x) {
 		weight := c.weight()
-		isBetter := weight >= hit.Weight
-		if c.isConfirmed() != isConfirmed {
-			isBetter = c.isConfirmed()
-		}
+		isBetter := cmp.Or(cmp.Compare(c.precedence(), best), cmp.Compare(weight, hit.Weight)) >= 0
 		if isBetter && !p.explains(w, c) {
 			hit = c.hit(w)
 			hit.Weight = weight
-			isConfirmed = c.isConfirmed()
+			best = c.precedence()
 		}
 	}
 	if hit.Weight >= finding.Convicts {
@@ -71,6 +68,25 @@ type connection struct {
 	entries  []wire.Seed
 	convicts bool
 	flow     flow.OwnFlow // the newest one on the service
+	// isPast says that the entries ended before the newest flow, and convict an earlier one.
+	isPast   bool
+	evidence flow.OwnFlow // the newest known one that the entries count for
+}
+
+// precedence orders a customer's connections: a hint, one to a server whose entries have ended, one to a
+// listed server, and one to a server that a person has confirmed, whose verdict may be the review.
+func (c connection) precedence() int {
+	switch {
+	case !c.convicts:
+		return 0
+	case c.isPast && !c.evidence.Known():
+		return 1
+	case c.isPast:
+		return 2
+	case !c.isConfirmed():
+		return 3
+	}
+	return 4
 }
 
 // connections yields the links of a customer that match an entry of a feed, the oldest first.
@@ -94,15 +110,15 @@ func bestUse(w *finding.Window, x graph.Vertex, l finding.Link) connection {
 	entries := w.Listed(w.View.Host(l.Peer()))
 	if made := madeConnection(l); made != finding.AnswerNo {
 		isClient := l.Client() == finding.AnswerYes || made == finding.AnswerYes && slices.Contains(serverPorts, l.Service().Port)
-		best.entries, best.convicts = match(entries, l.Service(), isClient)
 		best.flow = l.Flow()
+		best = best.judged(w, entries, isClient)
 	}
 	if best.convicts {
 		return best
 	}
 	for earlier, newest := range l.Uses() {
-		if matching, convicts := match(entries, earlier.Service(), true); convicts {
-			return connection{client: x, Link: earlier, entries: matching, convicts: true, flow: newest}
+		if c := (connection{client: x, Link: earlier, flow: newest}).judged(w, entries, true); c.convicts {
+			return c
 		}
 	}
 	return best
@@ -161,9 +177,13 @@ func (c connection) hit(w *finding.Window) finding.Hit {
 	entry, listing := describe(c.entries)
 	listing.Server = wire.Name{Pseudonym: w.View.Host(c.Peer()).Pseudonym, Generation: w.View.Generation(c.Peer())}
 	listing.Usage = c.pattern(w).usage()
-	return finding.Hit{
-		Target: c.Peer(), Text: say(c.Link, entry, flows), Count: flows, Last: c.Last(), Flow: c.flow, Listing: listing,
+	hit := finding.Hit{
+		Target: c.Peer(), Text: say(c.Link, entry, flows), Count: flows, Last: c.Last(), Flow: c.evidence, Listing: listing,
 	}
+	if c.isPast {
+		hit.Last = c.First()
+	}
+	return hit
 }
 
 // describe returns the entry that tells the most, and what some entries say together.

@@ -21,7 +21,7 @@ func checkListed(w *finding.Window, x graph.Vertex) finding.Hit {
 		return finding.Hit{}
 	}
 	var sure, doubted []wire.Seed
-	for _, entry := range w.Listed(w.View.Host(x)) {
+	for _, entry := range entriesOfListed(w, w.View.Host(x)) {
 		switch {
 		case w.Customers() == 0 && entry.Role != wire.Infected: // most listed hosts are outside
 		case entry.Doubt == "" && w.IsSeed(x):

@@ -8,6 +8,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -49,7 +50,7 @@ func (w withdrawals) readCases(ctx context.Context) error {
 		if c.State == cases.Harmless {
 			w.view.Harmless[c.Number] = true
 		}
-		known := notice.Case{Botnet: c.State == cases.Botnet, Active: all.Active(c)}
+		known := notice.Case{Botnet: c.State == cases.Botnet, Active: all.Active(c), Lost: c.ListingLost, Ended: c.ListingEnded}
 		if len(c.Feeds) > 0 { // else its known bots are those that rules convict
 			known.ListedHosts = c.Seeds
 		}
@@ -100,7 +101,9 @@ func (w withdrawals) addHints(hosts []api.ListedHost) {
 	for _, h := range hosts {
 		name := w.keys.newestIfKnown(h.Pseudonym)
 		for _, p := range h.Findings {
-			if name == "" || p.Convicts() {
+			// The server's entry tells whether it was withdrawn. A bot goes on calling a server that has ended.
+			isAboutEntry := p.Kind == c2.Rule.Name
+			if name == "" || p.Convicts() || isAboutEntry {
 				continue
 			}
 			if p.Server != "" {
@@ -120,7 +123,8 @@ func (w withdrawals) readServers(ctx context.Context) error {
 	}
 	w.view.Servers = map[notice.Socket]bool{}
 	for _, s := range all.Seeds {
-		if s.Role == wire.C2 && s.Doubt == "" {
+		hasEnded := s.Doubt == wire.Outdated && s.Until.After(w.view.WindowStart) // it holds for the flows from before
+		if s.Role == wire.C2 && (s.Doubt == "" || hasEnded) {
 			w.view.Servers[notice.Socket{Pseudonym: w.keys.newestIfKnown(s.Pseudonym), Port: s.Port}] = true
 		}
 	}

@@ -37,6 +37,8 @@ type Case struct {
 	Botnet      bool // by a verdict
 	Active      bool // its hosts have traffic now
 	ListedHosts int
+	Lost        time.Time // when it last lost listed hosts
+	Ended       bool      // no entry was withdrawn then
 }
 
 // Trace describes the finding of a sent claim when it last convicted.
@@ -144,6 +146,9 @@ func (l lapse) reason(r Rules) Reason {
 
 // lastHint returns the newest time at which the finding's traffic was seen as a hint.
 func (l lapse) lastHint() (last time.Time) {
+	if l.hasFewerListedHosts() && l.Cases[l.Current].Ended { // the traffic was evidence at its time
+		return time.Time{}
+	}
 	for _, p := range slices.Concat(l.Hints[l.name], l.Hints[l.Address]) {
 		if l.isAbout(p) && p.Time.After(last) {
 			last = p.Time
@@ -174,11 +179,18 @@ func (l lapse) lostEntry() bool {
 // botnet's count changes all the time, so a smaller one counts only if the customer is still in the group.
 func (l lapse) lostListedHosts() bool {
 	now := l.Cases[l.Current]
-	if l.Server != "" || now.ListedHosts >= l.ListedHosts {
+	if !l.hasFewerListedHosts() || now.Ended {
 		return false
 	}
 	goesOn := l.lastHint().After(l.Time)
 	return goesOn || now.Active && now.ListedHosts == 0
+}
+
+// hasFewerListedHosts reports whether the claim's group has lost listed hosts since it convicted. The count of
+// the claim may be of the epoch after that, because the cases are read after the list.
+func (l lapse) hasFewerListedHosts() bool {
+	now := l.Cases[l.Current]
+	return l.Server == "" && (now.ListedHosts < l.ListedHosts || now.Lost.After(l.Time))
 }
 
 // HasLapsed reports whether an open incident has a standing claim of some sort whose finding is not in
