@@ -8,12 +8,14 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -97,6 +99,7 @@ func TestDemoAtTheEdge(t *testing.T) {
 	c := DefaultDemoConfig()
 	// So few bots are found for sure only if they know many others.
 	c.Hosts, c.Share, c.View, c.Botnet = 12_000, .05, Edge, "kademlia20"
+	began := time.Now()
 	r, err := RunDemo(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -109,6 +112,13 @@ func TestDemoAtTheEdge(t *testing.T) {
 	whole, err := traffic.Generate(n, c.Seed)
 	if err != nil {
 		t.Fatal(err)
+	}
+	table, err := subscribers.NewReader(filepath.Join(r.Appliance.StateDir, "subscribers")).Read(r.Appliance.keys.Keys)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if h := table.Holder(customersOf(whole)[0], 0, 0, began); h.Certainty != subscribers.Confirmed {
+		t.Errorf("the first customer: got %+v, want a confirmed name", h)
 	}
 	links, bots := 0, 0
 	src, dst := whole.Links()
