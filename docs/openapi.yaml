@@ -2723,6 +2723,9 @@ components:
           description: The requested pseudonyms of addresses that the customer's evidence flows came from.
           type: array
           items: {type: string}
+        listed_as:
+          description: The host that has the finding, if late accounting has given its flow to this customer. Dismiss the finding there.
+          type: string
         state:
           description: The state of the ticket.
           allOf: [{$ref: "#/components/schemas/TicketState"}]

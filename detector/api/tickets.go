@@ -82,6 +82,8 @@ type Ticket struct {
 	// SourceOf are those of addresses that its evidence flows came from.
 	Matches  []string `json:"matches,omitempty"`
 	SourceOf []string `json:"source_of,omitempty"`
+	// ListedAs is the host that has the finding, if late accounting has given its flow to this customer.
+	ListedAs string `json:"listed_as,omitempty"`
 
 	State string    `json:"state"`
 	Since time.Time `json:"since,omitzero"` // of the wait for a review, or else of the last event

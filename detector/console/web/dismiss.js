@@ -74,12 +74,12 @@ export function undoButton(d) {
 }
 
 // dismiss returns why a customer could not be dismissed, "" if it was. It throws what would fail for all.
-async function dismiss({ pseudonym, kinds }, dismissal) {
+async function dismiss({ pseudonym, host, kinds }, dismissal) {
   const isAboutCustomer = (error) => error.status === 404 || error.status === 409;
   let why = "";
   for (const kind of new Set(kinds)) {
     try {
-      await post("api/v1/dismissals", { pseudonym, kind, ...dismissal });
+      await post("api/v1/dismissals", { pseudonym: host ?? pseudonym, kind, ...dismissal });
     } catch (error) {
       if (!isAboutCustomer(error)) throw error;
       why = error.message;

@@ -43,7 +43,7 @@ const sent = decided((n) => `Released ${plural(n, "notice")}. The next poll send
 const dismissed = decided((n) => `Dismissed the findings of ${plural(n, "customer")}. The next poll updates the queue.`);
 
 function dismissSelected() {
-  const customer = (t) => ({ pseudonym: t.pseudonym, name: nameOfTicket(t.pseudonym), kinds: t.findings.map((p) => p.kind) });
+  const customer = (t) => ({ pseudonym: t.pseudonym, host: t.listed_as, name: nameOfTicket(t.pseudonym), kinds: t.findings.map((p) => p.kind) });
   askToDismiss([...selected.values()].map(customer), dismissed);
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // The tests of this file lose accounting records, or get them late.
@@ -154,6 +155,20 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n.step("still_infected 198.51.100.1 bob b@198.51.100.1/32 named") // proven now
 		n.idle(2)
 		n.step("quiet 198.51.100.1 bob b@198.51.100.1/32")
+	})
+	t.Run("and can be dismissed", func(t *testing.T) {
+		n, _ := start(t)
+		delete(n.cfg.Outputs, "late")
+		n.status.WindowSeconds = 3600
+		d, listed := n.desk(), n.list.Hosts[0].Pseudonym
+		n.account(subscribers.Start, "bob", 30, 30, address+"/32")
+		n.step(retracted, "infected 198.51.100.1 bob b@198.51.100.1/32")
+		page, err := d.Tickets(Selection{States: []string{api.TicketNotified}, Top: 9})
+		if err != nil || len(page.Tickets) != 1 || page.Tickets[0].ListedAs != listed {
+			t.Fatalf("got %+v, %v, want bob's ticket, listed as alice", page, err)
+		}
+		n.withdrawn.Withdrawn = []api.Withdrawal{{Pseudonym: listed, Kind: "scan", By: api.ByDismissal}}
+		n.step("retracted 198.51.100.1 bob b@198.51.100.1/32 dismissal")
 	})
 	t.Run("the true holder is reviewed", func(t *testing.T) {
 		n, _ := start(t)

@@ -34,7 +34,8 @@ type script struct {
 	list      api.Infected
 	exporters []exporters.Status
 	harmless  []uint32 // cases
-	onPage    func()   // runs after a page of the list
+	withdrawn api.Withdrawals
+	onPage    func() // runs after a page of the list
 }
 
 func (s *script) Get(_ context.Context, path string, v any) error {
@@ -49,6 +50,8 @@ func (s *script) Get(_ context.Context, path string, v any) error {
 		}
 	case path == "/api/v1/status":
 		answer = map[string]any{"ready": true, "roles": map[string]any{"detector": s.status, "collector": struct{}{}}}
+	case path == "/api/v1/withdrawn":
+		answer = s.withdrawn
 	case path == "/api/v1/exporters":
 		answer = s.exporters
 	case strings.HasPrefix(path, "/api/v1/cases"):
@@ -329,7 +332,7 @@ func TestStopAndResume(t *testing.T) {
 }
 
 // addresses is a network without accounting.
-type addresses struct{ holders }
+type addresses struct{}
 
 func (addresses) IsSubscriber(string) bool              { return false }
 func (addresses) Seal(_, _ *notice.Event) notice.Sealed { return notice.Sealed{} }

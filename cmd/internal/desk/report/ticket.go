@@ -34,7 +34,11 @@ func ticketOf(name string, c *notice.Customer) api.Ticket {
 			continue
 		}
 		t.State = state.name
-		t.Score = state.claims[len(state.claims)-1].Score
+		latest := state.claims[len(state.claims)-1]
+		t.Score = latest.Score
+		if latest.Finding.HasFlow() && latest.Host != name && latest.Host != latest.Origin(name) {
+			t.ListedAs = latest.Host
+		}
 		if findings := notice.Findings(state.claims); len(findings) > 0 || t.Findings == nil {
 			t.Findings = findings
 		}

@@ -1,6 +1,7 @@
 package notice
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -124,7 +125,7 @@ func (l lapse) reason(r Rules) Reason {
 	// Beyond the window, what is said of a finding or of an address is about other traffic.
 	inWindow := l.Time.After(l.WindowStart)
 	if stated == "" && inWindow {
-		stated = l.View.Withdrawn[Subject{l.Address, l.Kind}]
+		stated = cmp.Or(l.View.Withdrawn[Subject{l.Address, l.Kind}], l.View.Withdrawn[Subject{l.Host, l.Kind}])
 	}
 	known, isKnown := l.Cases[l.Current]
 	switch {
