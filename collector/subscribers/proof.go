@@ -1,12 +1,5 @@
 package subscribers
 
-import (
-	"net/netip"
-	"time"
-
-	"github.com/flowhound/flowhound/internal/flow"
-)
-
 // Bounds of the time for which the next update of a lease is awaited. A finding stays listed for a day.
 const (
 	leastPatience = 30 * minute
@@ -84,20 +77,4 @@ func (ls *leases) mayAssume(l *lease, at second) bool {
 	// Each session has its own interval, or none (RFC 2869 §5.16).
 	othersAreUpdated := n.heard > l.sure+ls.patience(l)/2
 	return l.flags&updated == 0 && othersAreUpdated
-}
-
-// StartDue returns until when a record is expected of a session that had an address at a time, though its
-// Start is lost. That is the zero Time unless the address is of the pool of a NAS that sends updates.
-func (t *Table) StartDue(a netip.Addr, at time.Time) (due time.Time) {
-	addr, second := flow.AddrFrom(a), secondOf(at)
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	for ref := range t.covering(&addr) {
-		l := &t.all[ref]
-		n := &t.nases[l.nas]
-		if l.source() == fromSession && n.interval != 0 && l.until < second && !n.isSilent(second) {
-			return (second + t.patience(l)).time()
-		}
-	}
-	return time.Time{}
 }

@@ -100,10 +100,6 @@ func (h holders) hadEnded(subscriber flow.Addr, at time.Time) bool {
 func (h holders) withoutHolder(cl *notice.Claim, host flow.Addr, byAddress notice.Holder) notice.Holder {
 	switch {
 	case !host.IsSubscriber():
-		if h.now.Before(h.table.StartDue(host.NetIP(), cl.Finding.Flow.Time)) {
-			byAddress.Proof = notice.Awaited
-			byAddress.Tenure = cl.Host
-		}
 		return byAddress
 	case h.table.Name(host) == "": // another collector has the accounting
 		return notice.Holder{Customer: cl.Host}

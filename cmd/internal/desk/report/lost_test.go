@@ -64,35 +64,6 @@ func TestLostStart(t *testing.T) {
 	n.idle(12) // the finding of the address is still listed
 }
 
-// An address of a pool is in use without a session. Its notice waits for the update of the lost Start.
-func TestNoticeWaitsForLostStart(t *testing.T) {
-	const address = "198.51.100.1"
-	start := func(t *testing.T) *isp {
-		n := newISP(t)
-		n.session("alice", 0, 55, address+"/32")
-		n.finds("", address, 1, 62)
-		n.step()
-		n.wantSkipped(unconfirmed, 1)
-		return n
-	}
-	t.Run("it comes", func(t *testing.T) {
-		n := start(t)
-		n.account(subscribers.Interim, "bob", 56, 66, address+"/32")
-		n.account(subscribers.Interim, "bob", 56, 70, address+"/32")
-		n.finds("bob", address, 1, 68)
-		n.step("infected 198.51.100.1 bob b@198.51.100.1/32")
-		n.idle(3)
-	})
-	t.Run("it stays away", func(t *testing.T) {
-		n := start(t)
-		for range 5 {
-			n.finds("", address, 1, n.now+4)
-			n.step()
-		}
-		n.step("infected " + address)
-	})
-}
-
 // A Start is late, and does not say so. The session's length in the next update does.
 func TestLateStart(t *testing.T) {
 	const address = "198.51.100.1"

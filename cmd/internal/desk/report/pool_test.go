@@ -103,7 +103,7 @@ func (p *pool) holder(address netip.Addr, at time.Time) tenure {
 	return tenure{}
 }
 
-// play sends the accounting and the flows that begin in a span of time. There are no flows before poolBegin.
+// play sends the accounting and the flows that begin in a span of time. There are flows only in the poolDays from poolBegin on.
 func (p *pool) play(from, until time.Duration) {
 	isNow := func(at time.Duration) bool { return from <= at && at < until }
 	for i := range p.sessions {
@@ -112,7 +112,7 @@ func (p *pool) play(from, until time.Duration) {
 			continue
 		}
 		p.accountFor(s, from, until)
-		if from < 0 {
+		if from < 0 || from >= poolDays*poolDay {
 			continue
 		}
 		if at := from + p.upTo(max(visitEvery, until-from)); isNow(at) && s.from <= at && at < s.until-time.Second {

@@ -35,6 +35,8 @@ const (
 	flushEvery = 10 * time.Second
 	// warmUp is how long before the flows the accounting begins, in the middle of sessions.
 	warmUp = 2 * time.Hour
+	// coolDown is how long it goes on after them, so that the last lost Start is made up for.
+	coolDown = 2 * time.Hour
 )
 
 // chain is an appliance and its report service in simulated time. It has their steps from accounting updates
@@ -180,7 +182,7 @@ func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
 	}
 	named, misled := map[string]bool{}, map[string]bool{}
 	open := map[string]bool{} // whether each open incident is a bot's
-	for c.now < poolDays*poolDay {
+	for c.now < poolDays*poolDay+coolDown {
 		list := c.detect(c.collect(p))
 		for _, h := range list {
 			host := c.ring.address(h.Pseudonym)
