@@ -254,6 +254,17 @@ func TestDiscard(t *testing.T) {
 	d.step(4, "b:infected@4")
 }
 
+func TestDiscardFollowsAServer(t *testing.T) {
+	d := newDesk(t)
+	d.list("a b c d", c2("s", 1, 0))
+	d.step(0, "")
+	d.Discard(1)
+	d.Resume()
+	d.list("a", c2("s", 2, 1))
+	d.list("b", c2("t", 3, 1))
+	d.step(1, "b:infected@1")
+}
+
 func TestRename(t *testing.T) {
 	d := newDesk(t)
 	d.list("a b", part(1, 0))

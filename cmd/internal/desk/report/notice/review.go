@@ -51,7 +51,7 @@ func (t *step) listing(name string, cl *Claim) (score.Part, bool) {
 
 // decisions are what people have decided about the claims of an incident.
 type decisions struct {
-	discarded  []Source
+	discarded  []score.Part
 	released   []string // kinds
 	isApproved bool
 }
@@ -60,7 +60,7 @@ func decisionsOf(claims []*Claim) (d decisions) {
 	for _, cl := range claims {
 		switch cl.Stage {
 		case Discarded:
-			d.discarded = append(d.discarded, cl.source())
+			d.discarded = append(d.discarded, cl.Finding)
 		case Released:
 			d.released = append(d.released, cl.Finding.Kind)
 		case Approved:
@@ -73,10 +73,14 @@ func decisionsOf(claims []*Claim) (d decisions) {
 func (t *step) stageOf(cl *Claim, in *Incident, decided decisions) Stage {
 	kind := cl.Finding.Kind
 	isAutomatic := t.rules.NeedsReview == nil || !t.rules.NeedsReview(kind)
+	isSame := func(p score.Part) bool {
+		isSameServer := p.Server != "" && p.Server == cl.Finding.Server // which may have got a case of its own
+		return SourceOf(p) == cl.source() || isSameServer
+	}
 	switch {
 	case cl.Proof == Awaited:
 		return Accounting
-	case slices.Contains(decided.discarded, cl.source()):
+	case slices.ContainsFunc(decided.discarded, isSame):
 		return Discarded
 	case slices.Contains(decided.released, kind):
 		return Released
