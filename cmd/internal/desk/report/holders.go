@@ -54,15 +54,16 @@ func (h holders) Of(cl *notice.Claim, customer string) notice.Holder {
 	if proof := h.proofOf(held); proof != notice.Awaited {
 		return notice.Holder{Customer: subscriber, Proof: proof}
 	}
+	unproven := byAddress
 	if isSum || h.now.Before(held.Due) {
-		awaited := notice.Holder{Customer: subscriber, Proof: notice.Awaited, Presumed: subscriber}
-		if held.Awaited {
-			awaited.Tenure = fmt.Sprint(origin, " ", held.Session)
-		}
-		return awaited
+		unproven = notice.Holder{Customer: subscriber, Proof: notice.Awaited}
 	}
-	byAddress.Presumed = subscriber
-	return byAddress
+	if held.Awaited {
+		unproven.Tenure = fmt.Sprint(origin, " ", held.Session)
+	}
+	unproven.Presumed = subscriber
+	unproven.InSession = held.Session != "" && f.Time.Before(held.LastRecord)
+	return unproven
 }
 
 // proofOf returns how sure a holder is.

@@ -64,6 +64,34 @@ func TestLostStart(t *testing.T) {
 	n.idle(12) // the finding of the address is still listed
 }
 
+// A bot reconnects hours after its last proven flow, and its Start is lost.
+func TestLostStartAfterAPause(t *testing.T) {
+	const first, second = "198.51.100.1", "198.51.100.2"
+	start := func(t *testing.T, quietAfter time.Duration) *isp {
+		n := newISP(t)
+		n.cfg.QuietAfter = quietAfter
+		n.session("alice", -120, 58, first+"/32")
+		n.finds("alice", first, 1, -100)
+		n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+		return n
+	}
+	t.Run("its open ticket takes the flow", func(t *testing.T) {
+		n := start(t, time.Hour)
+		n.finds("", second, 1, 66)
+		n.step("infected " + second)
+		n.account(subscribers.Interim, "alice", 60, 70, second+"/32")
+		n.step("retracted " + second + " merged")
+	})
+	t.Run("a closed one does not", func(t *testing.T) {
+		n := start(t, 5*time.Minute)
+		n.step("quiet 198.51.100.1 alice a@198.51.100.1/32")
+		n.finds("", second, 1, 66)
+		n.account(subscribers.Interim, "alice", 60, 70, second+"/32")
+		n.idle(5)
+		n.step("infected " + second)
+	})
+}
+
 // A Start is late, and does not say so. The session's length in the next update does.
 func TestLateStart(t *testing.T) {
 	const address = "198.51.100.1"

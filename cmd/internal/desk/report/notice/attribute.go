@@ -26,6 +26,8 @@ type Holder struct {
 	Proof    Proof
 	// Presumed is the subscriber who seems to have held the flow, unless that is proven or assumed.
 	Presumed string
+	// InSession says that the flow is from before the first record of a session of Presumed that had begun.
+	InSession bool
 	// Tenure is the same for the awaited flows that one record would prove, and "" if none will.
 	Tenure string
 }
@@ -103,11 +105,12 @@ func (t *step) isNamed(e *entry) bool {
 }
 
 // explainedBy returns a subscriber whose flow an entry was taken for, or may be, and who has evidence of its
-// own for the same kind of finding at about that time. It returns "" if there is none.
+// own for the same kind of finding at about that time, or in an open incident. It returns "" if there is none.
 func (t *step) explainedBy(e *entry, evidence map[string][]*entry) string {
 	explains := func(own *entry) bool {
 		isRecent := own.flowTime().After(e.flowTime().Add(-SameEpisode))
-		return own.Finding.Kind == e.Finding.Kind && (isRecent || own.Stage == Discarded)
+		goesOn := e.holder.InSession && own.customer == e.holder.Presumed && own.in.IsOpen()
+		return own.Finding.Kind == e.Finding.Kind && (isRecent || goesOn || own.Stage == Discarded)
 	}
 	isSentName := e.Stage == Sent && e.holder.Customer == e.customer && t.isNamed(e)
 	if isSentName {
