@@ -177,8 +177,8 @@ func (t *Table) extend(c *claim, ref leaseRef) {
 	before := *l
 	early, late := c.timesFor(l)
 	c.noteOrigin(l)
-	// The Start was late without saying so. The place is assumed since the session's true start.
-	beganWithSession := before.origin != 0 && before.settled <= before.origin+clocks
+	// The first record was late without saying so. The place is assumed since the session's true start.
+	beganWithSession := before.origin != 0 && before.from <= before.origin+clocks
 	if beganWithSession && l.isPrefix() && l.origin+clocks < l.from {
 		l.from = l.origin
 		t.startAfterRivals(l, l.source())

@@ -76,6 +76,8 @@ func TestSessions(t *testing.T) {
 		"65m", "ben?", "71m", "ben~")
 	f("a late Start without a timestamp", []Update{accounting(Start, "anna", "a1", "8m", home), interim("10m")},
 		"1m", "anna?", "9m", "anna")
+	f("a late update after a lost Start", []Update{accounting(Interim, "anna", "a1", "18m", home).lasting(10 * time.Minute), interim("20m")},
+		"1m", "anna?", "19m", "anna")
 	f("an address that a session gets later", []Update{accounting(Start, "anna", "a1", "0s", elsewhere), interim("10m"), interim("20m")},
 		"5m", nobody, "15m", "anna")
 	f("a late Stop without a timestamp", []Update{annaStarts, benStarts, accounting(Stop, "anna", "a1", "70m", home).lasting(time.Hour)},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/collector/contact"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/filter"
@@ -181,7 +182,7 @@ func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
 		isBot[s.name] = s.isBot
 	}
 	named, misled := map[string]bool{}, map[string]bool{}
-	open := map[string]bool{} // whether each open incident is a bot's
+	open := map[string]output.Event{} // the last event of each open incident
 	for c.now < poolDays*poolDay+coolDown {
 		list := c.detect(c.collect(p))
 		for _, h := range list {
@@ -215,15 +216,19 @@ func reconnect(t *testing.T, p *pool, slice time.Duration) (got tally) {
 			if e.Reason == notice.ByAttribution {
 				got.retracted++
 			}
-			open[e.Incident] = truth.isBot && !namesAnother
+			open[e.Incident] = e
 			if !e.Type.Accuses() {
 				delete(open, e.Incident)
 			}
 		}
 	}
 	got.open = len(open)
-	for _, isBot := range open {
-		if !isBot {
+	for _, e := range open {
+		truth := p.holder(e.Host.Addr(), e.Flow().Time)
+		if e.Subscriber == "" {
+			t.Logf("no name for the flow of %v, which is of %+v", e.Flow().Time.Sub(poolBegin), truth)
+		}
+		if !truth.isBot || e.Subscriber != "" && !isBot[e.Subscriber] {
 			got.innocents++
 		}
 	}
