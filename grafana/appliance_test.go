@@ -292,7 +292,6 @@ func newRouter(t *testing.T, address string, target *appliance) *router {
 // export sends flow records as flows of now, and no faster than they are read.
 func (r *router) export(records []flow.Record) {
 	r.t.Helper()
-	now := time.Now().Add(r.ahead).UnixMilli()
 	sent := 0.0
 	emit := func(packet []byte) error {
 		if r.packets++; !r.lossy || r.packets%10 != 0 {
@@ -304,6 +303,7 @@ func (r *router) export(records []flow.Record) {
 	const read = "flowhound_collector_datagrams_total"
 	r.target.wait(r.t, "counts", func(sum func(string) float64) bool { sent = sum(read); return true })
 	for part := range slices.Chunk(records, 200) {
+		now := time.Now().Add(r.ahead).UnixMilli() // the wait for the last part may have been long
 		for _, record := range part {
 			record.StartMS, record.EndMS = now-300, now-100
 			if err := r.encoder.Add(&record, now, emit); err != nil {
