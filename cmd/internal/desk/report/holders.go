@@ -62,7 +62,7 @@ func (h holders) Of(cl *notice.Claim, customer string) notice.Holder {
 		unproven.Tenure = fmt.Sprint(origin, " ", held.Session)
 	}
 	unproven.Presumed = subscriber
-	unproven.InSession = held.Session != "" && f.Time.Before(held.LastRecord)
+	unproven.InSession = held.Session != "" && f.Time.Before(held.LastRecord.Add(notice.SameEpisode))
 	return unproven
 }
 

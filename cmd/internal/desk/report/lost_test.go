@@ -92,6 +92,20 @@ func TestLostStartAfterAPause(t *testing.T) {
 	})
 }
 
+// The last flow of a session without a Stop needs no second ticket. Flows long after its last record do.
+func TestLostStopAfterAPause(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.cfg.QuietAfter = 2 * time.Hour
+	n.online("alice", -120, 20, address+"/32")
+	n.finds("alice", address, 1, -100)
+	n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	n.finds("alice", address, 1, 25)
+	n.idle(3)
+	n.finds("", address, 1, 84)
+	n.step("infected " + address)
+}
+
 // A Start is late, and does not say so. The session's length in the next update does.
 func TestLateStart(t *testing.T) {
 	const address = "198.51.100.1"

@@ -26,7 +26,8 @@ type Holder struct {
 	Proof    Proof
 	// Presumed is the subscriber who seems to have held the flow, unless that is proven or assumed.
 	Presumed string
-	// InSession says that the flow is from before the first record of a session of Presumed that had begun.
+	// InSession says that a session of Presumed had begun before the flow, and has a record of about that
+	// time or later.
 	InSession bool
 	// Tenure is the same for the awaited flows that one record would prove, and "" if none will.
 	Tenure string
