@@ -88,12 +88,12 @@ func (h holders) stillHolds(cl *notice.Claim, customer string, held subscribers.
 	if held.Certainty != subscribers.Unknown {
 		return held.Subscriber == subscriber
 	}
-	return cl.Proof != notice.Assumed || !h.hadEnded(subscriber, cl.Finding.Flow.Time)
+	return cl.Proof != notice.Assumed || !h.knowsSessions(subscriber, cl.Finding.Flow.Time)
 }
 
-// hadEnded reports whether the table knows a subscriber's sessions of a time. If none of them has a flow
+// knowsSessions reports whether the table knows a subscriber's sessions of a time. If none of them has a flow
 // that was assumed to be the subscriber's, a late record has ended the session before it.
-func (h holders) hadEnded(subscriber flow.Addr, at time.Time) bool {
+func (h holders) knowsSessions(subscriber flow.Addr, at time.Time) bool {
 	return h.table.Remembers(at) && h.table.Name(subscriber) != ""
 }
 
