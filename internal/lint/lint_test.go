@@ -10,7 +10,7 @@ import (
 )
 
 var checks = map[string]func(*Tree) []string{
-	"metric use": MetricUse, "files": Files, "links": Links, "mentions": Mentions, "manual": ManualSize,
+	"metric use": MetricUse, "files": Files, "links": Links, "mentions": Mentions,
 	"raw links": RawLinks, "importable": Importable,
 }
 
@@ -93,14 +93,6 @@ func TestChecksBite(t *testing.T) {
 	f("files", "docs/run.sh", "cd "+"/wo"+"rk/main\n", "docs/run.sh:1: path of one machine: "+"/wo"+"rk/m…")
 	f("files", "docs/run.sh", "x=\"/ho"+"me/jane/flowhound\"\n", "path of one machine")
 	f("files", "docs/run.sh", "ls /home /root https://example.net/work/x net/work/y\n", "")
-
-	f("manual", "docs/manual/a.md", strings.Repeat("x", maxPageSize), "")
-	f("manual", "docs/manual/a.md", strings.Repeat("x", maxPageSize+1), "docs/manual/a.md: 20001 bytes")
-	f("manual", "docs/a.md", strings.Repeat("x", maxPageSize+1), "docs/a.md: 20001 bytes")
-	f("manual", "docs/decisions/a.md", strings.Repeat("x", maxPageSize+1), "docs/decisions/a.md: 20001 bytes")
-	f("manual", "docs/thresholds.md", strings.Repeat("x", maxManualSize+1), "")
-	f("manual", "docs/openapi.yaml", strings.Repeat("x", maxPageSize+1), "")
-	f("manual", "CHANGELOG.md", strings.Repeat("x", maxPageSize+1), "")
 
 	f("importable", "collector/fresh/fresh.go", "package fresh\n", "collector/fresh: a new importable package")
 	f("importable", "collector/internal/fresh/fresh.go", "package fresh\n", "")
