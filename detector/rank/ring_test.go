@@ -239,3 +239,50 @@ func TestUndirected(t *testing.T) {
 		}
 	}
 }
+
+// The clients of a server that have no other link share one sum. A superstep therefore takes less than
+// three quarters of the four bytes for each value that a member needs of the others' hosts.
+func TestRingCombinesSums(t *testing.T) {
+	const servers, clients = 30, 3000
+	host := func(x int) flow.Host {
+		return flow.Host{Pseudonym: flow.Pseudonym{byte(x), byte(x >> 8)}, Shard: flow.Shard(x * 13)}
+	}
+	var contacts []flow.Contact
+	for x := range clients {
+		c := flow.Contact{Local: host(servers + x), Remote: host(x % servers), Slice: 9, Bits: flow.BitOut | flow.BitIn}
+		contacts = append(contacts, c, c.Flip())
+	}
+	run := func(supersteps int) (bytes, values int) {
+		p := Params{Damping: .5, Tolerance: 1e-5, Iterations: supersteps}
+		members := newMembers(rand.New(rand.NewPCG(1, 1)), 3, contacts, p, nil)
+		var rings []*round.Ring
+		if err := together(members, func(r *round.Ring) { rings = append(rings, r) }); err != nil {
+			t.Fatal(err)
+		}
+		for i, m := range members {
+			bytes += rings[i].Sent
+			values += mirrored(m.view)
+		}
+		return bytes, values
+	}
+	before, _ := run(3)
+	after, values := run(4)
+	if sent, most := after-before, 3*values; sent <= 0 || sent > most {
+		t.Errorf("a superstep sent %d bytes for %d values, want 1 to %d", sent, values, most)
+	}
+}
+
+// mirrored returns how many values of other members' hosts a member needs in a superstep:
+// the server ranks of those that call its hosts, the client ranks of those that are called.
+func mirrored(v *graph.View) (values int) {
+	for s := range flow.Shards {
+		if v.Owned(flow.Shard(s)) {
+			continue
+		}
+		for x, end := v.Shard(flow.Shard(s)); x < end; x++ {
+			out, in := v.Degrees(x)
+			values += int(min(1, out) + min(1, in))
+		}
+	}
+	return values
+}
