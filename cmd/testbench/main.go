@@ -27,13 +27,15 @@ func newRoot() *cobra.Command {
 		Args:          cobra.NoArgs,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	root.AddCommand(traffic.NewCommand(), newRankCommand(), newMembersCommand(), newCollectorCommand(), newReceiveCommand(),
-		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newRingCommand(), newMemberCommand(), newOutageCommand(), newSampledCommand(), newBotCloudCommand())
+	root.AddCommand(traffic.NewCommand(), newRankCommand(), newCollectorCommand(), newReceiveCommand(),
+		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newRingCommand(), newMemberCommand(), newSampledCommand(), newBotCloudCommand())
 	root.AddCommand(newFiguresCommand())
 	root.AddCommand(
 		newRetiredCommand("growth", "and measures nothing: use rank with --hosts and --links for each size"),
 		newRetiredCommand("league", "and measures nothing: go test ./collector/blind -run - -bench . measures what tokens cost"),
 		newRetiredCommand("convert", "and writes nothing: give the edge list itself to flowhound rank or detect"),
+		newRetiredCommand("members", "and measures nothing: use ring with --subscribers and --members"),
+		newRetiredCommand("outage", "and measures nothing: go test ./federation/log -run 'TestForward|TestKill' checks that a spool loses nothing"),
 	)
 	return root
 }

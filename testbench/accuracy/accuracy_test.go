@@ -159,7 +159,7 @@ func TestSeen(t *testing.T) {
 
 // What was measured before an interruption is not measured again.
 func TestResume(t *testing.T) {
-	rows := []Row{{Cell: Cell{Hosts: 3000, Bots: 40, Quiet: true}, Overlays: both, Backgrounds: isp}}
+	rows := []Row{{Cell: Cell{Hosts: 3000, Bots: 40, Quiet: true}, Overlays: []botnet.Family{botnet.Chord, botnet.Kademlia}, Backgrounds: isp}}
 	ctx, cancel := context.WithCancel(context.Background())
 	var file bytes.Buffer
 	err := Results{}.Measure(ctx, rows, &file, func(done int) {

@@ -2,45 +2,71 @@ package accuracy
 
 import (
 	"math/rand/v2"
-	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/testbench/rita"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
-// Clocks are found, and harmless servers are not taken for command servers, also when
-// little is drawn.
-func TestChains(t *testing.T) {
+// Beacons are found, also when little is drawn.
+func TestBeats(t *testing.T) {
 	if testing.Short() {
-		t.Skip("measures the tables about beacons")
+		t.Skip("measures the table about beacons")
 	}
-	rows := 0
-	c, err := MeasureChains(t.Context(), ChainConfig{Callers: 36, Harmless: 2000, Stars: 10, Clean: 500, Bots: 30}, func(done int) { rows = done })
-	if err != nil || rows != ChainRows {
-		t.Fatalf("%d rows of %d, %v", rows, ChainRows, err)
+	rows, err := MeasureBeats(t.Context(), 36, 2000, func() {})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if fast, slow := c.Beats[0], c.Beats[1]; fast.Day < .9 || slow.Week < .9 {
+	if fast, slow := rows[0], rows[1]; fast.Day < .9 || slow.Week < .9 {
 		t.Errorf("got %+v and %+v, want 0.9 of both", fast, slow)
 	}
-	for _, row := range c.Stars {
+}
+
+// C2 servers are found by their shared beacon, and harmless servers are not taken for them.
+func TestStars(t *testing.T) {
+	if testing.Short() {
+		t.Skip("judges 2,000 servers for each row")
+	}
+	rows, err := MeasureStars(t.Context(), 10, 2000, func() {})
+	if err != nil || len(rows) != len(stars) {
+		t.Fatalf("%d rows of %d, %v", len(rows), len(stars), err)
+	}
+	for _, row := range rows {
 		if row.Found[2] < .8 || row.Harmless > 1 {
 			t.Errorf("%s: got %+v, want 0.8 of the servers with 30 bots", row.What, row)
 		}
 	}
-	for day, row := range c.Clean {
+}
+
+// The beacons of harmless subscribers raise no alarm once their servers are known.
+func TestClean(t *testing.T) {
+	if testing.Short() {
+		t.Skip("replays days of 500 subscribers")
+	}
+	rows, err := MeasureClean(t.Context(), 500)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for day, row := range rows {
 		if row.Fans > 0 || row.Company > 0 || day > 0 && row.New >= row.Stars {
 			t.Errorf("day %d without bots: got %+v, want no fan, and stars that are known and not in bad company", day+1, row)
 		}
 	}
-	for i, f := range traffic.Families {
-		if mails := f.Name == "pushdo" || f.Name == "rustock"; mails != (c.Company[1].Found[i] > .5) {
-			t.Errorf("%s: %.2f are found by their company", f.Name, c.Company[1].Found[i])
-		}
+}
+
+// The beacon to a known server is found if its bots also send spam.
+func TestCompany(t *testing.T) {
+	if testing.Short() {
+		t.Skip("replays days with bots of each family")
 	}
-	var tables strings.Builder
-	if err := c.WriteTable(&tables); err != nil || strings.Count(tables.String(), "\n") != rows+13 {
-		t.Errorf("%v, got the tables\n%s", err, tables.String())
+	rows, err := MeasureCompany(t.Context(), 50, 30)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, f := range traffic.Families {
+		if mails := f.Name == "pushdo" || f.Name == "rustock"; mails != (rows[1].Found[i] > .5) {
+			t.Errorf("%s: %.2f are found by their company", f.Name, rows[1].Found[i])
+		}
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
-// Row is a line of the table: the worst of its cells, beside what is wanted. Its cells
+// Row is a line of the table: the worst of its cells. Its cells
 // are Cell with each overlay on each background, from several draws.
 type Row struct {
 	Cell
@@ -16,13 +16,6 @@ type Row struct {
 	Draws       uint            // 0 means 3
 	Seen        uint64          // the first draws, by which rules were chosen: others are measured
 	Plot        bool            // the result of the first cell has [Curves]
-	Target
-}
-
-// Target is what the worst of a row's cells should reach; the zero value wants nothing.
-type Target struct {
-	Text string
-	Met  func(Summary) bool
 }
 
 // Cells returns the row's cells. What its own Cell leaves open is as in BotCloud's

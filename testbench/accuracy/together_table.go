@@ -12,6 +12,15 @@ import (
 // seen are the draws on which the rules of a league were chosen.
 const seen = 14
 
+var (
+	chord      = []botnet.Family{botnet.Chord}
+	kademlia   = []botnet.Family{botnet.Kademlia}
+	koordeLogN = []botnet.Family{botnet.KoordeLogN}
+
+	isp   = []string{"isp"}
+	heavy = []string{"p2pheavy"}
+)
+
 // PublishedTogether are the rows about operators that look together.
 var PublishedTogether = slices.Concat(
 	togetherRows(3, Cell{}, 2, 4, 8),
@@ -32,10 +41,13 @@ func togetherRows(draws uint, c Cell, operators ...int) (rows []Row) {
 	return rows
 }
 
-// writeTogether writes a line for each row with operators.
-func (t Table) writeTogether(w io.Writer) error {
+// WriteTable writes a line for each row. It returns an error for a row without operators.
+func (t Table) WriteTable(w io.Writer) error {
 	table := [][]string{{"botnet", "found, median", "worst", "place", "harmless customers named", "other groups", "links told", "names a customer", "one operator alone"}}
 	for _, row := range t.Rows {
+		if row.Operators == 0 {
+			return fmt.Errorf("row %q: no operators", row)
+		}
 		table = append(table, togetherLine(row, t.Results))
 	}
 	return report.Markdown(w, table)

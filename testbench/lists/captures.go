@@ -66,7 +66,7 @@ func readNetwork(dir string) (*network, error) {
 }
 
 func readRecords(path string) (all []flow.Record, err error) {
-	_, err = truth.ReadFlows(path, func(r *flow.Record) { all = append(all, *r) })
+	err = truth.ReadFlows(path, func(r *flow.Record) { all = append(all, *r) })
 	return all, err
 }
 

@@ -3,6 +3,7 @@ package ring
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -227,3 +228,5 @@ func (d *deployment) awaitResult(ctx context.Context, s flow.Slice) (published t
 	}
 	return published, d.awaitPosition(ctx, closed) // a detector passes the Close when its snapshot is written
 }
+
+func quietly() log.Deps { return log.Deps{Logger: slog.New(slog.DiscardHandler)} }

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 
 	"github.com/flowhound/flowhound/internal/flow"
-	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
 // Shape of the measured network: nine of ten contacts are answered, the called
@@ -24,7 +23,6 @@ const (
 type generator struct {
 	hosts  uint64 // hosts that are called; the first so many pairs have a caller each
 	seed   uint64
-	calls  []traffic.Call // the pairs, if they are not to be drawn
 	shards [flow.Shards][]flow.Contact
 }
 
@@ -54,14 +52,6 @@ func (g *generator) rest() { g.shards = [flow.Shards][]flow.Contact{} }
 
 // contact returns pair i; ok is false if a host would have called itself.
 func (g *generator) contact(i uint64) (c flow.Contact, ok bool) {
-	if g.calls != nil {
-		call := g.calls[i]
-		c = flow.Contact{Local: g.host(uint64(call.Client)), Remote: g.host(uint64(call.Server)), Bits: flow.BitOut, Port: 443, Proto: 6}
-		if call.Answered {
-			c.Bits |= flow.BitIn | flow.BitAnswered
-		}
-		return c, true
-	}
 	r := scramble(i ^ g.seed<<40)
 	caller := i
 	if i >= g.hosts {

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,27 +17,21 @@ import (
 // Table is the name of the label file about all captures of a directory.
 const Table = "truth.tsv"
 
-// Read reads a label file, and returns the truth about each capture by the capture's file name.
+// Read reads a [Table], and returns the truth about each capture by the capture's file name.
 //
-// Each line labels an address with a family or with [Harmless], or a network with Harmless. A [Table]
-// has tab-separated columns, of which its first line names file, address and label. Any other file
-// has lines "address label" and comments that start with #. Such a file is about one capture, which
-// gets the name "".
+// The file has tab-separated columns, of which its first line names file, address and label. Each other
+// line labels an address with a family or with [Harmless], or a network with Harmless.
 func Read(path string) (map[string]*Truth, error) {
 	lines, err := readLines(path)
 	if err != nil {
 		return nil, err
 	}
-	captures := map[string]*Truth{}
-	split := splitWords
-	if filepath.Base(path) == Table {
-		if split, err = columnsOf(lines); err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
-		lines[0] = "" // the header labels nobody
-	} else {
-		captures[""] = New()
+	split, err := columnsOf(lines)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	lines[0] = "" // the header labels nobody
+	captures := map[string]*Truth{}
 	for i, line := range lines {
 		if strings.TrimSpace(line) == "" {
 			continue
@@ -65,19 +58,8 @@ func readLines(path string) ([]string, error) {
 // fields are the parts of a line in a label file.
 type fields struct{ capture, hosts, label string }
 
-// splitter returns the fields of a line that is not blank, or nil for a comment.
+// splitter returns the fields of a line that is not blank.
 type splitter func(line string) (*fields, error)
-
-func splitWords(line string) (*fields, error) {
-	words := strings.Fields(line)
-	if strings.HasPrefix(words[0], "#") {
-		return nil, nil
-	}
-	if len(words) != 2 {
-		return nil, errors.New("want an address and its family, or harmless")
-	}
-	return &fields{hosts: words[0], label: words[1]}, nil
-}
 
 // columnsOf returns the splitter for the lines of a [Table].
 func columnsOf(lines []string) (splitter, error) {
@@ -99,7 +81,7 @@ func columnsOf(lines []string) (splitter, error) {
 
 func addLine(captures map[string]*Truth, split splitter, line string) error {
 	f, err := split(line)
-	if f == nil {
+	if err != nil {
 		return err
 	}
 	if f.label == "" {
@@ -125,23 +107,21 @@ func parseHosts(text string) (netip.Prefix, error) {
 	return netip.ParsePrefix(text)
 }
 
-// ReadFlows calls each for the flow records of a capture. It returns the addresses that the capture
-// itself labels as bots, as those of CTU-13 do.
-func ReadFlows(path string, each func(*flow.Record)) (map[flow.Addr]bool, error) {
+// ReadFlows calls each for the flow records of a capture.
+func ReadFlows(path string, each func(*flow.Record)) error {
 	in, err := os.Open(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer in.Close()
 	f, err := flowfile.New(in, path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	err = f.Read(func(records []flow.Record) error {
+	return f.Read(func(records []flow.Record) error {
 		for i := range records {
 			each(&records[i])
 		}
 		return nil
 	})
-	return f.Bots(), err
 }

@@ -15,8 +15,7 @@ import (
 )
 
 // Report is what FlowHound says of a network, with addresses in place of pseudonyms. [FromEpoch] fills
-// in all fields. A caller that only has groups, such as those that flowhound detect prints,
-// fills in Cases.
+// in all fields. A caller that only has groups fills in Cases.
 type Report struct {
 	Cases []Case // in the order in which an operator reads them
 	// Entries has the hosts on the infected list and on the watch list. The zero entry is on neither.

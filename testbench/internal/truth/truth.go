@@ -7,10 +7,7 @@
 package truth
 
 import (
-	"iter"
-	"maps"
 	"net/netip"
-	"slices"
 	"strings"
 )
 
@@ -61,11 +58,6 @@ type network struct {
 // New returns a Truth in which all hosts are unknown.
 func New() *Truth { return &Truth{hosts: map[netip.Addr]Label{}} }
 
-// Clone returns a copy that can be changed on its own.
-func (t *Truth) Clone() *Truth {
-	return &Truth{hosts: maps.Clone(t.hosts), networks: slices.Clone(t.networks)}
-}
-
 // Set labels a host, and replaces any label that the host had.
 func (t *Truth) Set(host netip.Addr, l Label) { t.hosts[host] = l }
 
@@ -110,17 +102,6 @@ func (t *Truth) Names(host netip.Addr) bool {
 	return ok
 }
 
-// Bots returns the counted bots in the order of their addresses.
-func (t *Truth) Bots() (bots []netip.Addr) {
-	for host, l := range t.hosts {
-		if l.Class == Bot && !l.Uncounted {
-			bots = append(bots, host)
-		}
-	}
-	slices.SortFunc(bots, netip.Addr.Compare)
-	return bots
-}
-
 // Makeup counts the hosts of a class among some hosts, by name.
 func (t *Truth) Makeup(hosts []netip.Addr, of Class) map[string]int {
 	counts := map[string]int{}
@@ -130,20 +111,4 @@ func (t *Truth) Makeup(hosts []netip.Addr, of Class) map[string]int {
 		}
 	}
 	return counts
-}
-
-// All returns the labels of the hosts in no particular order, and then the labels of the networks.
-func (t *Truth) All() iter.Seq2[netip.Prefix, Label] {
-	return func(yield func(netip.Prefix, Label) bool) {
-		for host, l := range t.hosts {
-			if !yield(netip.PrefixFrom(host, host.BitLen()), l) {
-				return
-			}
-		}
-		for _, n := range t.networks {
-			if !yield(n.prefix, n.label) {
-				return
-			}
-		}
-	}
 }

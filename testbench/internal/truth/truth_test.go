@@ -23,7 +23,7 @@ func read(t *testing.T, name, text string) (map[string]*Truth, error) {
 	return Read(path)
 }
 
-// Both layouts of a label file give the same labels. A host's own line wins over its network's.
+// Any order of the columns gives the same labels. A host's own line wins over its network's.
 func TestRead(t *testing.T) {
 	want := map[string]Label{
 		"10.0.0.1":    Named("mirai"),
@@ -44,11 +44,11 @@ func TestRead(t *testing.T) {
 			}
 		})
 	}
-	f("a.truth", "", "# who\r\n10.0.0.0/24 harmless\r\n\r\n 10.0.0.1\tmirai\r\n10.0.0.1 harmless\r\n2001:db8::1 kovter")
 	f(Table, "a", "\ufefffile\taddress\tlabel\r\na\t10.0.0.2\tHarmless \r\na\t10.0.0.1\tmirai\r\na\t2001:db8::1\tkovter\r\n")
 	f(Table, "a b.log", "label\tfile\taddress\tnote\n"+
 		"harmless\ta b.log\t10.0.0.0/24\n"+
 		"mirai\ta b.log\t10.0.0.1\t# a note\n"+
+		"harmless\ta b.log\t10.0.0.1\n"+
 		"kovter\ta b.log\t2001:db8::1/128\n"+
 		"mirai\tother.log\t192.0.2.1\n\n")
 }
@@ -62,9 +62,8 @@ func TestReadNamesTheBadLine(t *testing.T) {
 		})
 	}
 	const header = "file\taddress\tlabel\n"
-	f("a.truth", "10.0.0.1 a\nbot\n", "a.truth:2: want an address and its family")
-	f("a.truth", "# c\nmoon harmless\n", `a.truth:2: address "moon"`)
-	f("a.truth", "10.0.0.0/8 a\n", "a network that is harmless")
+	f(Table, header+"a.log\tmoon\tharmless\n", `truth.tsv:2: address "moon"`)
+	f(Table, header+"a.log\t10.0.0.0/8\ta\n", "a network that is harmless")
 	f(Table, header+"a.log\t10.0.0.1\t\n", "the label is empty")
 	f(Table, header, "a line for each host")
 	f(Table, "10.0.0.1 mirai\n10.0.0.2 mirai\n", "want the columns")
