@@ -27,6 +27,7 @@ import (
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -186,7 +187,9 @@ func newLeague(t *testing.T, operators int, patience time.Duration) *league {
 			Patience: patience, Wait: 2 * patience, Logger: logger, Journal: Journal{Dir: dir},
 		}
 		if i < operators {
-			keys, err := pseudonym.CreateKeyFile(filepath.Join(dir, "keys"), "default", 64)
+			path := filepath.Join(dir, "keys")
+			peer.WriteKeyFile(t, path, "default", 64, uint64(i))
+			keys, err := pseudonym.ReadKeyFile(path)
 			if err != nil {
 				t.Fatal(err)
 			}

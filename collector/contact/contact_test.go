@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // plainHosts lets tests see the addresses that a drained contact is of.
@@ -255,6 +256,7 @@ func drawRecord(t *rapid.T) (flow.Record, flow.Slice) {
 }
 
 func TestTableEqualsItsTwin(t *testing.T) {
+	peer.SeedRapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		table := New(Config{Seed: [2]uint64{rapid.Uint64().Draw(t, "seed"), 7}})
 		for range rapid.IntRange(1, 3).Draw(t, "flushes") {

@@ -29,7 +29,9 @@ func newEdge(t *testing.T, prefixes bool) *edge {
 		t.Fatal(err)
 	}
 	r := New(list)
-	return &edge{r, r.NewTap(func(a *flow.Addr) bool { return prefixes && a[12] == 100 }), rand.New(rand.NewPCG(1, 2)), 1_800_000_000_000}
+	tap := r.NewTap(func(a *flow.Addr) bool { return prefixes && a[12] == 100 })
+	tap.rng = rand.New(rand.NewPCG(3, 4)) // it chooses the messages to look at
+	return &edge{r, tap, rand.New(rand.NewPCG(1, 2)), 1_800_000_000_000}
 }
 
 // stream is what one router exports in one direction.

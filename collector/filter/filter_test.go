@@ -9,6 +9,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 const nowMS = 1_700_000_000_000
@@ -142,6 +143,7 @@ func TestParts(t *testing.T) {
 
 // The filter keeps order, conserves records, and what it keeps is credible.
 func TestApplyConserves(t *testing.T) {
+	peer.SeedRapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		p, _ := pseudonym.NewPermuter([16]byte{1}, [16]byte{2}, 1, 64)
 		s := New(Config{Slice: 5 * time.Minute, Host: p.Cut})

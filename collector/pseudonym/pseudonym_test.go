@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 func key16(t testing.TB, s string) (k [16]byte) {
@@ -68,6 +69,7 @@ func drawAddr(t *rapid.T) flow.Addr {
 }
 
 func TestHostEqualsPlainAES(t *testing.T) {
+	peer.SeedRapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		var key, route [16]byte
 		copy(key[:], rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "key"))

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/cryptotest"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/atomicfile"
@@ -319,6 +320,7 @@ func FuzzDayFile(f *testing.F) {
 	f.Add(uint16(500), byte(0), true)
 	f.Add(uint16(950), byte(0xff), false)
 	f.Fuzz(func(t *testing.T, offset uint16, flip byte, cut bool) {
+		cryptotest.SetGlobalRandom(t, 1) // the salt decides which bucket lies at an offset
 		d := newDisk(t)
 		d.save(d.open(), visit("anna", 0, home)...)
 		store, _ := d.after("48h")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // drawGroups draws groups of a few hosts, so that they overlap often.
@@ -58,6 +59,7 @@ func definition(known []Case, groups []Group) []uint32 {
 // definition says, new numbers ascend, what readers hold stays, and a state that
 // is saved and restored goes on to the same bytes.
 func TestModel(t *testing.T) {
+	peer.SeedRapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		c := New(day)
 		for range rapid.IntRange(1, 20).Draw(t, "epochs") {

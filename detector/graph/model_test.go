@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 	"pgregory.net/rapid"
 )
 
@@ -141,6 +142,7 @@ func drawContact(t *rapid.T, oldest flow.Slice) flow.Contact {
 // The store keeps exactly the links of the window, whatever comes in whatever
 // order, and a restored copy goes on in the same way.
 func TestWindowAgainstModel(t *testing.T) {
+	peer.SeedRapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		cfg := DefaultConfig()
 		cfg.MaxOutDegree = uint32(rapid.SampledFrom([]int{1, 2, 4, 1000}).Draw(t, "cap"))

@@ -30,7 +30,7 @@ func natsServer(dir, port string) error {
 		return err
 	}
 	ns.Start()
-	if !ns.ReadyForConnections(20 * time.Second) {
+	if !ns.ReadyForConnections(startTimeout) {
 		return errors.New("the server is not ready")
 	}
 	fmt.Println(ns.Addr())
@@ -99,7 +99,7 @@ func TestKill(t *testing.T) {
 	ring := start(t, nil, "server", ringDir, "-1")
 	addr := ring.line(t)
 	port := addr[strings.LastIndexByte(addr, ':')+1:]
-	seed := uint64(time.Now().UnixNano())
+	seed := peer.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 0))
 	pause := func() { time.Sleep(time.Duration(rng.IntN(300)) * time.Millisecond) }
 	var acked []string

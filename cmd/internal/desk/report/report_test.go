@@ -25,6 +25,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // script answers as a detector does, in situations that take a real one hours. The end-to-end
@@ -92,8 +93,9 @@ func newBench(t testing.TB) *bench {
 		Appliance: b.script, Store: StoreIn(dir), KeyFile: filepath.Join(dir, "keys"), AuditFile: filepath.Join(dir, "audit.jsonl"), User: "test",
 		Customers: []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24"), netip.MustParsePrefix("2001:db8::/32")}, Logger: slog.New(slog.DiscardHandler),
 	}
+	peer.WriteKeyFile(t, b.deps.KeyFile, pseudonym.DefaultRealm, 56, 1)
 	var err error
-	b.keys, err = pseudonym.CreateKeyFile(b.deps.KeyFile, pseudonym.DefaultRealm, 56)
+	b.keys, err = pseudonym.ReadKeyFile(b.deps.KeyFile)
 	b.must(errors.Join(err, os.Mkdir(string(b.deps.Store), 0o700)))
 	return b
 }
