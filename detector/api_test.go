@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -129,7 +130,9 @@ func TestAPIErrors(t *testing.T) {
 
 // Seeds set over the API are in the log, in the list, in the next epoch, and
 // survive a restart and a rotation of the keys; deleting them undoes that.
-func TestAPISeeds(t *testing.T) {
+func TestAPISeeds(t *testing.T) { synctest.Test(t, testAPISeeds) }
+
+func testAPISeeds(t *testing.T) {
 	l := scenario(6)
 	dir := t.TempDir()
 	d := bootClosing(t, l, dir, testConfig())

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -156,7 +157,9 @@ func TestCorruptSnapshot(t *testing.T) {
 
 // A log that does not reach back to the state leaves an incomplete window,
 // says so, and is whole again a window later.
-func TestLogCutOff(t *testing.T) {
+func TestLogCutOff(t *testing.T) { synctest.Test(t, testLogCutOff) }
+
+func testLogCutOff(t *testing.T) {
 	full := scenario(6)
 	full.Drop(900)
 	d := bootClosing(t, full, t.TempDir(), testConfig())
@@ -189,7 +192,9 @@ func TestForeignState(t *testing.T) {
 
 // Two detectors that both want to close slices leave one Close per slice in
 // the log and agree on every score.
-func TestTwoDetectorsRaceOnClose(t *testing.T) {
+func TestTwoDetectorsRaceOnClose(t *testing.T) { synctest.Test(t, testTwoDetectorsRaceOnClose) }
+
+func testTwoDetectorsRaceOnClose(t *testing.T) {
 	l := newMemLog()
 	one, two := bootClosing(t, l, t.TempDir(), testConfig()), bootClosing(t, l, t.TempDir(), testConfig())
 	a, b := newFakeCollector(l, "pop-a"), newFakeCollector(l, "pop-b")
@@ -221,7 +226,9 @@ func TestTwoDetectorsRaceOnClose(t *testing.T) {
 
 // A collector that does not end its slice is waited for, then left out and
 // named, and waited for again when it has caught up.
-func TestPatience(t *testing.T) {
+func TestPatience(t *testing.T) { synctest.Test(t, testPatience) }
+
+func testPatience(t *testing.T) {
 	l := newMemLog()
 	d := bootClosing(t, l, t.TempDir(), testConfig())
 	a, b := newFakeCollector(l, "pop-a"), newFakeCollector(l, "pop-b")
@@ -260,7 +267,9 @@ func TestPatience(t *testing.T) {
 
 // After a silence of any length, longer even than a graph can span, slices go on
 // without a gap: the window holds what was seen before, and when.
-func TestLongSilence(t *testing.T) {
+func TestLongSilence(t *testing.T) { synctest.Test(t, testLongSilence) }
+
+func testLongSilence(t *testing.T) {
 	l := newMemLog()
 	d := bootClosing(t, l, t.TempDir(), testConfig())
 	c := newFakeCollector(l, "pop-a")

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/league"
@@ -12,7 +13,9 @@ import (
 
 // What operators found together is a case from the next epoch on, also after a restart, until
 // their next round does not find it.
-func TestLeague(t *testing.T) {
+func TestLeague(t *testing.T) { synctest.Test(t, testLeague) }
+
+func testLeague(t *testing.T) {
 	l, dir := scenario(6), t.TempDir()
 	d := bootClosing(t, l, dir, testConfig())
 	settled(t, d)

@@ -257,7 +257,8 @@ func boot(t *testing.T, l Log, dir string, cfg Config) *Detector {
 	return d
 }
 
-// bootClosing starts a detector that closes slices.
+// bootClosing starts a detector that closes slices. It also closes those that its clock makes overdue,
+// so a test that counts on certain slices runs in a synctest bubble.
 func bootClosing(t *testing.T, l Log, dir string, cfg Config) *Detector {
 	t.Helper()
 	d, err := tryBoot(t, l, dir, cfg, farFuture)

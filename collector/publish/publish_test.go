@@ -133,7 +133,9 @@ func TestLargeFlush(t *testing.T) {
 }
 
 // Of two collectors of one name the later one goes on.
-func TestReplaced(t *testing.T) {
+func TestReplaced(t *testing.T) { synctest.Test(t, testReplaced) }
+
+func testReplaced(t *testing.T) {
 	l, rng := memlog.New(), rand.New(rand.NewPCG(1, 1))
 	first, second := start(t, l, testConfig), (*Publisher)(nil)
 	run := func(p *Publisher, id int) error {
