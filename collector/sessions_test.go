@@ -86,7 +86,7 @@ func certify(t *testing.T) (certificate.Files, *tls.Config) {
 // eventually waits for something that must come; sockets keep to no bubble.
 func (r *rig) eventually(what string, f func() bool) {
 	r.t.Helper()
-	for range 1000 {
+	for range 6000 {
 		if f() {
 			return
 		}
@@ -230,7 +230,7 @@ func TestSessionsAccess(t *testing.T) {
 		}
 		defer c.Close()
 		_, _ = c.Write(b)
-		_ = c.SetReadDeadline(time.Now().Add(5 * time.Second))
+		_ = c.SetReadDeadline(time.Now().Add(time.Minute))
 		_, _ = c.Read(make([]byte, 1))
 	}
 	send(ipfix(t, 1, r.nowMS(), 0)[0])

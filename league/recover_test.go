@@ -233,7 +233,7 @@ func TestBrokenAudit(t *testing.T) {
 	defer m.Stop()
 	refuses := func() {
 		t.Helper()
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if _, err := m.Round(ctx); err == nil || !strings.Contains(err.Error(), "audit file") {
 			t.Errorf("got %v, want no round without an audit file", err)

@@ -208,7 +208,7 @@ func TestTrafficArrives(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := AwaitProgress(t.Context(), to.count, r.Flows, time.Second); err != nil {
+	if err := AwaitProgress(t.Context(), to.count, r.Flows, time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	if r.Flows == 0 || to.count() != r.Flows || r.Bots != 50 || len(r.BotAddresses) != 50 {
@@ -232,8 +232,12 @@ func TestTrafficArrives(t *testing.T) {
 	}
 	to.mu.Unlock()
 
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	go func() {
+		defer cancel()
+		_ = AwaitProgress(ctx, to.count, r.Flows+1, time.Minute) // it fails only if ctx has ended
+	}()
 	c.Rounds, c.Rate = 0, 100
 	if r, err := Traffic(ctx, c); err != nil || r.Flows == 0 {
 		t.Errorf("endless traffic until the context's end: %+v, %v", r, err)

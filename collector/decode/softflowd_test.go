@@ -1,7 +1,6 @@
 package decode_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"math/rand"
@@ -52,15 +51,7 @@ func softflowd(t *testing.T, n int) (messages [][]byte) {
 		t.Fatalf("softflowd: %v\n%s", err, out)
 	}
 	// On loopback all has arrived when softflowd ends.
-	buf := make([]byte, 1<<16)
-	for {
-		_ = sink.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
-		k, err := sink.Read(buf)
-		if err != nil {
-			return messages
-		}
-		messages = append(messages, bytes.Clone(buf[:k]))
-	}
+	return peer.Drain(t, sink)
 }
 
 // softflowd's numbers count the flow records up to the end of a message, not

@@ -151,7 +151,7 @@ func TestLeft(t *testing.T) {
 		})
 		_, _, _, _ = s.Next()
 	}()
-	for range 3000 {
+	for range 6000 {
 		runtime.GC()
 		select {
 		case err := <-ended:

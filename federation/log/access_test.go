@@ -84,7 +84,7 @@ func TestInvitedServer(t *testing.T) {
 	}
 	ns.Start()
 	defer ns.Shutdown()
-	if !ns.ReadyForConnections(20 * time.Second) {
+	if !ns.ReadyForConnections(startTimeout) {
 		t.Fatal("the server is not ready")
 	}
 	remote := ring.remote()

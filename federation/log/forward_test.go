@@ -61,11 +61,14 @@ func TestForwardAfterOutage(t *testing.T) {
 	peer.Slow(t, "waits for a server to recover")
 	ring, local := startRing(t), open(t, testConfig(t.TempDir()))
 	f := startForwarder(t, local, ring.pop())
+	// Once this message has arrived the forwarder has found its place. Only a flush makes it ask.
+	if _, err := local.Append(limit(t), 0, wire.Rules{Collector: collectorName}.Message()); err != nil {
+		t.Fatal(err)
+	}
 	f.caughtUp()
-	time.Sleep(200 * time.Millisecond) // it has found its place
 	ring.l.Close()
 	startPop(t, local).flushes(t, 3)
-	time.Sleep(answerReaders + time.Second)
+	eventually(t, "the question fails", func() bool { return !f.Status(limit(t)).RemoteUp })
 	ring.start()
 	f.caughtUp()
 	if got, want := all(t, ring.l, 1), all(t, local, 1); !reflect.DeepEqual(got, want) {

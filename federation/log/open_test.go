@@ -16,13 +16,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"go.uber.org/goleak"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 func TestOpenErrors(t *testing.T) {
-	f := func(what string, c Config, wantErr string) {
+	within := func(ctx context.Context, what string, c Config, wantErr string) {
 		t.Helper()
-		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
-		defer cancel()
 		l, err := Open(ctx, c, quiet())
 		if err == nil {
 			l.Close()
@@ -31,6 +31,10 @@ func TestOpenErrors(t *testing.T) {
 		if !strings.Contains(err.Error(), wantErr) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got %q, want one line with %q", what, err, wantErr)
 		}
+	}
+	f := func(what string, c Config, wantErr string) {
+		t.Helper()
+		within(limit(t), what, c, wantErr)
 	}
 	dir := t.TempDir()
 	l := open(t, testConfig(dir))
@@ -66,8 +70,11 @@ func TestOpenErrors(t *testing.T) {
 	f("a file where JetStream wants a directory", testConfig(blocked), "log: embedded server in "+blocked)
 
 	remote := DefaultConfig()
-	remote.URL = "nats://user:secret@127.0.0.1:1"
-	f("no server", remote, "log nats://user:xxxxx@127.0.0.1:1: ")
+	unused := peer.FreeTCP(t)
+	remote.URL = "nats://user:secret@" + unused
+	ended, cancel := context.WithCancel(t.Context()) // Open tries until its context ends, and at least once
+	cancel()
+	within(ended, "no server", remote, "log nats://user:xxxxx@"+unused+": ")
 
 	for _, change := range []func(*Config){
 		func(c *Config) { c.Dir = "" },

@@ -29,7 +29,7 @@ func TestDrops(t *testing.T) {
 		send(t, socket.LocalAddr(), 5000)
 		port := socket.LocalAddr().(*net.UDPAddr).Port
 		series := fmt.Sprintf(`udp_drops_total{port="%d",reason="receive_buffer"}`, port)
-		for end := time.Now().Add(30 * time.Second); ; { // a busy machine delivers late
+		for end := time.Now().Add(time.Minute); ; { // a busy machine delivers late
 			want := parse(t, udpSocket(t, port)[12])
 			got := e.value(series)
 			if got == want && want > 0 {

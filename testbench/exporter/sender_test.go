@@ -9,7 +9,8 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
-	"time"
+
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // sink receives datagrams on loopback.
@@ -34,18 +35,7 @@ func (s sink) addr() netip.AddrPort { return s.conn.LocalAddr().(*net.UDPAddr).A
 // they return.
 func (s sink) packets(t *testing.T) [][]byte {
 	t.Helper()
-	var all [][]byte
-	buf := make([]byte, 1<<16)
-	for {
-		if err := s.conn.SetReadDeadline(time.Now().Add(100 * time.Millisecond)); err != nil {
-			t.Fatal(err)
-		}
-		n, err := s.conn.Read(buf)
-		if err != nil {
-			return all
-		}
-		all = append(all, bytes.Clone(buf[:n]))
-	}
+	return peer.Drain(t, s.conn)
 }
 
 func TestSenderDeliversInOrder(t *testing.T) {

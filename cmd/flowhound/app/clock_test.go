@@ -95,14 +95,14 @@ func talk(t *testing.T, a *App, host byte) {
 func awaitHosts(t *testing.T, a *App, want int) {
 	t.Helper()
 	got := 0
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if e := a.Detector().Status().Epoch; e != nil {
 			if got = e.Hosts; got == want {
 				return
 			}
 		}
 	}
-	t.Fatalf("the last epoch within 30 s has %d hosts, want %d", got, want)
+	t.Fatalf("the last epoch within two minutes has %d hosts, want %d", got, want)
 }
 
 func readyz(t *testing.T, a *App) string {

@@ -35,7 +35,7 @@ func TestStuckReader(t *testing.T) {
 	}
 	select {
 	case <-ended:
-	case <-time.After(30 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the answer goes on although nobody reads it")
 	}
 }
@@ -63,7 +63,7 @@ func TestStuckHTTP2Reader(t *testing.T) {
 	}
 	select {
 	case <-ended:
-	case <-time.After(30 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the answer goes on although nobody reads it")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -45,14 +46,24 @@ func TestStopDuringRanking(t *testing.T) {
 	}
 	signals, ended := make(chan os.Signal), make(chan error, 1)
 	p := a.Process()
-	p.Signals, p.Notifier, p.StopTimeout = signals, quiet{}, 3*time.Second
+	p.Signals, p.Notifier = signals, quiet{}
+	var stopping sync.WaitGroup // Run does not wait for the parts whose time is over
 	for i, part := range p.Parts {
-		if part.Name == "detector" {
-			p.Parts[i].Stop = func(ctx context.Context) error {
+		if part.Stop == nil {
+			continue
+		}
+		stopping.Add(1)
+		p.Parts[i].Stop = func(ctx context.Context) error {
+			defer stopping.Done()
+			switch part.Name {
+			case "collector": // it has the default time, and the parts after it next to none
+				defer func() { p.StopTimeout = time.Millisecond }()
+			case "detector":
 				defer part.Stop(context.Background())
 				<-ctx.Done()
 				return context.Cause(ctx)
 			}
+			return part.Stop(ctx)
 		}
 	}
 	go func() { ended <- p.Run(t.Context()) }()
@@ -76,9 +87,10 @@ func TestStopDuringRanking(t *testing.T) {
 		}
 	}
 	signals <- syscall.SIGTERM
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "stop detector: not done after 3s") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "stop detector: not done after 1ms") {
 		t.Errorf("got %v, want the part that did not stop", err)
 	}
+	stopping.Wait()
 
 	l, err := log.Open(t.Context(), cfg.log(), log.Deps{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {

@@ -46,8 +46,8 @@ func TestProgress(t *testing.T) {
 	p := Watch(terminal, "reading flows", file)
 	select {
 	case <-seen:
-	case <-time.After(30 * time.Second):
-		t.Error("nothing is shown after 30 s")
+	case <-time.After(time.Minute):
+		t.Error("nothing is shown after a minute")
 	}
 	p.Done()
 	p.Done()

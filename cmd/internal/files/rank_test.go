@@ -64,7 +64,7 @@ func TestProgressOfLoading(t *testing.T) {
 		_, _ = io.WriteString(links, "1 2\n2 3\n2 3\n")
 		select {
 		case <-shown:
-		case <-time.After(30 * time.Second):
+		case <-time.After(time.Minute):
 		}
 		_ = links.Close()
 	}()

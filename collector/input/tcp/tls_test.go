@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"io"
 	"math/big"
 	"net"
@@ -110,9 +111,12 @@ func (r *rig) exporter(cfg *tls.Config) (tls.ConnectionState, error) {
 	if _, err := c.Write(message(20, 7)); err != nil {
 		return tls.ConnectionState{}, err
 	}
-	// The server's word on our certificate comes after our first bytes.
-	_ = c.SetReadDeadline(time.Now().Add(300 * time.Millisecond))
-	if _, err := c.Read(make([]byte, 1)); err != nil && !os.IsTimeout(err) {
+	if err := c.CloseWrite(); err != nil {
+		return tls.ConnectionState{}, err
+	}
+	// The server's word on our certificate comes after our first bytes: an alert, or the session's end.
+	_ = c.SetReadDeadline(time.Now().Add(time.Minute))
+	if _, err := c.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		return tls.ConnectionState{}, err
 	}
 	return c.ConnectionState(), nil
