@@ -20,6 +20,7 @@ import (
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // box is one of three that keep a log together. It writes flushes as a collector
@@ -250,9 +251,7 @@ func TestGrow(t *testing.T) {
 	if testing.Short() {
 		t.Skip("kills the servers of a cluster, which are processes of their own")
 	}
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0))
+	rng := rand.New(rand.NewPCG(peer.Seed(t), 0))
 	b := newBoxes(t)
 	alone := open(t, testConfig(b.dirs[0]))
 	startPop(t, alone).flushes(t, 100)
