@@ -1,26 +1,28 @@
 package decode_test
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/gob"
+	"flag"
 	"math/rand"
 	"net/netip"
+	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"testing"
-	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Bounds on one datagram of any contents.
-const (
-	maxAlloc = 64 << 10
-	maxCPU   = 50 * time.Millisecond // of the thread: waiting for a busy machine does not count
-)
+// maxAlloc bounds the bytes that one datagram of any contents allocates.
+const maxAlloc = 64 << 10
+
+// bombLength is the number of datagrams of a bomb that are decoded at most.
+const bombLength = 202
+
+var bombsFile = flag.String("bombs", "", "write the datagrams of TestBombs to this `file`")
 
 // bomb is a datagram, or a sequence of them, that hurt other collectors.
 type bomb struct {
@@ -122,66 +124,51 @@ func v5Counts(r record5) (packets [][]byte) {
 	return packets
 }
 
-// threadCPU returns the CPU time that this thread has used.
-func threadCPU(t *testing.T) time.Duration {
-	var used unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &used); err != nil {
+// TestWriteBombs hands the bombs to make cost, which counts the instructions that they take.
+func TestWriteBombs(t *testing.T) {
+	if *bombsFile == "" {
+		t.Skip("make cost runs this")
+	}
+	input := struct {
+		Exporter   netip.Addr
+		ReceivedMS int64
+		Sequences  [][][]byte
+	}{Exporter: exporterA, ReceivedMS: now}
+	for _, b := range bombs() {
+		input.Sequences = append(input.Sequences, b.packets[:min(len(b.packets), bombLength)])
+	}
+	var encoded bytes.Buffer
+	if err := gob.NewEncoder(&encoded).Encode(input); err != nil {
 		t.Fatal(err)
 	}
-	return time.Duration(used.Nano())
-}
-
-// costOfLast gives datagrams to a new decoder, and returns the CPU time of the last. The first is
-// the honest exporter's.
-func costOfLast(t *testing.T, packets [][]byte) (took time.Duration) {
-	x := newTester(t, decode.Config{})
-	recs := x.d.Decode(make([]flow.Record, 0, 2400), dst4, packets[0], now)
-	for _, p := range packets[1:] {
-		start := threadCPU(t)
-		recs = x.d.Decode(recs[:0], exporterA, p, now)
-		took = threadCPU(t) - start
+	if err := os.WriteFile(*bombsFile, encoded.Bytes(), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	return took
 }
 
-// TestBombs: each datagram stays within its bounds of CPU time and allocation,
+// TestBombs: each datagram stays within its bound of allocation,
 // and does not keep the good parts of its datagram, nor an honest exporter,
 // from being decoded.
 func TestBombs(t *testing.T) {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	info, _ := debug.ReadBuildInfo()
-	underRace := slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 	honest, data := benchPackets(10, 24)
 	for _, b := range bombs() {
 		x := newTester(t, decode.Config{})
 		recs := make([]flow.Record, 0, 2400)
 		recs = x.d.Decode(recs, dst4, honest, now)
 		got := 0
-		for i, p := range b.packets {
+		for i, p := range b.packets[:min(len(b.packets), bombLength)] {
 			p = append(make([]byte, 0, len(p)+16), p...)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			start := threadCPU(t)
 			recs = x.d.Decode(recs[:0], exporterA, p, now)
-			took := threadCPU(t) - start
 			runtime.ReadMemStats(&after)
 			// The runtime allocates a little of its own meanwhile.
 			if n := after.TotalAlloc - before.TotalAlloc; n > maxAlloc {
 				t.Errorf("%s, datagram %d of %d bytes: allocated %d bytes, want at most %d", b.name, i, len(p), n, maxAlloc)
 			}
-			if took > maxCPU { // a bomb is slow each time, and a page fault in a virtual machine once
-				took = costOfLast(t, append([][]byte{honest}, b.packets[:i+1]...))
-			}
-			if took > maxCPU && !underRace { // the race detector's own work would count
-				t.Errorf("%s, datagram %d: took %v of CPU, want at most %v", b.name, i, took, maxCPU)
-			}
 			got += len(recs)
 			stats := x.d.Stats()
 			checkLaws(t, &stats)
-			if i > 200 {
-				break
-			}
 		}
 		if b.name != "v5 of every count" && got != b.records {
 			t.Errorf("%s: got %d records, want %d", b.name, got, b.records)

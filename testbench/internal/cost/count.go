@@ -87,7 +87,7 @@ func (w workload) allocations(ctx context.Context, dir string) ([]row, error) {
 				return nil, fmt.Errorf("%s printed %q: %w", w.name, output, err)
 			}
 			if r.units == 0 {
-				return nil, fmt.Errorf("%s: no flows or links", name)
+				return nil, fmt.Errorf("%s: no units", name)
 			}
 			r.allocations += allocations / float64(r.units*w.samples)
 		}

@@ -23,7 +23,7 @@ const allocationSlack = 0.0002
 // row is the cost of one stage of a workload.
 type row struct {
 	name         string
-	units        int     // flow records or links
+	units        int     // flow records, links or datagrams
 	instructions float64 // per unit
 	allocations  float64 // per unit
 }
@@ -57,7 +57,7 @@ func (f figures) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Written by `%s`. A commit that raises a figure says why.\n", updateCommand)
 	fmt.Fprintf(&b, "platform %s\n", f.platform)
-	fmt.Fprintf(&b, "%-24s %14s %18s %17s\n", "# stage", "flows or links", "instructions each", "allocations each")
+	fmt.Fprintf(&b, "%-24s %14s %18s %17s\n", "# stage", "units", "instructions each", "allocations each")
 	for _, r := range f.rows {
 		fmt.Fprintf(&b, "%-24s %14d %18.1f %17.5f\n", r.name, r.units, r.instructions, r.allocations)
 	}
@@ -141,7 +141,7 @@ func compare(got, want []row) (report string, err error) {
 		line(g.name, "instructions", g.instructions, w.instructions, 0)
 		line(g.name, "allocations", g.allocations, w.allocations, allocationSlack)
 		if g.units != w.units {
-			fmt.Fprintf(&b, "%-24s its input has changed: %d flows or links, and the figures are for %d\n", g.name, g.units, w.units)
+			fmt.Fprintf(&b, "%-24s its input has changed: %d units, and the figures are for %d\n", g.name, g.units, w.units)
 		}
 	}
 	if seen[lower] {

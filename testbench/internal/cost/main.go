@@ -1,7 +1,8 @@
-// Command cost counts the instructions and heap allocations of the collector per flow record, and of an
-// epoch per link, and fails if one is more than 2 % above its figure in .ci/cost.txt. It times nothing,
-// so other load on the machine does not change the result. It does not see the kernel, the contact log's
-// server, the background garbage collector, cache misses or lock contention.
+// Command cost counts the instructions and heap allocations of the collector per flow record, of an
+// epoch per link, and of the decoder per hostile datagram. It fails if one is more than 2 % above its
+// figure in .ci/cost.txt. It times nothing, so other load on the machine does not change the result. It
+// does not see the kernel, the contact log's server, the background garbage collector, cache misses or
+// lock contention.
 //
 //	make cost
 //	make cost ARGS=-update

@@ -25,7 +25,7 @@ type workload struct {
 	setUp func(input, dir string) ([]stage, error)
 }
 
-// stage does its work after the stages before it, and returns its number of flow records or links.
+// stage does its work after the stages before it, and returns its number of flow records, links or datagrams.
 type stage func() (units int, err error)
 
 // collectorSamples evens out the random keys and hash seeds of a collector. The allocations of single
@@ -53,6 +53,13 @@ var workloads = []workload{
 		samples: 1,
 		draw:    func(ctx context.Context) (any, error) { return drawWindow(ctx, windowSubscribers) },
 		setUp:   setUpEpochs,
+	},
+	{
+		name:    "bombs",
+		stages:  []string{"decoder-bombs"},
+		samples: 1,
+		draw:    drawBombs,
+		setUp:   setUpBombs,
 	},
 }
 
