@@ -70,6 +70,7 @@ func TestKilledAnywhereSameScores(t *testing.T) {
 
 // A kill while the log is being read, at moments of chance, changes nothing.
 func TestKilledAtAnyMomentSameScores(t *testing.T) {
+	peer.Slow(t, "restarts a detector again and again")
 	full := scenario(12)
 	d := boot(t, full.prefix(full.controls()), t.TempDir(), testConfig())
 	settled(t, d)

@@ -159,7 +159,7 @@ func (r *rig) request(rng *rand.Rand, m wire.Message) {
 // No sequence of requests, of messages that others put into the log, and of restarts hangs or
 // crashes a detector, or keeps it from starting.
 func FuzzControlMessages(f *testing.F) {
-	for seed := range peer.Size[uint64](5, 2) {
+	for seed := range peer.Size[uint64](5, 1) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {

@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The hosts of edgeLog. Those below firstOutside are customers.
@@ -175,6 +176,7 @@ func caseMembers(t *testing.T, d *Detector, number uint32) map[string]api.CaseMe
 
 // The links of an outside host are on the nodes of its customers. Yet every node answers as a detector alone.
 func TestSpreadHosts(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	alone, ring := bootEdge(t)
 	of := func(i uint32) api.Host { return explained(t, alone, host(i).Pseudonym.Text(0)) }
 	overlay, star := of(outsideBot).Case, of(listedServer).Case
@@ -221,6 +223,7 @@ func TestSpreadHosts(t *testing.T) {
 
 // Without one member, the others never give a part of a host for the whole.
 func TestSpreadHostsWithoutMember(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	alone, ring := bootEdge(t)
 	stop(t, ring[2])
 	ring = ring[:2]

@@ -16,6 +16,9 @@ import (
 // which they call. Devices that called theirs in the first week are none. Once one case has
 // a family's name, the other says that it behaves like it.
 func TestNewStar(t *testing.T) {
+	if testing.Short() {
+		t.Skip("ranks nine days of beacons")
+	}
 	cfg := testConfig()
 	cfg.Slice, cfg.Window = 12*time.Hour, 48*time.Hour
 	const appears = 15 // slice of the new server, after a week of 14

@@ -14,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/federation/ring"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // closedByTest is a log that refuses the Closes of detectors, so that the test decides who takes part.
@@ -26,6 +27,7 @@ func (closedByTest) Append(context.Context, uint64, ...wire.Message) (uint64, er
 // A ring in the middle of an upgrade publishes no result, although the Closes still name all its nodes.
 // Once the last node is upgraded, the ring has the scores and links of one detector that read the whole log.
 func TestMixedRing(t *testing.T) {
+	peer.Slow(t, "runs several detectors")
 	full := scenario(12)
 	entries := full.Entries()
 	var closes []int // indexes into entries

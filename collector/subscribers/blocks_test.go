@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // blockOf is a block of the shared address 203.0.113.7.
@@ -162,7 +163,7 @@ func (r reference) tell(b flow.PortBlock) {
 // nothing.
 func TestAgainstReference(t *testing.T) {
 	keys, p := newKeys(t)
-	for seed := range uint64(10) {
+	for seed := range uint64(peer.Size(10, 2)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		table, want := newTable(t), reference{tcp: {}, udp: {}}
 		nowMS := start

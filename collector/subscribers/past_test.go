@@ -40,6 +40,9 @@ func (d *disk) after(when string) (*Store, *Table) {
 
 // Whatever has moved to disk, a reader answers as a table does that has forgotten nothing.
 func TestPastAnswersAsMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("saves five days of sessions")
+	}
 	const seed, lines, hours = 1, 12, 120
 	rng := rand.New(rand.NewPCG(seed, 0))
 	shared := netip.MustParseAddr("198.51.100.1")

@@ -8,6 +8,7 @@ import (
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 var everySixth = Cadence{Every: 6}
@@ -71,7 +72,7 @@ func TestCadence(t *testing.T) {
 // gets it from another one.
 func TestCadenceInRing(t *testing.T) {
 	contacts := webEdge(true, 8)
-	for _, now := range []flow.Slice{606, 612, 618} {
+	for _, now := range peer.Size([]flow.Slice{606, 612, 618}, []flow.Slice{606}) {
 		last := &Searched{At: now - 6}
 		_, want := computeAt(everySixth, now, contacts, flow.AllShards(), Ring{}, last)
 		alone, _ := computeAt(everySixth, now+1, contacts, flow.AllShards(), Ring{}, want)

@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 func mustComputeAt(c Cadence, w Window) *Epoch {
@@ -166,7 +167,7 @@ func TestDescribedInRing(t *testing.T) {
 	if got := column(want, func(e *Epoch) flow.Slice { return e.Slice - e.Described.At }); !slices.Equal(got, []flow.Slice{0, 1, 0, 1}) {
 		t.Fatalf("got descriptions of the ages %v", got)
 	}
-	for _, size := range []int{1, 3, 6} {
+	for _, size := range peer.Size([]int{1, 3, 6}, []int{3}) {
 		owners := atRandom(n.rng, size)
 		nodes := make([]*largeNode, size)
 		for later := range flow.Slice(epochs) {

@@ -133,6 +133,9 @@ func TestPairsOnceInPoorExports(t *testing.T) {
 		})
 	}
 	f("outbound only", outboundOnly, "shared-peers")
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f("asymmetric routing", asymmetric, "overlay")
 	f("no flags", withoutFlags, "overlay")
 	f("no counters", withoutCounters, "overlay")

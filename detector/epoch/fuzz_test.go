@@ -37,7 +37,7 @@ func FuzzRingMessages(f *testing.F) {
 	}
 	recordings = append(recordings, recordLarge(f, false), recordLarge(f, true))
 	for i, r := range recordings {
-		for turn := range peer.Size(2, 1) * len(r.rounds) {
+		for turn := 0; turn < peer.Size(2, 1)*len(r.rounds); turn += peer.Size(1, 7) {
 			f.Add(uint64(turn*len(recordings) + i))
 		}
 	}

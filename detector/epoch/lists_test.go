@@ -134,6 +134,9 @@ func TestListsNeedKnownFacts(t *testing.T) {
 	}
 	f("servers", tcp, servers, replyOf(2000), true)
 	f("sampled servers", tcp, servers, sampled, false)
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f("servers without counters", tcp, servers, uncounted, false)
 	f("servers whose replies take another way", tcp, servers, oneWay, false)
 	f("a server that ignores SYNs", tcp, servers, lastSilent(flow.TCPSyn), true)

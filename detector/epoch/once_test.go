@@ -218,6 +218,9 @@ func findingsOf(e *Epoch) (texts []string) {
 
 // Rings that store each pair with its customer find what one node finds, to the last bit.
 func TestPairsOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	for name, known := range map[string]prefixes{
 		"one set of prefixes": allPrefixes,
 		"none":                func(int, *edgeContact, int) bool { return false },

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -105,7 +106,7 @@ func TestFindsOverlaysWithoutSeeds(t *testing.T) {
 			t.Errorf("%s seed %d: the cluster has %.3f of the bots and %.3f others, want ≥ %v and ≤ 0.02", family, seed, found, others, least)
 		}
 	}
-	for seed := range uint64(5) {
+	for seed := range uint64(peer.Size(5, 1)) {
 		f(botnet.Kademlia, seed, 0.98)
 	}
 	f(botnet.Kademlia20, 0, 0.99)
@@ -116,7 +117,7 @@ func TestFindsOverlaysWithoutSeeds(t *testing.T) {
 
 // Seeds take nothing away, and are suspects themselves, the lonely ones too.
 func TestSeeds(t *testing.T) {
-	for _, family := range []botnet.Family{botnet.Kademlia, botnet.Chord, botnet.Koorde} {
+	for _, family := range []botnet.Family{botnet.Kademlia, botnet.Chord, botnet.Koorde}[:peer.Size(3, 1)] {
 		net := draw(t, family, 20_000, 0.01, 3)
 		rng := rand.New(rand.NewPCG(9, 9))
 		var seeds []graph.Vertex

@@ -228,6 +228,9 @@ func TestCaseEndsWithItsEntry(t *testing.T) {
 
 // Of many listed servers the smallest share a case, unless their clients are a star. That case takes no verdict.
 func TestFoldedServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	const own = 511 // servers that are not folded
 	var clocks [][4]float64
 	var entries []wire.Seed

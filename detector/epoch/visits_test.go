@@ -46,6 +46,9 @@ func webEdge(isBotnet bool, oneIn int) (contacts []flow.Contact) {
 // Visitors of the same web servers are no P2P group, and neither is a sample of the visits that keeps to
 // some pairs. Hosts that both serve and connect on a web port are one, whichever visits are seen.
 func TestVisitsJoinNoGroup(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	f := func(name string, isBotnet bool, oneIn, wantHosts int) {
 		t.Run(name, func(t *testing.T) {
 			contacts := webEdge(isBotnet, oneIn)

@@ -169,6 +169,9 @@ func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[4]
 // One node and a ring of three say of each customer what its contacts do, whatever is saved, moved or
 // compacted meanwhile.
 func TestActivityAgainstHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compares four graphs with a model")
+	}
 	for seed := range uint64(peer.Size(2, 1)) {
 		rng, h, cfg := rand.New(rand.NewPCG(seed, 8)), history{}, DefaultConfig()
 		whole, owned := New(cfg), thirds(0)

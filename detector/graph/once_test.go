@@ -25,6 +25,9 @@ func withCustomers(contacts []flow.Contact) []flow.Contact {
 
 // However a node comes to its shards, it has the pairs of one that read the log with them from the start.
 func TestPairsOnceAfterTakeover(t *testing.T) {
+	if testing.Short() {
+		t.Skip("copies a graph for each shard")
+	}
 	rng := rand.New(rand.NewPCG(1, 44))
 	first, later := withCustomers(randomContacts(rng, 900, 3000, 100)), withCustomers(randomContacts(rng, 900, 3000, 104))
 	once, twice := DefaultConfig(), DefaultConfig()
@@ -72,6 +75,9 @@ func TestPairsOnceAfterTakeover(t *testing.T) {
 
 // The checkpoints of all shards have every pair, also those of a host that only some contacts call a customer.
 func TestCheckpointsHaveAllPairs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("copies a graph for each shard")
+	}
 	rng := rand.New(rand.NewPCG(2, 44))
 	contacts := randomContacts(rng, 300, 3000, 100)
 	for i := 0; i < len(contacts); i += 2 {

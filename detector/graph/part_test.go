@@ -10,6 +10,9 @@ import (
 
 // A graph put together from its parts, in any order, goes on like the whole one.
 func TestJoin(t *testing.T) {
+	if testing.Short() {
+		t.Skip("copies a graph for each shard")
+	}
 	for seed := range uint64(peer.Size(2, 1)) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		cfg := DefaultConfig()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
@@ -164,7 +165,7 @@ func gains(v *graph.View) (all []float64) {
 func TestNothingInRandomGraphs(t *testing.T) {
 	for i, background := range traffic.Names {
 		v, _ := draw(t, background, botnet.Chord, testHosts, uint64(i))
-		for seed := range uint64(4) {
+		for seed := range uint64(peer.Size(4, 1)) {
 			for _, g := range Find(Input{View: shuffled(v, seed)}).Groups {
 				t.Errorf("degrees of %s, seed %d: got a group of %d hosts, %d links, gain %.1f", background, seed, len(g.Hosts), g.Links, g.Gain)
 			}

@@ -92,7 +92,7 @@ func TestThingsStayApart(t *testing.T) {
 // Whoever bots send flows to without an answer, or in whose name, is no bot.
 func TestVictimsAreNoMembers(t *testing.T) {
 	const bots, victims = 40, 100
-	for seed := range uint64(5) {
+	for seed := range uint64(peer.Size(5, 1)) {
 		n := newTown(t, 20_000, 1000, seed)
 		n.infect(botnet.Chord, 1000, bots)
 		for b := range bots {
@@ -162,7 +162,7 @@ func TestSharedMembersTieNothing(t *testing.T) {
 // What remains of a core once its best part is a group is judged by itself. So it takes
 // no botnet with it.
 func TestRestOfCoreTakesNoBotnet(t *testing.T) {
-	for seed := uint64(1); seed <= 5; seed++ {
+	for seed := uint64(1); seed <= peer.Size[uint64](5, 1); seed++ {
 		const hosts, dht, bots = 50_000, 1000, 2000
 		_, background := draw(t, "isp", "", hosts, seed)
 		n := &town{t: t, rng: rand.New(rand.NewPCG(seed, 2)), hosts: hosts}

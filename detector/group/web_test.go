@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/botnet"
 )
 
@@ -47,7 +48,7 @@ func TestWebMakesNoGroup(t *testing.T) {
 // Bots with a dozen peers each are found although their owners visit hundreds of web servers.
 func TestWebHidesNoBots(t *testing.T) {
 	const subscribers, servers, bots = 2000, 2000, 100
-	for seed := range uint64(3) {
+	for seed := range uint64(peer.Size(3, 1)) {
 		n := newTown(t, subscribers, servers, seed)
 		n.infect(botnet.Chord, 0, bots)
 		groups := Find(Input{View: n.surfing(subscribers)}).Groups

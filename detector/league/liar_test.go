@@ -57,6 +57,9 @@ func (r *round) invent(customers int, clique bool, rest tally) []byte {
 // An operator that boasts makes one group of all customers of the others. The botnet among them is a
 // group of its own, also if invented customers outnumber them.
 func TestHiding(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	w := newWorld(1, 3, 1600)
 	r := begin(t, w)
 	var boast tally

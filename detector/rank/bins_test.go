@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // Whatever the tiles, what comes to a host is the sum of the shares of those that link to it.
 func TestBinsAddRows(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range uint64(peer.Size(40, 6)) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		n := 1 + rng.IntN(2000)
 		src, dst := randomLinks(rng, n, 6*n)

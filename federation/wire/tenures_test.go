@@ -9,6 +9,9 @@ import (
 )
 
 func TestBoundsOfTenures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("encodes the largest messages")
+	}
 	const most = math.MaxUint32
 	widest := Tenure{
 		Question:   Question{Host: Name{flow.Pseudonym{1}, 255}, At: most, Proto: 255, Port: 65535},

@@ -211,7 +211,7 @@ func TestNoAddressWithoutTheRight(t *testing.T) {
 		}
 	}
 	d.reveal(reveal.Request{Case: d.c2})
-	for _, login := range []string{"anna", "ben", ""} {
+	for _, login := range peer.Size([]string{"anna", "ben", ""}, []string{"ben"}) {
 		d.walk(login)
 	}
 	d.wantNothingStored()

@@ -13,6 +13,9 @@ import (
 
 // Two hosts scan all day from 2:00 on. One of them is reported at noon, as is a host that only browses.
 func TestDetectPrintsTheScoreboard(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads a day of flows three times")
+	}
 	var flows strings.Builder
 	flows.WriteString(flowHeader)
 	for minute := range 24 * 60 {

@@ -149,7 +149,7 @@ func TestMoreTrafficNeverAcquits(t *testing.T) {
 	// The last seeds draw botnets that grow from a small part, and sampled ones beside many listed bots.
 	seeds := []uint64{0, 1, 3, 4, 5, 6, 11, 49, 52, 108}
 	if testing.Short() {
-		seeds = []uint64{0, 49}
+		seeds = []uint64{0}
 	}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -93,6 +93,9 @@ var talkingMesh = program{first: 1, users: 60, peers: 6, port: 44551}
 
 // A confirmed botnet that keeps talking stays infected and active while it is in the window under two keys.
 func TestBotnetAcrossRotation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	const window = 4
 	l := newTimeline(window)
 	for slice := range 2*window + 1 {

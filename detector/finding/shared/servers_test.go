@@ -42,6 +42,9 @@ func TestKnownBotsLeadToTheirServer(t *testing.T) {
 	}
 	scanners := func(e *edge) { e.scan(0, 8) }
 	f("scanners", oneServer, scanners, "8 of the 40 customers that use this server on TCP 5976 are scanning TCP 23; by chance, none would be")
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f("listed", oneServer, func(e *edge) { e.list(0, 8, wire.Infected) },
 		"8 of the 40 customers that use this server on TCP 5976 are listed by honeypot; by chance, none would be")
 	f("confirmed", oneServer, func(e *edge) { e.confirm(0, 8) },
@@ -238,6 +241,9 @@ func TestBeginningOfTheLink(t *testing.T) {
 
 // Rings of 1 and 3 give the same bits, also where the leader must ask for more clients.
 func TestCampaignsInARing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long computation")
+	}
 	e := newEdge(1000, false)
 	e.run(oneServer)
 	e.scan(0, 8)

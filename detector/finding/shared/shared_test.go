@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding/shared"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // botnet has 40 customers, each seen with 20 of 500 peers that have their own ports.
@@ -34,6 +35,9 @@ func TestSharedPeers(t *testing.T) {
 		}
 	}
 	f(1000, false, true)
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f(1000, true, true)
 	f(1, false, true)
 	f(1000, false, false)
@@ -89,6 +93,9 @@ func TestSeeds(t *testing.T) {
 	}
 	f("listed customers", func(e *edge, _ int) { e.list(0, 5, wire.Infected) })
 	f("listed peers", func(e *edge, pool int) { e.list(pool, 30, wire.Infected) })
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f("scanners", func(e *edge, _ int) { e.scan(0, 5) })
 	f("confirmed", func(e *edge, _ int) { e.confirm(0, 4) })
 	f("listed among many scanners", func(e *edge, _ int) { e.list(0, 5, wire.Infected); e.scan(1000, 300) })
@@ -106,6 +113,9 @@ func TestWrongSeeds(t *testing.T) {
 	const unclear, harmless = "shared-peers of 40: unclear", "shared-peers of 40: probably harmless"
 	f("one household", botnet, func(e *edge, _ int) { e.list(0, 1, wire.Infected) }, unclear)
 	f("as many as anywhere", botnet, func(e *edge, _ int) { e.scan(0, 4); e.scan(1000, 300) }, unclear)
+	if testing.Short() {
+		return // the other cases take long
+	}
 	f("a peer listed as C2", with(botnet, func(p *program) { p.pool, p.tcp = 100, true }), func(e *edge, pool int) { e.list(pool, 1, wire.C2) }, unclear)
 	f("scans that are harmless", botnet, func(e *edge, _ int) {
 		e.scan(0, 5)
@@ -160,7 +170,7 @@ func TestOneCase(t *testing.T) {
 
 // Rings of 1 and 3 give the same bits.
 func TestRing(t *testing.T) {
-	for _, rate := range []uint32{1, 1000} {
+	for _, rate := range peer.Size([]uint32{1, 1000}, []uint32{1000}) {
 		e := newEdge(rate, rate == 1)
 		e.run(botnet)
 		e.run(program{first: 100, users: 8, pool: 90_000, peers: 9, port: 16464})
