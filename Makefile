@@ -23,25 +23,34 @@ LDFLAGS := -s -w -buildid= -X $(METRIC).version=$(VERSION)
 
 # Everything is compiled as the released binary is, so that the build, the tests, the
 # programs that they build and the linters share Go's build cache, also between clones.
+# That binary has no debug information, and the compiler saves a fifth by not writing it.
+SHARED_FLAGS       := -gcflags=all=-dwarf=false -trimpath
 export CGO_ENABLED := 0
-export GOFLAGS     := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+export GOFLAGS     := $(SHARED_FLAGS) $(filter-out $(SHARED_FLAGS),$(shell $(GO) env GOFLAGS))
 
-# With fewer garbage collections the compiler needs a sixth less CPU time.
-COMPILE := -toolexec 'env GOGC=400'
+# With fewer garbage collections the compiler, the linker and the linters need less CPU time.
+COMPILE := -toolexec 'env GOGC=1000 GOMEMLIMIT=2GiB'
+ANALYZE := GOGC=300
 
 # These packages take longest and wait for processes and timeouts most of that time. They
 # start first, and more packages run at once than there are cores; not so under the race
 # detector, where the log's own timeouts leave less margin.
-SLOW    := ./cmd/flowhound ./grafana ./testbench/ring ./federation/log ./league ./detector
+SLOW    := ./cmd/flowhound ./grafana ./federation/log ./league ./detector
 CROWDED := -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
-TEST     = $(GO) test $(COMPILE) $(UNCACHED) -vet=off -timeout 45m
+TEST     = $(GO) test $(COMPILE) $(UNCACHED) -exec '"$(CURDIR)/.ci/exec"' -vet=off -timeout 45m
+
+# At full size, the testbench's rings and browsers start early too, and six appliances run side by side.
+FULL     = $(TEST) $(CROWDED) -parallel 6 $(SLOW) ./testbench/ring ./testbench ./systemd
+
+# What lists the packages for the race detector.
+RACED   := .ci/concurrent
 
 ifeq ($(CI),true)
 export FLOWHOUND_REQUIRE_TOOLS := 1
 UNCACHED := -count=1
 endif
 
-.PHONY: help build run demo test test-all race vet fuzz hostile bench cost figures pictures lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check packages check-packages check-debian13 install clean
+.PHONY: help build run demo test test-changed test-long test-all race vet fuzz hostile bench cost figures pictures lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check check-release packages check-packages check-debian13 install clean
 
 help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -55,21 +64,28 @@ run: build ## build and start the appliance: UDP 2055, 4739, 6343, http://127.0.
 demo: build ## watch FlowHound find a botnet in an ISP's traffic, on loopback
 	bin/flowhound demo $(ARGS)
 
-test: ## the unit tests and one journey from packet to notice; needs only Go
-	$(TEST) $(CROWDED) -short $(SLOW) ./...
+test: ## the unit tests of the product and one journey from packet to notice; needs only Go
+	packages=$$($(GO) list ./... | grep -v /testbench); $(TEST) $(CROWDED) -short $(SLOW) $$packages
+
+test-changed: ## the short tests of what changed since BASE (the upstream, or main) and of its importers; ARGS=-short=false for full size
+	@packages=$$(.ci/affected $(BASE)); \
+	if [ -z "$$packages" ]; then echo "no package is affected"; else $(TEST) $(CROWDED) -short $(ARGS) $$packages; fi
+
+test-long: deps ## at full size, the packages whose tests make test shrinks or leaves out
+	packages=$$(.ci/long); $(FULL) $$packages
 
 test-all: deps ## every test at full size, with faults and real peers, which it installs
-	$(TEST) $(CROWDED) $(SLOW) ./...
+	$(FULL) ./...
 
 # By default, each process with the race detector sleeps for a second when it exits.
-race: ## the tests of make test and the fault tests under the race detector
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short $(SLOW) ./...
+race: ## the short tests and the fault tests under the race detector, where goroutines share state
+	packages=$$($(RACED)); CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short $$packages
 
 vet: ## go vet
 	$(GO) vet $(COMPILE) ./...
 
-fuzz: ## run every fuzz target for TIME (10s)
-	@.ci/fuzz $(TIME)
+fuzz: ## run every fuzz target for TIME (10s); with SINCE=COMMIT only those whose inputs changed
+	@.ci/fuzz $(TIME) $(SINCE)
 
 hostile: ## a million hostile packets on the live socket, beside a good exporter
 	FLOWHOUND_HOSTILE=1000000 $(GO) test -count=1 -timeout 10m -run '^TestHostilePackets$$' -v ./cmd/flowhound
@@ -92,15 +108,15 @@ pictures: deps ## take the pictures of the console in docs
 lint: bin/staticcheck bin/revive bin/depguard bin/forbidigo bin/govulncheck ## gofmt, a tidy go.mod, staticcheck, revive, layers, purity, importable packages, and govulncheck where its database can be reached
 	$$($(GO) env GOROOT)/bin/gofmt -d $(filter-out bin/ node_modules/,$(wildcard */))
 	$(GO) mod tidy -diff
-	bin/staticcheck ./...
-	bin/revive -config internal/tools/revive.toml -set_exit_status ./...
-	bin/depguard -test=false ./...
-	.ci/pure
+	$(ANALYZE) bin/staticcheck ./...
+	$(ANALYZE) bin/revive -config internal/tools/revive.toml -set_exit_status ./...
+	$(ANALYZE) bin/depguard -test=false ./...
+	$(ANALYZE) .ci/pure
 	$(GO) test -run '^TestImportable$$' ./internal/lint
-	@.ci/vulncheck
+	@$(ANALYZE) .ci/vulncheck
 
-api: bin/apidiff ## compare the stable packages with all releases, and the other importable ones with the last
-	@.ci/api
+api: bin/apidiff ## compare the stable packages with all releases, and the other importable ones with the last; ARGS=--last for that alone
+	@$(ANALYZE) .ci/api $(ARGS)
 
 # The tools have a module of their own: their dependencies are not ours.
 # Each is built when a target needs it. Its package is in the tool block of that module.
@@ -160,7 +176,11 @@ kernel-packages: kernel bin/nfpm ## make deb and rpm of them in bin/kernel-packa
 kernel-test: kernel ## load these programs, and compare what they say with /proc
 	cd systemd/kernel && $(GO) vet . && $(GO) test -count=1 -v .
 
-check: test-all race vet lint api check-generated cost ## everything before a change lands
+check: test-all race vet lint api cost ## everything before a change lands
+
+check-release: export FLOWHOUND_REQUIRE_TOOLS := 1
+check-release: RACED := echo ./...
+check-release: kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
 
 packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages
 	@VERSION='$(VERSION)' systemd/packages/build

@@ -11,7 +11,7 @@ func Slow(t testing.TB, why string) {
 	}
 }
 
-// Size returns full, or short under -short. Only make test-all takes the full size: make test
+// Size returns full, or short under -short. Only make test-all and test-long take the full size: make test
 // must be quick, and the race detector finds no more in a large input.
 func Size[T any](full, short T) T {
 	if testing.Short() {
