@@ -23,10 +23,8 @@ LDFLAGS := -s -w -buildid= -X $(METRIC).version=$(VERSION)
 
 # Everything is compiled as the released binary is, so that the build, the tests, the
 # programs that they build and the linters share Go's build cache, also between clones.
-# That binary has no debug information, and the compiler saves a fifth by not writing it.
-SHARED_FLAGS       := -gcflags=all=-dwarf=false -trimpath
 export CGO_ENABLED := 0
-export GOFLAGS     := $(SHARED_FLAGS) $(filter-out $(SHARED_FLAGS),$(shell $(GO) env GOFLAGS))
+export GOFLAGS     := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 
 # With fewer garbage collections the compiler, the linker and the linters need less CPU time.
 COMPILE := -toolexec 'env GOGC=1000 GOMEMLIMIT=2GiB'
@@ -39,8 +37,8 @@ SLOW    := ./cmd/flowhound ./grafana ./federation/log ./league ./detector
 CROWDED := -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 TEST     = $(GO) test $(COMPILE) $(UNCACHED) -exec '"$(CURDIR)/.ci/exec"' -vet=off -timeout 45m
 
-# At full size, the testbench's rings and browsers start early too, and six appliances run side by side.
-FULL     = $(TEST) $(CROWDED) -parallel 6 $(SLOW) ./testbench/ring ./testbench ./systemd
+# At full size, the testbench's rings and browsers start early too, and four appliances run side by side.
+FULL     = $(TEST) $(CROWDED) -parallel 4 $(SLOW) ./testbench/ring ./testbench ./systemd
 
 # What lists the packages for the race detector.
 RACED   := .ci/concurrent
@@ -64,7 +62,7 @@ run: build ## build and start the appliance: UDP 2055, 4739, 6343, http://127.0.
 demo: build ## watch FlowHound find a botnet in an ISP's traffic, on loopback
 	bin/flowhound demo $(ARGS)
 
-test: ## the unit tests of the product and one journey from packet to notice; needs only Go
+test: ## the unit tests of the product, the short stories and one journey from packet to notice; needs only Go
 	packages=$$($(GO) list ./... | grep -v /testbench); $(TEST) $(CROWDED) -short $(SLOW) $$packages
 
 test-changed: ## the short tests of what changed since BASE (the upstream, or main) and of its importers; ARGS=-short=false for full size
@@ -93,7 +91,7 @@ hostile: ## a million hostile packets on the live socket, beside a good exporter
 bench: ## run every benchmark once; compare ten runs with benchstat
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 45m ./...
 
-cost: ## count instructions and allocations per flow and per link; fail 2 % above .ci/cost.txt, which ARGS=-update rewrites
+cost: ## count instructions and allocations per flow, link and hostile datagram; fail 2 % above .ci/cost.txt, which ARGS=-update rewrites
 	@.ci/deps valgrind
 	$(GO) run $(COMPILE) ./testbench/internal/cost $(ARGS)
 
@@ -179,6 +177,7 @@ kernel-test: kernel ## load these programs, and compare what they say with /proc
 check: test-all race vet lint api cost ## everything before a change lands
 
 check-release: export FLOWHOUND_REQUIRE_TOOLS := 1
+check-release: export FLOWHOUND_WEEK := 1
 check-release: RACED := echo ./...
 check-release: kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
 
