@@ -60,6 +60,7 @@ func (d *Detector) followShards(ctx context.Context) {
 	tick := time.NewTimer(housekeeping)
 	defer tick.Stop()
 	lag := again.Every(lagEvery)
+	var shown progress
 	for !d.moved {
 		d.watchdog.following.begin("reading the log", briefStep)
 		select {
@@ -82,8 +83,27 @@ func (d *Detector) followShards(ctx context.Context) {
 			}
 		}
 		d.closeSlice(ctx)
-		d.refresh()
+		if now := d.progress(); now != shown {
+			d.refresh()
+			shown = now
+		}
 	}
+}
+
+// progress is all that the status depends on. A refresh walks the graph's tables, which an idle detector
+// need not do each second.
+type progress struct {
+	at        uint64
+	epoch     uint64 // its number
+	isStarted bool
+}
+
+func (d *Detector) progress() progress {
+	p := progress{at: d.state.Log.At, isStarted: true}
+	if e := d.newest.Load(); e != nil {
+		p.epoch = e.number
+	}
+	return p
 }
 
 // read passes the log's messages on, from sequence from on.

@@ -46,7 +46,9 @@ func (e *computation) takeSearched(search *Search, clock func() time.Time) (err 
 		e.Searched, err = search.run(clock)
 		// The search's memory goes back to the system: what comes next has arrays of
 		// other sizes, which do not fit into what is left free between others.
-		debug.FreeOSMemory()
+		if e.View.Links() >= linksWorthFreeing {
+			debug.FreeOSMemory()
+		}
 		return err
 	}
 	if e.cadence.period(e.Slice) > e.cadence.period(e.Searched.At) {
@@ -76,3 +78,6 @@ func sortedRules() []finding.Rule {
 func ruleNames() []string {
 	return column(sortedRules(), func(r finding.Rule) string { return r.Name })
 }
+
+// linksWorthFreeing is the size of a graph from which a search leaves enough garbage for a collection of its own.
+const linksWorthFreeing = 1 << 17

@@ -2,6 +2,7 @@ package epoch
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -38,8 +39,7 @@ func step(multiple float64) int32 {
 
 // newStandings returns the standings of this node.
 func (e *Epoch) newStandings() standings {
-	clients := make([]uint32, exponent<<digits)
-	servers := make([]uint32, exponent<<digits)
+	clients, servers := map[int32]uint32{}, map[int32]uint32{}
 	for x := range e.View.OwnedVertices() {
 		client, server := e.Multiples(x)
 		clients[step(client)]++
@@ -49,13 +49,11 @@ func (e *Epoch) newStandings() standings {
 }
 
 // newStanding returns the standing with so many hosts on each step.
-func newStanding(hosts []uint32) (s standing) {
+func newStanding(hosts map[int32]uint32) (s standing) {
 	atLeast := uint32(0)
-	for i, n := range slices.Backward(hosts) {
-		if n > 0 {
-			atLeast += n
-			s = append(s, standingStep{int32(i), atLeast})
-		}
+	for _, step := range slices.Backward(slices.Sorted(maps.Keys(hosts))) {
+		atLeast += hosts[step]
+		s = append(s, standingStep{step, atLeast})
 	}
 	slices.Reverse(s)
 	return s
