@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -32,7 +33,8 @@ var ErrFault = errors.New("injected fault")
 type Log struct {
 	mu      sync.Mutex // guards all below
 	entries []wire.Entry
-	dropped uint64 // messages gone at the old end
+	dropped uint64            // messages gone at the old end
+	newest  map[string]uint64 // the sequence of each key's last message
 	saved   map[string]checkpoint
 	grown   chan struct{}
 	hearers map[chan []byte]bool // of greetings
@@ -47,7 +49,7 @@ type checkpoint struct {
 
 // New returns an empty log.
 func New() *Log {
-	return &Log{grown: make(chan struct{}), saved: map[string]checkpoint{}, hearers: map[chan []byte]bool{}}
+	return &Log{newest: map[string]uint64{}, grown: make(chan struct{}), saved: map[string]checkpoint{}, hearers: map[chan []byte]bool{}}
 }
 
 // SetFault lets f decide what happens to the n-th call of Append, Last, Read,
@@ -94,7 +96,7 @@ func (l *Log) Append(ctx context.Context, last uint64, messages ...wire.Message)
 	}
 	for _, m := range messages {
 		m.Payload = bytes.Clone(m.Payload)
-		l.entries = append(l.entries, wire.Entry{Seq: l.end() + 1, Message: m})
+		l.add(m)
 	}
 	close(l.grown)
 	l.grown = make(chan struct{})
@@ -102,6 +104,11 @@ func (l *Log) Append(ctx context.Context, last uint64, messages ...wire.Message)
 		return 0, ErrFault
 	}
 	return l.end(), nil
+}
+
+func (l *Log) add(m wire.Message) {
+	l.entries = append(l.entries, wire.Entry{Seq: l.end() + 1, Message: m})
+	l.newest[m.Key] = l.end()
 }
 
 func (l *Log) end() uint64 { return l.dropped + uint64(len(l.entries)) }
@@ -117,12 +124,18 @@ func (l *Log) Last(_ context.Context, key string) (wire.Entry, error) {
 }
 
 func (l *Log) last(key string) wire.Entry {
-	for _, e := range slices.Backward(l.entries) {
-		if matches(key, e.Key) {
-			return e
+	seq := l.newest[key]
+	if strings.HasSuffix(key, "*") {
+		for other, last := range l.newest {
+			if matches(key, other) {
+				seq = max(seq, last)
+			}
 		}
 	}
-	return wire.Entry{}
+	if seq <= l.dropped {
+		return wire.Entry{}
+	}
+	return l.entries[seq-l.dropped-1]
 }
 
 // matches reports whether a pattern is a key, or all of its words but the last,
@@ -218,6 +231,21 @@ func (l *Log) Prefix(last uint64) *Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := New()
-	p.entries, p.dropped = slices.Clone(l.entries[:last-l.dropped]), l.dropped
+	p.dropped = l.dropped
+	for _, e := range l.entries[:last-l.dropped] {
+		p.add(e.Message)
+	}
 	return p
+}
+
+// Clone returns a log of its own with all messages and checkpoints, as a crash would leave them now.
+func (l *Log) Clone() *Log {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := New()
+	c.entries = slices.Clone(l.entries)
+	c.dropped = l.dropped
+	c.newest = maps.Clone(l.newest)
+	c.saved = maps.Clone(l.saved)
+	return c
 }
