@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,8 +27,10 @@ import (
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/repeat"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/lifecycle"
+	"github.com/flowhound/flowhound/internal/secret"
 )
 
 // Deps are what a collector needs from its process.
@@ -45,6 +46,8 @@ type Deps struct {
 	// Input is what Listen opened before, or what replaces sockets in tests and
 	// replays; the collector closes it. nil means that Start listens.
 	Input Input
+	// Accounting replaces the socket of RADIUS accounting, unless it is nil.
+	Accounting radius.Socket
 	// NewestClose returns the newest Close of the detectors' log, zero if none is known. It is set if Log is
 	// a spool, which has none.
 	NewestClose func() wire.Entry
@@ -119,7 +122,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	if cfg.Window > 0 {
 		c.exporters.SetWindow(cfg.Window)
 	}
-	c.firstCome = cfg.Dedup.Table(rand.Uint64(), rand.Uint64())
+	c.firstCome = cfg.Dedup.Table(secret.Seed(), secret.Seed())
 	c.metrics = newMetrics(c)
 	c.publisher = publish.New(deps.Log, deps.Logger, publish.Config{
 		Collector: cfg.Name, Queue: cfg.Queue,
@@ -129,7 +132,7 @@ func New(cfg Config, deps Deps) (*Collector, error) {
 	})
 	c.known = seeds.NewKnown(deps.Log, cfg.Name)
 	c.flusher = &flusher{cfg: cfg, deps: deps, exporters: c.exporters, publisher: c.publisher, known: c.known,
-		full: make(chan struct{}, 1), asked: make(chan func(bool)), pipeline: intake.NewPipeline(rand.Uint64(), cfg.visits())}
+		full: make(chan struct{}, 1), asked: make(chan func(bool)), pipeline: intake.NewPipeline(secret.Seed(), cfg.visits())}
 	c.flusher.clock = newOwnClock(deps.Now())
 	c.useCustomers(cfg)
 	if err := deps.Registerer.Register(c.metrics); err != nil {

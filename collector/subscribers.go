@@ -146,7 +146,7 @@ func (c *Collector) openHolders(keys *pseudonym.Keys) error {
 		h.EndSessions(h.now())
 		return nil
 	}
-	if h.radius, err = radius.Listen(cfg.RADIUS, h.logger); err != nil {
+	if h.radius, err = radius.ListenOn(c.deps.Accounting, cfg.RADIUS, h.logger); err != nil {
 		return fmt.Errorf("subscribers.radius.%w", err)
 	}
 	return nil

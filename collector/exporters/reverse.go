@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/secret"
 )
 
 // Few sampled flows have a sampled reverse flow, and replies may pass another router. So a flow counts
@@ -196,7 +197,7 @@ type Tap struct {
 
 // NewTap returns a tap for one worker. customer tells whether an address is a customer's.
 func (r *Registry) NewTap(customer func(*flow.Addr) bool) *Tap {
-	return &Tap{registry: r, customer: customer, rng: rand.New(rand.NewPCG(rand.Uint64(), 0))}
+	return &Tap{registry: r, customer: customer, rng: rand.New(rand.NewPCG(secret.Seed(), 0))}
 }
 
 // See takes the records of one message.

@@ -50,6 +50,8 @@ type Deps struct {
 	// Load reads the configuration again for a reload; nil: there is nothing to
 	// read again.
 	Load func() (Config, error)
+	// Enclosure replaces the sockets and the log of an appliance of the role [All], unless it is nil.
+	Enclosure *Enclosure
 }
 
 // App is one appliance: inert until its parts are started, in order.
@@ -121,25 +123,24 @@ func (a *App) Process() *lifecycle.Process {
 // At the end the collector comes first, too: a ranking under way may last longer than
 // the process has, and what was received must be in the log by then.
 func (a *App) parts() []lifecycle.Part {
-	parts := []lifecycle.Part{
-		{Name: "state", Start: a.prepare},
-		{Name: "http", Start: a.http.start, Stop: a.http.stop, Failed: a.http.group.Failed},
-	}
+	parts := []lifecycle.Part{{Name: "state", Start: a.prepare}}
 	add := func(wanted bool, p lifecycle.Part) {
 		if wanted {
 			parts = append(parts, p)
 		}
 	}
+	hasSockets := a.deps.Enclosure == nil
+	add(hasSockets, lifecycle.Part{Name: "http", Start: a.http.start, Stop: a.http.stop, Failed: a.http.group.Failed})
 	add(a.cfg.Profiling.Server != "", lifecycle.Part{Name: "profiling", Start: a.startProfiles, Stop: a.stopProfiles})
-	add(a.role != DetectorOnly, lifecycle.Part{Name: "sockets", Start: a.listen, Stop: a.closeSockets})
-	add(true, lifecycle.Part{Name: "log", Start: a.startLog, Stop: a.stopLog})
+	add(hasSockets && a.role != DetectorOnly, lifecycle.Part{Name: "sockets", Start: a.listen, Stop: a.closeSockets})
+	add(hasSockets, lifecycle.Part{Name: "log", Start: a.startLog, Stop: a.stopLog})
 	// The log has locked the state directory, so a second appliance there replaces no token.
-	add(true, lifecycle.Part{Name: "local socket", Start: a.offerLocal, Stop: a.stopLocal})
+	add(hasSockets, lifecycle.Part{Name: "local socket", Start: a.offerLocal, Stop: a.stopLocal})
 	add(a.role == CollectorOnly, lifecycle.Part{Name: "forwarder", Start: a.startForwarder, Stop: a.stopForwarder,
 		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
 	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,
 		Failed: func() <-chan error { return a.collector.Load().Failed() }})
-	add(true, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
+	add(hasSockets, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
 	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
 	return labelled(parts)
 }

@@ -20,10 +20,7 @@ func (a *App) offerLocal(context.Context) error {
 		a.deps.Logger.Error("commands need a login of their own while this process runs", "err", err)
 		return nil
 	}
-	mux := http.NewServeMux()
-	mux.Handle("/", a.routes)
-	mux.Handle("GET "+login.UsablePath+"{name}", api.Handle(api.Read, a.http.logins.usable))
-	a.local = newServer(admitLocal(local, inPieces(mux, patience)), a.deps.Logger)
+	a.local = newServer(admitLocal(local, inPieces(a.LocalHandler(), patience)), a.deps.Logger)
 	a.http.group.Go("local socket", func(context.Context) error { return unlessClosed(a.local.Serve(listener)) })
 	return nil
 }
@@ -36,17 +33,28 @@ func (a *App) stopLocal(ctx context.Context) error {
 	return nil
 }
 
-// admitLocal passes on the requests that have the token, under the name of the command's user. Who
-// can read the state directory could change anything there, and so has the role admin.
+// LocalHandler returns the API as the commands of this machine get it. It asks for no password: a request
+// has the role admin, under the name of its user.
+func (a *App) LocalHandler() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", a.routes)
+	mux.Handle("GET "+login.UsablePath+"{name}", api.Handle(api.Read, a.http.logins.usable))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		user, _, _ := r.BasicAuth()
+		who := api.Login{Name: user, Role: api.Admin, Withheld: "commands need the key file for addresses"}
+		mux.ServeHTTP(w, api.WithLogin(r, who))
+	})
+}
+
+// admitLocal passes on the requests that have the token. Who can read the state directory could change
+// anything there.
 func admitLocal(local login.Local, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		user, token, _ := r.BasicAuth()
-		if !local.Accepts(token) {
+		if _, token, _ := r.BasicAuth(); !local.Accepts(token) {
 			http.Error(w, "wrong token", http.StatusUnauthorized)
 			return
 		}
-		who := api.Login{Name: user, Role: api.Admin, Withheld: "commands need the key file for addresses"}
-		next.ServeHTTP(w, api.WithLogin(r, who))
+		next.ServeHTTP(w, r)
 	})
 }
 

@@ -157,7 +157,7 @@ func (a *App) stopForwarder(ctx context.Context) error {
 
 func (a *App) startDetector(ctx context.Context) error {
 	d, err := detector.New(a.cfg.Detector, detector.Deps{
-		Log: a.log.Load(), Registerer: a.registry, Logger: a.deps.Logger, Dir: a.cfg.StateDir, Now: a.deps.Now,
+		Log: a.contactLog(), Registerer: a.registry, Logger: a.deps.Logger, Dir: a.cfg.StateDir, Now: a.deps.Now,
 		Identity: a.identity.Load(),
 	})
 	if err != nil {
@@ -175,7 +175,11 @@ func (a *App) stopDetector(ctx context.Context) error {
 }
 
 func (a *App) startCollector(ctx context.Context) error {
-	deps := collector.Deps{Log: a.log.Load(), Registerer: a.registry, Logger: a.deps.Logger, Input: a.input, Now: a.deps.Now}
+	deps := collector.Deps{Log: a.contactLog(), Registerer: a.registry, Logger: a.deps.Logger, Input: a.input, Now: a.deps.Now}
+	if e := a.deps.Enclosure; e != nil {
+		deps.Input = e.Flows
+		deps.Accounting = e.Accounting
+	}
 	if f := a.forwarder.Load(); f != nil {
 		deps.NewestClose = f.NewestClose
 	}

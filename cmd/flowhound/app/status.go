@@ -43,7 +43,7 @@ func (a *App) alive(ctx context.Context) error {
 func (a *App) Ready() error {
 	log, d, c := a.log.Load(), a.detector.Load(), a.collector.Load()
 	switch {
-	case log == nil:
+	case log == nil && a.deps.Enclosure == nil:
 		return errors.New("log: starting")
 	case a.role != CollectorOnly && d == nil:
 		return errors.New("detector: starting")
@@ -59,6 +59,9 @@ func (a *App) Ready() error {
 		if err := c.Ready(); err != nil {
 			return err
 		}
+	}
+	if a.deps.Enclosure != nil {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

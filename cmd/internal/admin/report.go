@@ -61,7 +61,11 @@ flowhound report resume. SIGHUP reloads collector.customers and report.automatic
 			return errors.New("--output needs --dry-run: the service writes to report.outputs")
 		}
 		deps.Logger = newLogger(cmd.ErrOrStderr(), cfg.Logging)
-		return runReport(cmd.Context(), cfg.Report, deps, load)
+		service, err := ReportProcess(cfg.Report, deps, load)
+		if err != nil {
+			return err
+		}
+		return service.Run(cmd.Context())
 	}
 	cmd.AddCommand(newReportStatusCommand(), newReportResumeCommand(), newReportDiscardCommand())
 	return cmd
@@ -76,26 +80,33 @@ func addReportFlags(cmd *cobra.Command) reportLoader {
 	audit := cmd.Flags().String("audit", "", "the audit `file` (default: audit.jsonl beside the key file)")
 	return func() (app.Config, report.Deps, error) {
 		cfg, err := load(nil)
-		dir := cmp.Or(cfg.StateDir, app.DefaultStateDir())
-		keys := cmp.Or(*key, cfg.Collector.Keys.File, app.KeyFileIn(dir))
-		var customers []netip.Prefix
-		for _, p := range cfg.Collector.Customers {
-			customers = append(customers, p.Prefix)
-		}
-		return cfg, report.Deps{
-			Appliance: query.NewClient(cmp.Or(cfg.Report.Server, cfg.HTTP.Listen), cfg.Report.HTTPConfig).Beside(dir), Store: report.StoreIn(dir),
-			KeyFile: keys, AuditFile: cmp.Or(*audit, filepath.Join(filepath.Dir(keys), "audit.jsonl")), User: cli.UserName(), Customers: customers,
-			SubscribersFile: cmp.Or(cfg.Collector.Subscribers.File, filepath.Join(dir, "subscribers")),
-		}, err
+		return cfg, ReportDeps(cfg, *key, *audit), err
 	}
 }
 
-func runReport(ctx context.Context, cfg report.Config, deps report.Deps, load reportLoader) error {
+// ReportDeps returns what follows from a configuration for flowhound report, except its logger. The
+// paths key and audit override it unless they are empty.
+func ReportDeps(cfg app.Config, key, audit string) report.Deps {
+	dir := cmp.Or(cfg.StateDir, app.DefaultStateDir())
+	keys := cmp.Or(key, cfg.Collector.Keys.File, app.KeyFileIn(dir))
+	var customers []netip.Prefix
+	for _, p := range cfg.Collector.Customers {
+		customers = append(customers, p.Prefix)
+	}
+	return report.Deps{
+		Appliance: query.NewClient(cmp.Or(cfg.Report.Server, cfg.HTTP.Listen), cfg.Report.HTTPConfig).Beside(dir), Store: report.StoreIn(dir),
+		KeyFile: keys, AuditFile: cmp.Or(audit, filepath.Join(filepath.Dir(keys), "audit.jsonl")), User: cli.UserName(), Customers: customers,
+		SubscribersFile: cmp.Or(cfg.Collector.Subscribers.File, filepath.Join(dir, "subscribers")),
+	}
+}
+
+// ReportProcess returns flowhound report as a process that runs until a signal. A reload calls load.
+func ReportProcess(cfg report.Config, deps report.Deps, load reportLoader) (*lifecycle.Process, error) {
 	s, err := report.New(cfg, deps)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	p := lifecycle.Process{
+	return &lifecycle.Process{
 		Logger: deps.Logger,
 		Parts:  []lifecycle.Part{{Name: "report", Start: s.Start, Stop: s.Stop, Failed: s.Failed}},
 		Reload: func(context.Context) error {
@@ -113,8 +124,7 @@ func runReport(ctx context.Context, cfg report.Config, deps report.Deps, load re
 			}
 			return nil
 		},
-	}
-	return p.Run(ctx)
+	}, nil
 }
 
 func newReportStatusCommand() *cobra.Command {

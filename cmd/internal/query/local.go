@@ -16,9 +16,19 @@ func (c *Client) Beside(stateDir string) *Client {
 	return c
 }
 
+type transportKey struct{}
+
+// WithTransport returns a context under which all clients use a transport in place of sockets.
+func WithTransport(ctx context.Context, transport http.RoundTripper) context.Context {
+	return context.WithValue(ctx, transportKey{}, transport)
+}
+
 // send sends a request over the local socket or else over the network. It looks for the socket each
 // time, because a service outlasts restarts of the appliance.
 func (c *Client) send(req *http.Request) (*http.Response, error) {
+	if transport, isSet := req.Context().Value(transportKey{}).(http.RoundTripper); isSet {
+		return transport.RoundTrip(req)
+	}
 	hasOwnLogin := c.login != "" || req.URL.User != nil || req.URL.Scheme != "http"
 	if c.stateDir == "" || hasOwnLogin {
 		return c.http.Do(req)

@@ -27,9 +27,18 @@ const (
 	logEvery      = 10 * time.Minute // for each reason
 )
 
+// Socket is what a server needs of a [*net.UDPConn].
+type Socket interface {
+	ReadMsgUDPAddrPort(b, control []byte) (n, controlSize, flags int, from netip.AddrPort, err error)
+	WriteMsgUDPAddrPort(b, control []byte, to netip.AddrPort) (n, controlSize int, err error)
+	SetReadDeadline(time.Time) error
+	LocalAddr() net.Addr
+	Close() error
+}
+
 // Server receives accounting requests, and acknowledges those that are stored.
 type Server struct {
-	conn     *net.UDPConn
+	conn     Socket
 	from     []config.Prefix
 	secret   []byte
 	decoder  decoder
@@ -50,7 +59,10 @@ type waiting struct {
 
 // Listen reads the secret and opens the socket. c.Listen must not be empty. An error begins with the
 // key of the setting.
-func Listen(c Config, logger *slog.Logger) (*Server, error) {
+func Listen(c Config, logger *slog.Logger) (*Server, error) { return ListenOn(nil, c, logger) }
+
+// ListenOn is [Listen] with a socket that replaces c.Listen, unless it is nil. The server closes it.
+func ListenOn(conn Socket, c Config, logger *slog.Logger) (*Server, error) {
 	if c.Listen == "" {
 		return nil, errors.New("listen: empty, want host:port or :port")
 	}
@@ -61,15 +73,11 @@ func Listen(c Config, logger *slog.Logger) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	local, err := net.ResolveUDPAddr("udp", c.Listen)
-	if err != nil {
-		return nil, fmt.Errorf("listen: %w", err)
+	if conn == nil {
+		if conn, err = openSocket(c.Listen); err != nil {
+			return nil, fmt.Errorf("listen: %w", err)
+		}
 	}
-	conn, err := net.ListenUDP("udp", local)
-	if err != nil {
-		return nil, fmt.Errorf("listen: %w", err)
-	}
-	tune(conn)
 
 	s := &Server{conn: conn, from: c.From, secret: secret, logger: logger, counters: newCounters()}
 	s.decoder.name, _ = parseName(c.Name) // validated above
@@ -78,6 +86,19 @@ func Listen(c Config, logger *slog.Logger) (*Server, error) {
 		s.seldom[reason] = again.Every(logEvery)
 	}
 	return s, nil
+}
+
+func openSocket(address string) (Socket, error) {
+	local, err := net.ResolveUDPAddr("udp", address)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := net.ListenUDP("udp", local)
+	if err != nil {
+		return nil, err
+	}
+	tune(conn)
+	return conn, nil
 }
 
 // Addr returns the address listened on, with the port that was found for port 0.

@@ -98,7 +98,7 @@ func (s *Service) SetAutomatic(kinds []string) { s.automatic.Store(&kinds) }
 
 // Start checks keys, state and audit file, and begins to work. Neither the appliance nor a
 // receiver has to be up.
-func (s *Service) Start(context.Context) (err error) {
+func (s *Service) Start(ctx context.Context) (err error) {
 	keys, err := openKeyring(s.deps.KeyFile)
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (s *Service) Start(context.Context) (err error) {
 	if s.health, err = startHealthLog(s.cfg, s.deps); err != nil {
 		return err
 	}
-	s.group = lifecycle.NewGroup(context.Background())
+	s.group = lifecycle.NewGroup(context.WithoutCancel(ctx))
 	s.group.Go("list", s.follow)
 	for _, c := range s.couriers {
 		s.group.Go("output "+c.name, c.run)

@@ -1,0 +1,24 @@
+package app
+
+import (
+	"github.com/flowhound/flowhound/collector"
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
+	"github.com/flowhound/flowhound/detector"
+)
+
+// Enclosure is what an appliance has in place of its sockets and its NATS server. Such an appliance waits
+// only for channels and timers, so it can run on the clock of [testing/synctest]. It serves the API
+// through [App.LocalHandler], and offers no backups.
+type Enclosure struct {
+	Log        detector.Log
+	Flows      collector.Input
+	Accounting radius.Socket // used if the configuration has collector.subscribers.radius
+}
+
+// contactLog returns the log that collector and detector share, once it has started.
+func (a *App) contactLog() detector.Log {
+	if e := a.deps.Enclosure; e != nil {
+		return e.Log
+	}
+	return a.log.Load()
+}
