@@ -1,0 +1,110 @@
+package story
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/detector/score"
+)
+
+// event is what a ticket system gets in the format flowhound.
+type event struct {
+	Incident    string
+	Type        notice.Type
+	Reason      notice.Reason
+	Created     time.Time
+	Time        time.Time // of the evidence flow
+	Address     string
+	Subscriber  string
+	Attribution string
+	Findings    []score.Part
+
+	fields map[string]any // all of them, by their names
+}
+
+// eventFile follows the output of flowhound report.
+type eventFile struct {
+	path   string
+	offset int // of the first event that is not in all
+	all    []event
+}
+
+// readNew returns the events that were sent since the last call.
+func (f *eventFile) readNew() ([]event, error) {
+	text, err := os.ReadFile(f.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	known := len(f.all)
+	for line := range bytes.Lines(text[f.offset:]) {
+		var e event
+		if err := cmp.Or(json.Unmarshal(line, &e), json.Unmarshal(line, &e.fields)); err != nil {
+			return nil, fmt.Errorf("event %d: %w", len(f.all)+1, err)
+		}
+		f.all = append(f.all, e)
+	}
+	f.offset = len(text)
+	return f.all[known:], nil
+}
+
+// customer returns whom an event names.
+func (e *event) customer() string { return cmp.Or(e.Subscriber, e.Address) }
+
+// says returns the event without its customer, such as "retracted (feed) c2".
+func (e *event) says() string {
+	text := string(e.Type)
+	if e.Reason != "" {
+		text += fmt.Sprintf(" (%s)", e.Reason)
+	}
+	text += " " + kindsOf(e.Findings)
+	if e.Attribution == string(holder.Unconfirmed) {
+		text += ", " + e.Attribution
+	}
+	return text
+}
+
+// printNewEvents prints one line for the events of a poll that say the same.
+func (w *world) printNewEvents() error {
+	events, err := w.events.readNew()
+	for len(events) > 0 {
+		poll, customers := events[0].Created, grouping{}
+		for len(events) > 0 && events[0].Created.Equal(poll) {
+			customers.add(clock(poll)+" "+events[0].says(), events[0].customer())
+			events = events[1:]
+		}
+		w.printLines(customers.lines())
+	}
+	return err
+}
+
+// allEvents prints some fields of each event so far. Those of one poll are sorted by customer.
+func (w *world) allEvents(c *call) error {
+	if len(c.words) == 0 {
+		return errors.New("want events FIELD..., such as events type address subscriber")
+	}
+	events := slices.Clone(w.events.all)
+	slices.SortStableFunc(events, func(a, b event) int {
+		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.customer(), b.customer()))
+	})
+	for _, e := range events {
+		var values []string
+		for _, name := range c.words {
+			values = append(values, fmt.Sprint(cmp.Or[any](e.fields[name], "-")))
+		}
+		w.printf("%s", strings.Join(values, " "))
+	}
+	return nil
+}

@@ -1,0 +1,125 @@
+package story
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/score"
+)
+
+// triage is the round of an operator who is never wrong, and who does only what the queues ask for: a
+// verdict on each open case that alerts, and then one release of the tickets that wait in confirmed cases.
+func (w *world) triage(c *call) error {
+	if _, err := c.rest(); err != nil {
+		return err
+	}
+	cfg, err := w.appliance.load()
+	if err != nil {
+		return err
+	}
+	all, err := w.readCases()
+	if err != nil {
+		return err
+	}
+	for _, x := range all {
+		alerts := x.State == cases.Open && x.Alarm() != finding.Harmless
+		if !alerts || slices.Contains(cfg.Report.Automatic, x.Kind) {
+			continue
+		}
+		if err := w.judge(x); err != nil {
+			return err
+		}
+	}
+	return w.release()
+}
+
+// judge confirms a case if most of its servers are malware's. In one without servers, most hosts must be bots.
+func (w *world) judge(x api.CaseDetails) error {
+	r, now := w.register(), time.Now()
+	var servers, hosts []string // the family of each, "" for a benign one
+	infections := w.infections()
+	for _, m := range x.Members {
+		switch m.ActsAs {
+		case finding.Server:
+			servers = append(servers, w.malwareAt(r.address(m.Pseudonym)))
+		case finding.Victim:
+		default:
+			hosts = append(hosts, infections[w.network.lines[r.name(m.Pseudonym)]].familyAt(now))
+		}
+	}
+	family := majority(hosts)
+	if len(servers) > 0 {
+		family = majority(servers)
+	}
+	verdict := []string{cases.Harmless, "--reason", "mistake"}
+	if family != "" {
+		verdict = []string{cases.Botnet, "--family", family}
+	}
+	var said strings.Builder
+	if w.run(&said, append([]string{"judge", strconv.Itoa(int(x.Number))}, verdict...)...) != 0 {
+		return errors.New(said.String())
+	}
+	w.decisions++
+	w.printf("case %d, %s: %s", x.Number, x.Kind, strings.TrimSpace(verdict[0]+" "+family))
+	return nil
+}
+
+// majority returns what more than half of the values are, "" if nothing is.
+func majority(values []string) string {
+	counts := map[string]int{}
+	for _, v := range values {
+		counts[v]++
+		if 2*counts[v] > len(values) {
+			return v
+		}
+	}
+	return ""
+}
+
+// malwareAt returns the family that has used a server, "" if none has.
+func (w *world) malwareAt(server netip.Addr) string {
+	for _, a := range w.traffic.activities {
+		if a.malware != "" && a.server.Addr() == server {
+			return a.malware
+		}
+	}
+	return ""
+}
+
+// release sends the tickets of customers who joined a confirmed case after its verdict.
+func (w *world) release() error {
+	var queue api.Tickets
+	if err := w.ask(&queue, "tickets?state=%s&top=%d", api.TicketReview, wholeList); err != nil {
+		return err
+	}
+	var request api.SendAllRequest
+	var names []string
+	r := w.register()
+	for _, t := range queue.Tickets {
+		confirmed := slices.DeleteFunc(t.Findings, func(p score.Part) bool { return !p.Confirmed || p.Reviewed })
+		if len(confirmed) == 0 {
+			continue
+		}
+		ticket := api.TicketToSend{Pseudonym: t.Pseudonym}
+		ticket.Kinds = strings.Split(kindsOf(confirmed), "+")
+		request.Tickets = append(request.Tickets, ticket)
+		names = append(names, r.name(t.Pseudonym))
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	if err := client().Post(w.ctx, "/api/v1/tickets/send", request, new(api.SendResults)); err != nil {
+		return fmt.Errorf("release the tickets: %w", err)
+	}
+	w.decisions++
+	w.printf("released: %s", fold(names))
+	return nil
+}

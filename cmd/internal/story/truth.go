@@ -1,0 +1,158 @@
+package story
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+)
+
+// infection is the activities of a line's malware.
+type infection []*activity
+
+// familyAt returns "" for a time at which the line was clean.
+func (in infection) familyAt(t time.Time) string {
+	for _, a := range in {
+		if a.isOn(t) {
+			return a.malware
+		}
+	}
+	return ""
+}
+
+func (in infection) has(t time.Time) bool { return in.familyAt(t) != "" }
+
+// infections has the lines that have ever been infected.
+func (w *world) infections() map[*line]infection {
+	all := map[*line]infection{}
+	for _, a := range w.traffic.activities {
+		if a.malware != "" {
+			all[a.line] = append(all[a.line], a)
+		}
+	}
+	return all
+}
+
+// ticket is an incident as the ticket system has it.
+type ticket struct {
+	line           *line // nil if its notice names nobody who is known
+	opened, closed time.Time
+	isMerged       bool
+}
+
+func (t *ticket) isOpen(at time.Time) bool {
+	return !at.Before(t.opened) && (t.closed.IsZero() || at.Before(t.closed))
+}
+
+// lineOf returns who gets the notice of an event. For one without a name, the desk looks its address up.
+func (n *network) lineOf(e *event) *line {
+	if l := n.lines[e.customer()]; l != nil {
+		return l
+	}
+	address, _ := netip.ParseAddr(e.Address)
+	for _, l := range n.lines {
+		if s := l.sessionAt(e.Time); s != nil && s.prefix.Contains(address) {
+			return l
+		}
+	}
+	return nil
+}
+
+// ticketsOf returns the tickets that some events have made.
+func (n *network) ticketsOf(events []event) (tickets []*ticket) {
+	incidents := map[string]*ticket{}
+	for i := range events {
+		e := &events[i]
+		t := incidents[e.Incident]
+		if t == nil {
+			t = &ticket{line: n.lineOf(e), opened: e.Created}
+			incidents[e.Incident] = t
+			tickets = append(tickets, t)
+		}
+		if !e.Type.Accuses() && t.closed.IsZero() {
+			t.closed = e.Created
+			t.isMerged = e.Reason == notice.Merged
+		}
+	}
+	return tickets
+}
+
+// tally compares tickets with the truth.
+type tally struct {
+	bots, botsNotified          int
+	botTime, withTicket         time.Duration
+	innocents                   int
+	closed, closedWhileInfected int
+}
+
+// truth prints how the events so far compare with what the malware did.
+func (w *world) truth(c *call) error {
+	if _, err := c.rest(); err != nil {
+		return err
+	}
+	infections := w.infections()
+	tickets := w.network.ticketsOf(w.events.all)
+	var sum tally
+	sum.countBots(infections, tickets, time.Now())
+	sum.countClosed(infections, tickets)
+	sum.innocents = w.countInnocents(infections)
+
+	w.printf("bots notified: %d of %d", sum.botsNotified, sum.bots)
+	w.printf("bot-days with an open ticket: %.0f of %.0f (%.0f %%)",
+		sum.withTicket.Hours()/24, sum.botTime.Hours()/24, 100*sum.withTicket.Hours()/max(sum.botTime, time.Minute).Hours())
+	w.printf("innocents notified: %d", sum.innocents)
+	w.printf("tickets closed while infected: %d of %d", sum.closedWhileInfected, sum.closed)
+	w.printf("the operator's decisions: %d", w.decisions)
+	return nil
+}
+
+func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, now time.Time) {
+	byLine := map[*line][]*ticket{}
+	for _, t := range tickets {
+		byLine[t.line] = append(byLine[t.line], t)
+	}
+	for l, in := range infections {
+		sum.bots++
+		if len(byLine[l]) > 0 {
+			sum.botsNotified++
+		}
+		for at := begin; at.Before(now); at = at.Add(time.Minute) {
+			if !in.has(at) {
+				continue
+			}
+			sum.botTime += time.Minute
+			if slices.ContainsFunc(byLine[l], func(t *ticket) bool { return t.isOpen(at) }) {
+				sum.withTicket += time.Minute
+			}
+		}
+	}
+}
+
+// countClosed leaves out a ticket that goes on in another one.
+func (sum *tally) countClosed(infections map[*line]infection, tickets []*ticket) {
+	for _, t := range tickets {
+		if t.closed.IsZero() || t.isMerged {
+			continue
+		}
+		sum.closed++
+		if infections[t.line].has(t.closed) {
+			sum.closedWhileInfected++
+		}
+	}
+}
+
+// countInnocents counts the customers whom a notice accuses of a flow from a time at which they were clean.
+func (w *world) countInnocents(infections map[*line]infection) int {
+	innocents := map[string]bool{}
+	for i := range w.events.all {
+		e := &w.events.all[i]
+		in := infections[w.network.lineOf(e)]
+		// An activity's last packet can have the second at which it ends.
+		wasInfected := in.has(e.Time) || in.has(e.Time.Add(-time.Second))
+		if e.Type.Accuses() && !wasInfected {
+			innocents[e.customer()] = true
+		}
+	}
+	return len(innocents)
+}
