@@ -80,6 +80,7 @@ func (a *appliance) sendWithWrongSecret(server string, updates ...table.Update) 
 // Accounting that was acknowledged holds after kill -9, and accounting with a wrong secret never does.
 // Neither shows in plain on disk, in the log or over HTTP.
 func TestAccountingSurvivesKill(t *testing.T) {
+	t.Parallel()
 	const lines = 1000
 	dir, secretFile := t.TempDir(), filepath.Join(t.TempDir(), "secret")
 	bng := exporter.Accounting{Server: peer.FreeUDP(t).String(), Secret: "the secret of the BNG"}

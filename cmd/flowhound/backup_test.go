@@ -16,6 +16,7 @@ import (
 
 // A backup of an appliance that takes traffic has all that was acknowledged before it.
 func TestBackupAndRestore(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	dir, restored, file := t.TempDir(), filepath.Join(t.TempDir(), "state"), filepath.Join(t.TempDir(), "backup.tar")
 	f := func(want string, args ...string) {

@@ -17,6 +17,7 @@ import (
 // A running appliance tells bots from the programs beside them, alone and in a ring. These situations need
 // the marks that the collector sends through the log.
 func TestBotsAndPrograms(t *testing.T) {
+	t.Parallel()
 	dir, log := t.TempDir(), peer.FreeTCP(t)
 	a := startConfigured(t, dir, func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n", subscriber.Network) +

@@ -64,6 +64,7 @@ func startISPWithDesk(t *testing.T, stateDir, webhook, collector, report string)
 // The owner of a mail relay phones about a notice. The desk finds the address, reads the finding and
 // dismisses it, and the ticket system hears of that. A real spammer in the same case keeps its ticket.
 func TestCallFromSearchToRetraction(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}

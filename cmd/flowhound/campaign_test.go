@@ -12,12 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -182,75 +180,9 @@ func (x *notifyingISP) wantOnlyBots() {
 	}
 }
 
-// One verdict notifies the quiet bots. After a key rotation and a restart it still catches new ones, which
-// wait for review. Its undo retracts the notices.
-func TestCampaignFromVerdictToNotice(t *testing.T) {
-	x := startCampaignISP(t, "")
-	numbers := x.findCampaigns()
-	x.run("judge", numbers[0], numbers[1], "botnet", "--family", "mirai")
-	x.wantNotices(keepAlive, lastBot)
-	x.wantOnlyBots()
-	x.wantFeed(numbers[0], campaigns[0])
-	var listed struct{ Seeds []api.Seed } // the report service retracts the notices of a server that is missing here
-	x.getJSON("/api/v1/seeds", &listed)
-	isEntry := func(s api.Seed) bool {
-		return s.Feed == "case "+numbers[0] && s.Role == wire.C2 && s.Port == campaigns[0].port && s.Doubt == ""
-	}
-	if !slices.ContainsFunc(listed.Seeds, isEntry) {
-		t.Errorf("got the entries %+v, want the server of case %s", listed.Seeds, numbers[0])
-	}
-
-	x.run("keys", "rotate")
-	x.stop()
-	x.start(exec.Command("flowhound", "run", "--config", x.config))
-	x.await("readiness", hangTimeout, x.ready)
-	for _, c := range campaigns {
-		x.await("finding of "+c.latecomer.String(), hangTimeout, func() bool {
-			x.play(connectLatecomers)
-			return len(x.desk(x.stateDir).infected[c.latecomer].Findings) > 0
-		})
-	}
-	d := x.desk(x.stateDir)
-	for _, c := range campaigns {
-		if late, shown := d.infected[c.latecomer].Findings[0], d.infected[lastBot(c)].Findings[0]; late.Reviewed || !shown.Reviewed {
-			t.Errorf("got %+v for the latecomer and %+v for a member, want only the member reviewed", late, shown)
-		}
-	}
-	x.run("judge", numbers[0], numbers[1], "botnet", "--family", "mirai", "--future-members")
-	x.wantNotices(connectLatecomers, latecomer)
-	x.wantOnlyBots()
-
-	x.run("judge", numbers[0], "open")
-	x.want(lastBot(campaigns[0]), "infected", "retracted verdict")
-	x.want(campaigns[0].latecomer, "infected", "retracted verdict")
-	x.want(lastBot(campaigns[1]), "infected")
-}
-
-// wantFeed checks that a collector can load what reveal exports of a case.
-func (x *notifyingISP) wantFeed(number string, c campaign) {
-	x.t.Helper()
-	feed, err := exec.Command("flowhound", "reveal", "--case", number, "--reason", "test", "--output", "feed", "--config", x.config).Output()
-	path := filepath.Join(x.t.TempDir(), "own.csv")
-	if err == nil {
-		err = os.WriteFile(path, feed, 0o600)
-	}
-	if err != nil {
-		x.t.Fatal(err)
-	}
-	loader := seeds.Loader{Now: time.Now(), Warn: func(err error) { x.t.Error(err) }}
-	got := loader.Load(seeds.Feeds{"own": {Path: path, Role: wire.C2}}).Lists["own"]
-	if len(got) != 1 {
-		x.t.Fatalf("got the entries %+v of\n%s", got, feed)
-	}
-	e := got[0]
-	lasts := time.Duration(e.Until-e.Since) * time.Second
-	if e.Prefix.Addr() != c.server || e.Port != c.port || e.Family != "mirai" || e.Doubt != "" || lasts != 30*24*time.Hour {
-		x.t.Errorf("got the entry %+v of\n%s", e, feed)
-	}
-}
-
 // The verdict is set on a node that has neither the key nor a collector.
 func TestCampaignInRing(t *testing.T) {
+	t.Parallel()
 	log := peer.FreeTCP(t)
 	x := startCampaignISP(t, fmt.Sprintf("detector: {name: box1, listen: %q}\nlog: {listen: %q}\n", peer.FreeTCP(t), log))
 	x.play(browse) // joinRing waits until the nodes exchange ranks
@@ -278,6 +210,7 @@ func TestCampaignInRing(t *testing.T) {
 
 // A collector on another node learns of a confirmed web server, also one that starts after the verdict.
 func TestCampaignAtRemoteCollector(t *testing.T) {
+	t.Parallel()
 	p := newPair(t)
 	config := strings.Replace(textOf(p.collector), "collector:\n", fmt.Sprintf("collector:\n  customers: [%s]\n", subscriber.Network), 1)
 	if err := os.WriteFile(p.collector, []byte(config), 0o600); err != nil {
@@ -320,6 +253,7 @@ func TestCampaignAtRemoteCollector(t *testing.T) {
 
 // A desk decides in the browser, and is told of a server that joins later.
 func TestCampaignInConsole(t *testing.T) {
+	t.Parallel()
 	x := startCampaignISP(t, "")
 	number := x.findCampaigns()[0]
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}

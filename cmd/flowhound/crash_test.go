@@ -13,6 +13,7 @@ import (
 // An appliance that is aborted while it decodes, as systemd's watchdog does, says where
 // it was, and tells the journal nothing of its subscribers.
 func TestCrashUnderTraffic(t *testing.T) {
+	t.Parallel()
 	a := startAppliance(t, t.TempDir())
 	const network = 0xcb007100 // 203.0.113.0/24
 	records := func(yield func(flow.Record) bool) {

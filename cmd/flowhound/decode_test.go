@@ -46,6 +46,7 @@ func exportFile(t *testing.T, p exporter.Protocol, n int) string {
 // decode prints one JSON object a line, with the fields that other programs
 // are built on.
 func TestDecodeLines(t *testing.T) {
+	t.Parallel()
 	for _, p := range []exporter.Protocol{exporter.NetFlow5, exporter.IPFIX} { // v9 has no length to split a raw file by
 		out, err := exec.Command("flowhound", "decode", exportFile(t, p, 60)).Output()
 		if err != nil {
@@ -75,6 +76,7 @@ func TestDecodeLines(t *testing.T) {
 // A file that is none, missing, compressed or cut does not hide what the
 // others hold, and is named.
 func TestDecodeBadFiles(t *testing.T) {
+	t.Parallel()
 	good := exportFile(t, exporter.IPFIX, 30)
 	dir := t.TempDir()
 	text := filepath.Join(dir, "text")

@@ -15,6 +15,7 @@ import (
 // A demonstration that is kept says what to type, that works as it is printed, and
 // Ctrl-C leaves nothing behind.
 func TestDemoKeep(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}

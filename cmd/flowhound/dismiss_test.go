@@ -13,6 +13,7 @@ import (
 // A desk dismisses scanning subscribers by address, name and pseudonym. The dismissals follow the subscribers
 // to their next addresses, and hold over a rotation of the keys, a backup, a kill and a restore.
 func TestDismissCommand(t *testing.T) {
+	t.Parallel()
 	x := startScanningISP(t)
 	begin := time.Now().Add(-15 * time.Minute)
 	x.reconnect(begin, map[string]string{"alice": "100.64.1.1", "bob": "100.64.1.2", "carol": "100.64.1.3"})

@@ -86,6 +86,7 @@ func oneServicePerPair(records []flow.Record) []flow.Record {
 // A real exporter meters generated traffic and exports it: every flow that it
 // says it sent is counted, and the graph is the traffic's.
 func TestRealExporter(t *testing.T) {
+	t.Parallel()
 	softflowd := peer.Need(t, "softflowd")
 	records, hosts, links := ispDay(t)
 	records = slices.DeleteFunc(records, func(r flow.Record) bool { return r.Proto != 6 && r.Proto != 17 })
@@ -118,6 +119,7 @@ func TestRealExporter(t *testing.T) {
 // ends with the same graph and the same scores, to the last bit, as one that
 // nothing happened to. Killed once more when all is done, it has them at once.
 func TestKill(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	calmDir, roughDir := t.TempDir(), t.TempDir()
 	calm := startAppliance(t, calmDir)
@@ -137,7 +139,7 @@ func TestKill(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(roughDir, "keys"), keys, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	seed := rand.Uint64()
+	seed := peer.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	for range 4 {
 		a := startAppliance(t, roughDir)
@@ -182,6 +184,7 @@ func firstDifference(got, want []byte) string {
 
 // What a clean stop has received is on disk: the next start ranks it.
 func TestStopLosesNothing(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
@@ -200,6 +203,7 @@ var pages = []string{"/", "/customers", "/cases", "/metrics", "/api/v1/status", 
 // collector's memory: not on disk, not over HTTP, not in the log. Only the list
 // of exporters names the exporter, and the key holder's command the hosts.
 func TestNoPlainAddress(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
@@ -233,6 +237,7 @@ func TestNoPlainAddress(t *testing.T) {
 // tell each other is encrypted, but it is in their memory before: there is none either. The
 // same search finds hosts in the collector's memory.
 func TestNoPlainAddressElsewhere(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	p := newPair(t)
 	ring, second := p.startRing()
@@ -391,26 +396,9 @@ var ofAddress = func() (is [256]bool) {
 	return is
 }()
 
-// containsWord reports whether text holds word between characters that cannot
-// belong to an address.
-func containsWord(text []byte, word string) bool {
-	for {
-		i := bytes.Index(text, []byte(word))
-		if i < 0 {
-			return false
-		}
-		end := i + len(word)
-		before := i == 0 || !ofAddress[text[i-1]]
-		after := end == len(text) || !ofAddress[text[end]]
-		if before && after {
-			return true
-		}
-		text = text[end:]
-	}
-}
-
 // The commands that ask a running appliance show it to people and programs.
 func TestAsking(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := dayWithOneCase(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)

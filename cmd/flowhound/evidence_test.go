@@ -160,6 +160,7 @@ func (a *appliance) givePorts(at time.Time) {
 // After a bot has changed its address or was cleaned, nothing that is said of it is dated later: not by
 // the packets of its old peers, nor by what the next holder of the address sends.
 func TestEvidenceEndsWithTheBot(t *testing.T) {
+	t.Parallel()
 	dir, begin := t.TempDir(), time.Now().Add(-ispRounds*ispRound)
 	configure := func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n  feeds: {feodo: {path: %q, role: c2}}\n", subscriber.Network, feedFile(t, listedServers[0])) +

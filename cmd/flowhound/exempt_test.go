@@ -5,11 +5,8 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -96,35 +93,4 @@ func (x *scanningISP) infectedNames(known ...string) (names []string) {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// The auditor is exempt by name, and the lab by its first address. Both stay exempt on their next addresses,
-// and the heir of the auditor's address is not. That holds over a reload and a restart.
-func TestExemptionsFollowSubscribers(t *testing.T) {
-	x := startScanningISP(t)
-	infected := func() string { return strings.Join(x.infectedNames("auditor", "lab", "bot", "heir"), " ") }
-	f := func(when, want string) {
-		t.Helper()
-		if got := infected(); got != want {
-			t.Fatalf("%s: got %q infected, want %q", when, got, want)
-		}
-	}
-	begin := time.Now().Add(-15 * time.Minute)
-	x.reconnect(begin, map[string]string{"auditor": "100.64.1.1", "lab": "100.64.9.1", "bot": "100.64.1.3"})
-	f("on the first addresses", "bot")
-	x.reconnect(begin.Add(4*time.Minute), map[string]string{"auditor": "100.64.2.1", "lab": "100.64.2.2", "bot": "100.64.2.3", "heir": "100.64.1.1"})
-	f("after a reconnect", "bot heir")
-
-	config := x.cmd.Args[3]
-	add(t, config, "        - subscriber:bot\n")
-	if err := x.cmd.Process.Signal(syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
-	x.await("exemption of the reload", hangTimeout, func() bool { return infected() == "heir" })
-
-	x.kill()
-	x.start(exec.Command("flowhound", "run", "--config", config))
-	x.await("readiness", hangTimeout, x.ready)
-	x.reconnect(begin.Add(8*time.Minute), map[string]string{"auditor": "100.64.3.1", "lab": "100.64.3.2", "bot": "100.64.3.3", "heir": "100.64.3.4"})
-	f("after a kill and another reconnect", "heir")
 }

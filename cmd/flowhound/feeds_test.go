@@ -36,6 +36,7 @@ report:
 // An operator subscribes to a feed, and gets a notice that names server and family. Then the feed gains
 // the address of a CDN, and later turns into an error page: no customer is added or lost.
 func TestFeedFromDownloadToNotice(t *testing.T) {
+	t.Parallel()
 	c2, cdn := netip.MustParseAddr("203.0.113.40"), netip.MustParseAddr("104.21.32.1")
 	row := func(server netip.Addr) string {
 		return fmt.Sprintf("%[1]s 00:00:00,%[2]s,443,online,%[1]s,QakBot\n", time.Now().UTC().Format(time.DateOnly), server)

@@ -29,6 +29,7 @@ import (
 // From flows and accounting to the BNG: a scanner waits for review, is walled when its case is confirmed,
 // reconnects to another BNG, and is released there when the case turns out to be harmless.
 func TestGardenFromScanToRelease(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}
@@ -120,6 +121,7 @@ func retryAfter(err error) time.Duration {
 }
 
 func TestGardenFollowsIncidents(t *testing.T) {
+	t.Parallel()
 	// Each part of the name would be an attribute, a query or an answer if it were taken for more than text.
 	const name = "jürgen\" ' OR 1 --%{User-Name}\\\nFilter-Id = \"x\"\n\nReceived CoA-NAK"
 	g := startGarden(t)
@@ -158,6 +160,7 @@ func TestGardenFollowsIncidents(t *testing.T) {
 }
 
 func TestGardenAndItsBNGs(t *testing.T) {
+	t.Parallel()
 	g := startGarden(t)
 	b := g.bngs[0]
 	g.deliver(notice.Infected, "offline", "alice", "s1")
@@ -182,6 +185,7 @@ func TestGardenAndItsBNGs(t *testing.T) {
 }
 
 func TestGardenWithoutDatabaseLocksNobodyOut(t *testing.T) {
+	t.Parallel()
 	g := startGarden(t)
 	g.deliver(notice.Infected, "first", "alice", "s1")
 	if err := os.Remove(filepath.Join(g.dir, "garden.db")); err != nil {
@@ -193,6 +197,7 @@ func TestGardenWithoutDatabaseLocksNobodyOut(t *testing.T) {
 
 // Standard Webhooks 1.0.0, "Verifying signatures".
 func TestGardenWantsAFreshSignature(t *testing.T) {
+	t.Parallel()
 	g := startGarden(t)
 	secret := strings.Repeat("flowhound", 4)
 	for name, c := range map[string]struct {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/collector/decode"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
 
@@ -40,7 +41,7 @@ func TestHostilePackets(t *testing.T) {
 	a.awaitGraph(hosts, links)
 	before := a.residentBytes()
 
-	seed := rand.Uint64()
+	seed := peer.Seed(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	done := make(chan error, 1)

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,66 +106,9 @@ func (x *reportedISP) restart() {
 	x.await("readiness", hangTimeout, x.ready)
 }
 
-// None of the reported subscribers has a stored flow.
-func TestReportedRowsBecomeTickets(t *testing.T) {
-	x := startReportedISP(t)
-	same, given, early, inside := subscriber.Address(1), subscriber.Address(2), subscriber.Address(3), subscriber.Address(4)
-	public := outsider(99, 1)
-	x.session("early", early, 110, 95)
-	x.session("innocent-a", early, 94, 0)
-	x.session("same", same, 20, 0)
-	x.session("reconnected", given, 20, 5)
-	x.session("innocent-b", given, 4, 0)
-	x.session("behind", inside, 20, 0, table.Ports{Addr: public, First: 2048, Last: 3071})
-	x.session("innocent-c", subscriber.Address(5), 20, 0, table.Ports{Addr: public, First: 3072, Last: 4095})
-	x.restart() // which moves the early session to disk
-
-	x.drop("first", sinkholed(early, 40000, 100))
-	rows := []string{sinkholed(same, 40000, 10), sinkholed(given, 40000, 10), sinkholed(public, 2500, 10)}
-	x.drop("last", append(rows, rows[0], sinkholed(outsider(98, 1), 40000, 10))...)
-	x.hook.await(x.appliance, "notices", &x.hook.accepted, 4)
-	for name, address := range map[string]netip.Addr{"early": early, "same": same, "reconnected": given, "behind": inside} {
-		x.want(address, "infected")
-		isIt := func(line string) bool {
-			return strings.Contains(line, `"address":"`+address.String()+`"`) && strings.Contains(line, `"subscriber":"`+name+lineRealm) &&
-				strings.Contains(line, "This host was reported by shadowserver as infected with andromeda (sinkhole, ")
-		}
-		if !slices.ContainsFunc(strings.Split(textOf(x.tickets), "\n"), isIt) {
-			t.Errorf("got %s, want a notice that names %s and quotes the report", textOf(x.tickets), name)
-		}
-	}
-	_, said := invoke(t, "feeds", "--config", x.config, "--output", "csv")
-	if strings.Contains(said, "named") {
-		t.Errorf("without the appliance got %s", said)
-	}
-	_, said = invoke(t, "feeds", "--server", x.http)
-	if got := strings.Join(strings.Fields(said), " "); !strings.Contains(got, "6 rows in 2 files: 4 named, 1 not a customer, 1 repeated") || !strings.Contains(got, "7 andromeda 4 0 0 -") {
-		t.Errorf("got %s, want the rows and the scoreboard", said)
-	}
-	seen := string(x.get("/metrics")) + string(x.get("/feeds")) + string(x.get("/api/v1/infected")) + x.log.String()
-	if !strings.Contains(seen, `feed="shadowserver",outcome="named",type=""} 4`) || strings.Contains(seen, lineRealm) || strings.Contains(seen, public.String()) {
-		t.Errorf("want 4 named rows in the metrics, and no name or address; got %s", seen)
-	}
-
-	x.run("keys", "rotate")
-	x.restart()
-	x.run("dismiss", same.String(), "--kind", "listed", "--reason", "a researcher")
-	x.want(same, "infected", "retracted dismissal")
-	x.wantScoreboard(4, 0, 0)
-
-	x.drop("second", sinkholed(outsider(98, 1), 40000, 70))
-	x.drop("third", sinkholed(outsider(98, 1), 40000, 40))
-	x.await("quiet", hangTimeout, func() bool {
-		x.playNow(func(s *situations) { s.flow(subscriber.Address(9), outsider(23, 1), s.ephemeral(), 447, 0, request) })
-		return len(x.eventsOf(early)) > 1
-	})
-	x.want(early, "infected", "quiet")
-	x.want(given, "infected") // it has been silent for as long, and no report has come since
-	x.want(inside, "infected")
-}
-
 // The reported bots do nothing but hold a connection. They lead to their C2 server, and that to the other bots.
 func TestReportedBotsLeadToTheirServer(t *testing.T) {
+	t.Parallel()
 	x := startReportedISP(t)
 	c := campaigns[0]
 	var rows []string

@@ -10,13 +10,13 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
 // The everyday situations of an access ISP, all at once in one appliance that receives IPFIX.
 func TestEverydaySituations(t *testing.T) {
+	t.Parallel()
 	dir, log := t.TempDir(), peer.FreeTCP(t)
 	a := startConfigured(t, dir, func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n  feeds: {feodo: {path: %q, role: c2}, honeypot: {path: %q, role: infected}}\n",
@@ -145,36 +145,4 @@ func clearedByVerdict(t *testing.T, shared *appliance, dir string) {
 	if got, want := len(after.infected), len(before.infected)-len(scanners); got != want {
 		t.Errorf("%d hosts are infected, want the other %d", got, want)
 	}
-}
-
-// A Mirai that starts in the middle of a slice raises the alert by the end of the next one, although
-// the router samples one packet of 1,000. Each slice of the appliance gets five minutes of traffic.
-func TestSampledMiraiAlertsWithinTwoSlices(t *testing.T) {
-	dir := t.TempDir()
-	a := startConfigured(t, dir, func(config string) string {
-		return strings.Replace(config, "slice: 1s", "slice: 3s", 1) + fmt.Sprintf("  customers: [%s]\n", subscriber.Network)
-	})
-	a.sampling = 1000
-	const slice = 5 * time.Minute
-	household, _ := subscriber.Named("household")
-	mirai, _ := subscriber.Named("mirai")
-	bot, begin := subscriber.Address(0), time.Now().Add(-3*slice)
-	for i, active := range []time.Duration{0, slice / 2, slice} {
-		var records []flow.Record
-		router := subscriber.NewRouter(subscriber.View{Sampling: a.sampling}, uint64(i), func(r *flow.Record) { records = append(records, *r) })
-		end := begin.Add(time.Duration(i+1) * slice)
-		for n, h := range households[:200] {
-			household.Play(router, h, end.Add(-slice), end, uint64(1000*i+n))
-		}
-		if active > 0 {
-			mirai.Play(router, bot, end.Add(-active), end, uint64(i))
-		}
-		a.deliver(records)
-		if alarms := a.alarms(); active == 0 && len(alarms) > 0 {
-			t.Fatalf("alerts before the first probe: %v", alarms)
-		}
-	}
-	d := a.desk(dir)
-	d.wantInfected(t, []netip.Addr{bot}, "scan", `TCP 23\b`)
-	d.wantInnocent(t, households[:200]...)
 }

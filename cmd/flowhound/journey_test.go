@@ -37,6 +37,7 @@ type journey struct {
 // the holder of the key names them, and the list says whether it is over, until it is for a
 // day. Nobody is hindered on the way, by a phone or otherwise.
 func TestJourney(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("a day of slices")
 	}

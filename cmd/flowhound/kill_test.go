@@ -19,17 +19,19 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // Kills at random moments lose no verdict and no seed that the API acknowledged. Every slice has
 // a snapshot, and writes end at a random moment before the kill: a later verdict would hide the
 // loss of an earlier one. FLOWHOUND_KILLS sets the number of kills.
 func TestKillKeepsWhatWasAcknowledged(t *testing.T) {
+	t.Parallel()
 	kills, err := strconv.Atoi(cmp.Or(os.Getenv("FLOWHOUND_KILLS"), "3"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, seed := t.TempDir(), rand.Uint64()
+	dir, seed := t.TempDir(), peer.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	start := func() *appliance {
 		return startConfigured(t, dir, func(config string) string { return config + "detector: {snapshot_slices: 1}\n" })

@@ -138,6 +138,7 @@ func TestDecodeStreams(t *testing.T) {
 }
 
 func TestRequestLimits(t *testing.T) {
+	t.Parallel()
 	a := startAppliance(t, t.TempDir())
 	f := func(body string, status int, want string) {
 		t.Helper()

@@ -75,6 +75,7 @@ func (n *newcomer) restart() {
 
 // One command makes the login that sees names. Commands and notices go on without any, also over a restart.
 func TestFirstLogin(t *testing.T) {
+	t.Parallel()
 	system := &ticketSystem{open: true}
 	receiver := httptest.NewServer(system)
 	t.Cleanup(receiver.Close)
@@ -126,6 +127,7 @@ func TestFirstLogin(t *testing.T) {
 
 // Only a right password opens, changes apply at once, and no accident opens the console.
 func TestLoginChanges(t *testing.T) {
+	t.Parallel()
 	const anna, whoami = "anna:" + annasPassword, "/api/v1/login"
 	n := startNewcomer(t, "")
 	n.types("", "login list", 0, "no logins")
@@ -170,6 +172,7 @@ func TestLoginChanges(t *testing.T) {
 
 // A backup brings the logins to a new machine. On the old one, a restore does not bring back a removed login.
 func TestLoginsInBackup(t *testing.T) {
+	t.Parallel()
 	n := startNewcomer(t, "")
 	file, other := filepath.Join(t.TempDir(), "backup.tar"), t.TempDir()
 	n.types(annasPassword, "login add anna", 0, "")

@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 )
 
-var update = flag.Bool("update", false, "rewrite the expected output in testdata/script")
+var update = flag.Bool("update", false, "rewrite the expected output in testdata/script and testdata/stories")
 
 // TestMain lets scripts and end-to-end tests run this test binary as the
 // program itself.

@@ -57,6 +57,7 @@ func (d *desk) wantOneCase(t *testing.T, hosts []netip.Addr) {
 
 // Routers that export one direction, or some of the replies. What customers send is enough.
 func TestOneDirection(t *testing.T) {
+	t.Parallel()
 	outbound := func(r *flow.Record) bool { return subscriber.Network.Contains(r.Src.NetIP()) }
 	f := func(name string, found bool, seen func(*flow.Record) bool) {
 		t.Run(name, func(t *testing.T) {
@@ -84,6 +85,7 @@ func TestOneDirection(t *testing.T) {
 // A day at 1:1000, outbound only: a scanner, a spammer and a P2P botnet of which a feed lists five. A ring
 // of three has the same lists.
 func TestSampledDay(t *testing.T) {
+	t.Parallel()
 	dir, log := t.TempDir(), peer.FreeTCP(t)
 	a := startConfigured(t, dir, func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n  feeds: {honeypot: {path: %q, role: infected}}\n", subscriber.Network, feedFile(t, edgeBots[:5]...)) +

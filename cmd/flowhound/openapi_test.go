@@ -32,6 +32,7 @@ var roleLogins = []string{"none", "read", "triage", "admin"}
 // Every operation of docs/openapi.yaml succeeds on a running appliance for the role that the document
 // names, and for no weaker role. Each response fits its schema and has no undocumented field.
 func TestOpenAPIResponses(t *testing.T) {
+	t.Parallel()
 	a, log := startWithRoles(t)
 	c := &apiClient{t: t, doc: loadOpenAPI(t), address: a.http, succeeded: map[string]bool{}}
 	begin := time.Now().Add(-ispRounds * ispRound)

@@ -138,6 +138,7 @@ func TestOpenAPIEnums(t *testing.T) {
 // The document keeps each operation and field of release 0.4.0. The other tests compare the document
 // with the program, and would accept a removal from both.
 func TestOpenAPIKeepsRelease(t *testing.T) {
+	t.Parallel()
 	text, err := exec.Command("git", "show", "30b91a3:docs/openapi.yaml").Output()
 	if err != nil {
 		t.Skipf("release 0.4.0 is not in this clone: %v", err)

@@ -39,6 +39,7 @@ func poorTraffic() (records []flow.Record, bots map[netip.Addr]string) {
 
 // An appliance with the default settings lists the bots and nobody else, and says what its router lacks.
 func TestPoorExports(t *testing.T) {
+	t.Parallel()
 	f := func(name string, export degrade.Export, weakness string) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

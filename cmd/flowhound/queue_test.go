@@ -101,6 +101,7 @@ func (x *queueISP) account(kind table.Kind, name string, line int, began, at tim
 // A desk gives one reason, reviews twenty customers by name, and sends their notices at once. Late accounting
 // then shows that one flow was the next holder's.
 func TestReviewQueueByName(t *testing.T) {
+	t.Parallel()
 	x := startQueueISP(t)
 	v := x.reviewer
 	v.Screen(1280, 900, "light")

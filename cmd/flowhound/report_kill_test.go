@@ -19,9 +19,19 @@ import (
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
+const accountingSettings = `  customers: [%s]
+  subscribers: {radius: {listen: %q, from: [127.0.0.1], secret_file: %q}, file: %q}
+report:
+  interval: 100ms
+  listen: ""
+  outputs:
+    tickets: {format: flowhound, file: %q}
+`
+
 // Bots scan while their lines have sessions whose Stop is still to come. The late records then show that every
 // other scan was the next holder's. The service is killed all the while, and each ticket is right in the end.
 func TestTicketsSurviveKills(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}

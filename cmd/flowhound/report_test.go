@@ -77,6 +77,7 @@ report:
 // surfs, while outsiders go on probing it. No event may be dated after that change, or RADIUS would name
 // the innocent subscriber.
 func TestReportFromScanToQuiet(t *testing.T) {
+	t.Parallel()
 	dir, metrics, siem, desk := t.TempDir(), peer.FreeTCP(t), filepath.Join(t.TempDir(), "siem.jsonl"), new(ticketSystem)
 	receiver := httptest.NewServer(desk)
 	t.Cleanup(receiver.Close)

@@ -12,6 +12,7 @@ import (
 // A configuration that the next start would refuse is refused before anything is moved. With the
 // right one, all of an appliance's state is moved aside, and the operator's files are not.
 func TestRestoreChecksConfiguration(t *testing.T) {
+	t.Parallel()
 	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "backup.tar")
 	a := startConfigured(t, dir, func(config string) string { return config })
 	settings := textOf(a.cmd.Args[len(a.cmd.Args)-1])

@@ -79,7 +79,7 @@ func (a *appliance) keepExporting(router string, scanners ...netip.Addr) (stop f
 	ctx, cancel := context.WithCancel(a.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
-		s := &situations{rng: rand.New(rand.NewPCG(rand.Uint64(), 0))}
+		s := &situations{rng: rand.New(rand.NewPCG(peer.Seed(a.t), uint64(len(scanners))))}
 		for ctx.Err() == nil {
 			s.begin, s.records = time.Now().Add(-time.Second), nil
 			s.flow(households[0], outsider(23, 1), s.ephemeral(), 443, 0, request)

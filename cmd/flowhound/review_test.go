@@ -31,6 +31,7 @@ const reviewSettings = `report:
 // A desk reviews three scanners in the browser while its ticket system is down, sends one notice, and
 // then the whole case, which exceeds the hourly limit. Each page says what is left to do.
 func TestReviewInConsole(t *testing.T) {
+	t.Parallel()
 	dir, metrics, system := t.TempDir(), peer.FreeTCP(t), new(ticketSystem)
 	receiver := httptest.NewServer(system)
 	t.Cleanup(receiver.Close)

@@ -11,6 +11,7 @@ import (
 
 // Who gives a command what another one takes is told that one.
 func TestSpelling(t *testing.T) {
+	t.Parallel()
 	f := func(want string, args ...string) {
 		t.Helper()
 		if out, err := exec.Command("flowhound", args...).CombinedOutput(); err == nil || !strings.Contains(string(out), want) {
@@ -25,6 +26,7 @@ func TestSpelling(t *testing.T) {
 
 // A capture and raw exports come through a pipe as from a file.
 func TestDecodeStandardInput(t *testing.T) {
+	t.Parallel()
 	file := exportFile(t, exporter.IPFIX, 30)
 	want, err := exec.Command("flowhound", "decode", file).Output()
 	if err != nil || bytes.Count(want, []byte("\n")) != 30 {

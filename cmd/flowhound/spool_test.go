@@ -146,6 +146,7 @@ func (a *appliance) spool() (s spoolState) {
 // while traffic flows, and comes back; then the collector is killed with a full
 // spool. The graph at the end is the traffic's: nothing is lost.
 func TestSpool(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	p := newPair(t)
 	pop := p.startCollector()
@@ -217,6 +218,7 @@ func TestSpool(t *testing.T) {
 // A second machine of the same name takes over; the first ends with one line
 // that says why.
 func TestSpoolNameConflict(t *testing.T) {
+	t.Parallel()
 	p := newPair(t)
 	ring := p.startDetector()
 	ring.await("readiness of the detector", hangTimeout, ring.ready)

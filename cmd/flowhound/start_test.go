@@ -28,6 +28,7 @@ func refused(t *testing.T, role, config string, wants ...string) {
 }
 
 func TestStartRefused(t *testing.T) {
+	t.Parallel()
 	t.Run("http port in use", func(t *testing.T) {
 		config, httpAddress, _ := writeConfig(t, t.TempDir())
 		l, err := net.Listen("tcp", httpAddress)
@@ -97,6 +98,7 @@ func TestStartRefused(t *testing.T) {
 // A snapshot that cannot be read stops the start with its name and the remedy,
 // and is left as it is; with --rebuild the log gives the graph back.
 func TestCorruptSnapshot(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	dir := t.TempDir()
 	a := startAppliance(t, dir)

@@ -58,6 +58,7 @@ func (r *router) send(a *appliance, records []flow.Record) {
 // Restarted twice in the middle of data whose templates come only once, the
 // appliance loses no record, and no address stands in the file that it keeps.
 func TestTemplatesSurviveRestart(t *testing.T) {
+	t.Parallel()
 	records, hosts, links := ispDay(t)
 	dir := t.TempDir()
 	routers := []*router{newRouter(t, "127.0.0.81", exporter.NetFlow9), newRouter(t, "127.0.0.82", exporter.IPFIX)}
