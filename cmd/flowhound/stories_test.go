@@ -23,7 +23,7 @@ func TestLongStories(t *testing.T) {
 // An ISP's week gives the table "week" of docs/accuracy.md.
 func TestWeek(t *testing.T) {
 	if os.Getenv("FLOWHOUND_WEEK") == "" {
-		t.Skip("takes ten minutes; make figures and make check-release run this")
+		t.Skip("takes twenty minutes; make figures and make check-release run this")
 	}
 	tellStories(t, "testdata/stories/isp")
 }

@@ -36,6 +36,7 @@ type Table struct {
 // Tables lists all tables, in the order of their pages.
 var Tables = []Table{
 	{Name: "campaigns", Page: Accuracy, hasHeadline: true, measure: measureCampaigns},
+	{Name: "week", Page: Accuracy, measure: measureWeek},
 	{Name: "hosts", Page: Accuracy, hasHeadline: true, measure: measureHosts},
 	{Name: "networks", Page: Accuracy, hasHeadline: true, measure: measureNetworks},
 	{Name: "exports", Page: Accuracy, hasHeadline: true, measure: measureExports},
