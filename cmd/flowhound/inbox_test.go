@@ -6,7 +6,6 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -97,13 +96,6 @@ func (x *reportedISP) wantScoreboard(reportedOnly, foundOnly, both int) {
 		all := board.Rows[0]
 		return all.ReportedOnly == reportedOnly && all.FoundOnly == foundOnly && all.Both == both
 	})
-}
-
-func (x *reportedISP) restart() {
-	x.t.Helper()
-	x.stop()
-	x.start(exec.Command("flowhound", "run", "--config", x.config))
-	x.await("readiness", hangTimeout, x.ready)
 }
 
 // The reported bots do nothing but hold a connection. They lead to their C2 server, and that to the other bots.
