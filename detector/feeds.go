@@ -20,7 +20,7 @@ var (
 // Feeds implements [api.Detector].
 func (d *Detector) Feeds() api.Feeds {
 	s := d.status.Load()
-	feeds := api.NewFeeds(s.Feeds, d.Scores(), time.Now())
+	feeds := api.NewFeeds(withInboxes(s.Feeds, s.Reports), d.Scores(), time.Now())
 	feeds.AddRows(s.Reports)
 	return feeds
 }

@@ -14,7 +14,8 @@ import (
 // Metrics of the outside reports.
 var (
 	descFeedRows       = desc("feed_rows", "Rows of each feed with the role infected, by what became of them. Skipped rows also have their type.", "collector", "feed", "outcome", "type")
-	descFeedBadFiles   = desc("feed_bad_files", "Files of each inbox that cannot be read.", "collector", "feed")
+	descFeedBadFiles   = desc("feed_bad_files", "Files of each inbox that cannot be read, or are not understood.", "collector", "feed")
+	descFeedBadFile    = desc("feed_bad_file_info", "The newest of these files, and why it is not read. The value is always 1.", "collector", "feed", "file", "problem")
 	descScoreboard     = desc("scoreboard_customers", "Infected customers of the last 7 and 30 days, by family and by who knew of them: reported_only, found_only or both.", "days", "family", "known")
 	descScoreboardLead = desc("scoreboard_lead_seconds", "Median time by which FlowHound found a customer before its first reported row. Negative if it was later.", "days", "family")
 )
@@ -49,6 +50,21 @@ func issuesOf(collectors map[string]wire.Reported) map[string][]time.Time {
 	return issues
 }
 
+// withInboxes returns the states of each collector's feeds, with those of its inboxes from its reports.
+func withInboxes(feeds map[string][]wire.Feed, reports map[string]wire.Reported) map[string][]wire.Feed {
+	all := make(map[string][]wire.Feed, len(feeds))
+	for collector, states := range feeds {
+		states = slices.Clone(states)
+		for _, inbox := range reports[collector].Inboxes {
+			if i := slices.IndexFunc(states, func(f wire.Feed) bool { return f.Name == inbox.Name }); i >= 0 {
+				states[i] = inbox
+			}
+		}
+		all[collector] = states
+	}
+	return all
+}
+
 // reportsSource is the source of the seeds that reports make. No collector can have this name.
 const reportsSource = "abuse reports"
 
@@ -64,6 +80,9 @@ func withReports(sources map[string][]wire.Seed, reports []wire.Report) map[stri
 
 func collectRows(out emitter, f api.Feed) {
 	out.gauge(descFeedBadFiles, float64(f.Rows.BadFiles), f.Collector, f.Name)
+	if unread := f.Rows.Unread; len(unread) > 0 {
+		out.gauge(descFeedBadFile, 1, f.Collector, f.Name, unread[0].File, unread[0].Problem)
+	}
 	for _, o := range api.Outcomes(*f.Rows) {
 		out.gauge(descFeedRows, float64(o.Rows), f.Collector, f.Name, o.Name, o.Type)
 	}

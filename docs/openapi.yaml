@@ -2943,8 +2943,25 @@ components:
           description: The files that were read.
           type: integer
         bad_files:
-          description: The files that cannot be read.
+          description: The files that cannot be read or are not understood, in whole or in part.
           type: integer
+        unread:
+          description: The newest 16 of these files, the newest first.
+          type: array
+          items:
+            type: object
+            required: [file, arrived, problem]
+            properties:
+              file:
+                description: The path in the feed's folder. A part that has an address or a subscriber's name is withheld.
+                type: string
+              arrived:
+                description: When the file last changed.
+                type: string
+                format: date-time
+              problem:
+                description: Why it was not read.
+                type: string
         named:
           description: Rows that name a subscriber.
           type: integer

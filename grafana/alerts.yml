@@ -395,6 +395,18 @@ groups:
             feed, and `journalctl -u flowhound-feeds` for failed downloads. A stale feed has had no
             new entry for 7 days. If its downloads succeed, replace it with a feed that is maintained.
 
+      - alert: FlowHoundReportUnread
+        expr: >-
+          max by (collector, feed, file, problem) (flowhound_detector_feed_bad_file_info)
+          * on (collector, feed) group_left max by (collector, feed) (flowhound_detector_feed_bad_files)
+        for: 1m
+        labels: {severity: info}
+        annotations:
+          summary: "The feed {{ $labels.feed }} has {{ $value }} unread files. The newest is {{ $labels.file }}: {{ $labels.problem }}."
+          runbook: >-
+            These abuse reports accuse nobody. Run `flowhound feeds` to see each file and why it was
+            not read. Handle it yourself and delete it, or correct it or the feed's timezone.
+
       - alert: FlowHoundAlarmBudgetExceeded
         expr: flowhound_detector_suspects_left_out > 0
         for: 15m

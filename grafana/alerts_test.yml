@@ -378,6 +378,17 @@ tests:
         eval_time: 125m
         exp_samples: [{labels: '{alertname="FlowHoundFeedStale", feed="old"}', value: 1}]
 
+  - name: an inbox with files that were not read, and one in order
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_detector_feed_bad_files{job="flowhound", instance="a", collector="pop", feed="inbox"}', values: '2x10'}
+      - {series: 'flowhound_detector_feed_bad_file_info{job="flowhound", instance="a", collector="pop", feed="inbox", file="a.eml", problem="an e-mail"}', values: '1x10'}
+      - {series: 'flowhound_detector_feed_bad_files{job="flowhound", instance="a", collector="pop", feed="cert"}', values: '0x10'}
+    promql_expr_test:
+      - expr: group by (alertname, feed, file, problem) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="FlowHoundReportUnread", feed="inbox", file="a.eml", problem="an e-mail"}', value: 1}]
+
   - name: an output that is no longer tried, and one that works off a long queue
     interval: 1m
     input_series:

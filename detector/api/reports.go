@@ -93,7 +93,7 @@ func SayRows(r wire.Rows) string {
 		text += ": " + strings.Join(parts, ", ")
 	}
 	if r.BadFiles > 0 {
-		text += "; " + finding.Plural(r.BadFiles, "file") + " cannot be read, see the collector's log"
+		text += "; " + finding.Plural(r.BadFiles, "file") + " not read"
 	}
 	return text
 }

@@ -34,6 +34,27 @@ func (f *feeds) Rows() (rows []feedRow) {
 	return rows
 }
 
+// Unread returns the files of all inboxes that were not read.
+func (f *feeds) Unread() (files []unreadFile) {
+	for _, x := range f.Feeds.Feeds {
+		if x.Rows == nil {
+			continue
+		}
+		for _, file := range x.Rows.Unread {
+			files = append(files, unreadFile{file, x.Name})
+		}
+	}
+	return files
+}
+
+type unreadFile struct {
+	wire.Unread
+	Feed string
+}
+
+// When returns the time of the file, by which the operator finds one whose name is withheld.
+func (f unreadFile) When() string { return f.Arrived.UTC().Format(time.DateTime) + " UTC" }
+
 type feedRow struct{ api.Feed }
 
 // Fine reports whether the feed needs no attention.

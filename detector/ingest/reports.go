@@ -7,12 +7,12 @@ import (
 )
 
 // hearReports replaces the map, which readers may have.
-func (t *Told) hearReports(c wire.Reports) {
+func (t *Told) hearReports(collector string, r wire.Reported) {
 	reports := map[string]wire.Reported{}
 	maps.Copy(reports, t.Reports)
-	reports[c.Collector] = wire.Reported{Feeds: c.Feeds, Hosts: c.Hosts}
-	if len(c.Feeds) == 0 {
-		delete(reports, c.Collector)
+	reports[collector] = r
+	if len(r.Feeds) == 0 {
+		delete(reports, collector)
 	}
 	t.Reports = nil
 	if len(reports) > 0 {

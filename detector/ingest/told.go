@@ -80,7 +80,10 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		t.hearTenures(c, open)
 		return
 	case wire.Reports:
-		t.hearReports(c)
+		t.hearReports(c.Collector, wire.Reported{Feeds: c.Feeds, Hosts: c.Hosts, Inboxes: c.Inboxes})
+		return
+	case wire.ReportChanges:
+		t.hearReports(c.Collector, t.Reports[c.Collector].With(c))
 		return
 	case wire.League:
 		t.League = League{c, open}

@@ -294,7 +294,7 @@ func (f *Forwarder) forward(ctx context.Context, remote *Log, p place) error {
 			if err := f.tell(ctx, remote, e.Message); err != nil {
 				return err
 			}
-		case wire.Tenures, wire.Reports:
+		case wire.Tenures, wire.Reports, wire.ReportChanges:
 			if err := f.tellIfPermitted(ctx, remote, e.Message); err != nil {
 				return err
 			}

@@ -183,6 +183,10 @@ func ReadControl(m Message) (Control, error) {
 		r := Reports{Collector: name}
 		return read(m, &r, func() bool { return r.valid() })
 	}
+	if name, ok := strings.CutPrefix(m.Key, changesKey); ok {
+		c := ReportChanges{Collector: name}
+		return read(m, &c, func() bool { return c.valid() })
+	}
 	if number, ok := caseNumber(m.Key); ok {
 		v := Verdict{Case: number}
 		return read(m, &v, func() bool {

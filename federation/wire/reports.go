@@ -24,6 +24,8 @@ const (
 	MaxSkippedTypes = 32
 	// MaxIssues is the largest number of times in [Rows.Issues].
 	MaxIssues = 64
+	// MaxUnread is the largest number of files in [Rows.Unread].
+	MaxUnread = 16
 )
 
 // Reports replaces what the outside reports of one collector say of its customers.
@@ -31,12 +33,18 @@ type Reports struct {
 	Collector string     `json:"-"`               // in the key
 	Feeds     []Rows     `json:"feeds,omitempty"` // one for each feed with the role infected, ordered by name
 	Hosts     ReportList `json:"hosts,omitempty"`
+	// Inboxes replace the states of these feeds in [Seeds], which is too large to be written for each file.
+	Inboxes []Feed `json:"inboxes,omitempty"`
+	// After only makes a message differ from an equal one before the last [ReportChanges], so that it is
+	// not left out as a repeat.
+	After uint64 `json:"after,omitempty"`
 }
 
 // Reported is [Reports] without the collector.
 type Reported struct {
-	Feeds []Rows
-	Hosts ReportList `json:",omitempty"`
+	Feeds   []Rows
+	Hosts   ReportList `json:",omitempty"`
+	Inboxes []Feed     `json:",omitempty"`
 }
 
 // Message implements Control.
@@ -57,15 +65,17 @@ func (r Reports) valid() bool {
 		}
 	}
 	isBounded := len(r.Hosts) <= MaxReports && len(labels) <= MaxLabels && len(r.Feeds) <= MaxFeeds
-	return isBounded && CheckName(r.Collector) == nil
+	return isBounded && CheckName(r.Collector) == nil && validFeeds(r.Inboxes)
 }
 
 // Rows says what became of the rows of a feed. Each row is in one count.
 type Rows struct {
 	Feed string `json:"feed"`
-	// Files were read, and BadFiles could not be.
+	// Files were read, and BadFiles were not, or only in part.
 	Files    int `json:"files"`
 	BadFiles int `json:"bad_files"`
+	// Unread has the newest of the BadFiles, the newest first.
+	Unread []Unread `json:"unread,omitempty"`
 
 	Named       int `json:"named"`
 	NotCustomer int `json:"not_customer"`
@@ -81,7 +91,19 @@ type Rows struct {
 	Issues []uint32 `json:"issues,omitempty"`
 }
 
+// Unread is a file that accuses nobody, because it cannot be read or is not understood.
+type Unread struct {
+	File    string    `json:"file"` // its path in the feed's folder, without addresses and subscribers' names
+	Arrived time.Time `json:"arrived"`
+	Problem string    `json:"problem"`
+}
+
+func (u Unread) valid() bool { return len(u.File) <= MaxProblem && len(u.Problem) <= MaxProblem }
+
 func (r Rows) valid() bool {
+	if len(r.Unread) > MaxUnread || slices.ContainsFunc(r.Unread, func(u Unread) bool { return !u.valid() }) {
+		return false
+	}
 	isBounded := len(r.Skipped) <= MaxSkippedTypes && len(r.Issues) <= MaxIssues
 	hasBadType := slices.ContainsFunc(slices.Collect(maps.Keys(r.Skipped)), func(name string) bool { return !isShowable(name) })
 	return isBounded && !hasBadType && CheckName(r.Feed) == nil
@@ -102,6 +124,8 @@ type Label struct {
 	Family   string `json:"family,omitempty"`
 	Reporter string `json:"reporter,omitempty"`
 	Type     string `json:"type,omitempty"` // such as sinkhole
+	// IsAttack says that the reporter calls the host the source of an attack, and not infected.
+	IsAttack bool `json:"attack,omitempty"`
 }
 
 func (l Label) valid() bool {

@@ -69,12 +69,13 @@ type Entry struct {
 
 // Keys of the messages, or what they begin with.
 const (
-	contactsKey = "contacts." // and the shard: a batch, or a pack
-	commitKey   = "commit."   // and the collector's name
-	seedsKey    = "seeds."    // and the source's name
-	rulesKey    = "rules."    // and the collector's name
-	tenuresKey  = "tenures."  // and the collector's name
-	reportsKey  = "reports."  // and the collector's name
+	contactsKey = "contacts."      // and the shard: a batch, or a pack
+	commitKey   = "commit."        // and the collector's name
+	seedsKey    = "seeds."         // and the source's name
+	rulesKey    = "rules."         // and the collector's name
+	tenuresKey  = "tenures."       // and the collector's name
+	reportsKey  = "reports."       // and the collector's name
+	changesKey  = "reportchanges." // and the collector's name
 	closeKey    = "close"
 	namesKey    = "names"
 	leagueKey   = "league"
@@ -100,6 +101,9 @@ func TenuresKey(collector string) string { return tenuresKey + collector }
 
 // ReportsKey returns the key of a collector's outside reports.
 func ReportsKey(collector string) string { return reportsKey + collector }
+
+// ReportChangesKey returns the key of the changes to a collector's outside reports.
+func ReportChangesKey(collector string) string { return changesKey + collector }
 
 // Keys of messages that have no source.
 const (

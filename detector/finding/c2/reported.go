@@ -11,9 +11,14 @@ import (
 
 // Reported returns the finding of the kind [Listed] that an outside report gives. It needs no traffic.
 func Reported(r wire.Report) finding.Finding {
-	text := "was reported by " + cmp.Or(r.Reporter, r.Feed) + " as infected"
-	if r.Family != "" {
-		text += " with " + r.Family
+	text := "was reported by " + cmp.Or(r.Reporter, r.Feed)
+	switch {
+	case r.Family != "":
+		text += " as infected with " + r.Family
+	case r.IsAttack:
+		text += " as the source of an attack"
+	default:
+		text += " as infected"
 	}
 	return finding.Finding{
 		Kind: Listed.Name, Key: listedKey, Weight: listedWeight, Count: 1,
