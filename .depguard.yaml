@@ -5,7 +5,7 @@
 
 # Layers, from the bottom up (docs/design.md). A new package belongs to the layer of its folder.
 internal:
-  files: ["**/internal/*/*.go", "!**/cmd/internal/*/*.go", "!**/testbench/internal/*/*.go", "!**/detector/**"]
+  files: ["**/internal/*/*.go", "!**/cmd/internal/*/*.go", "!**/testbench/internal/*/*.go", "!**/collector/**", "!**/detector/**"]
   listMode: lax
   deny: {github.com/flowhound/flowhound/: internal is the lowest layer}
   allow:

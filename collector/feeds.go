@@ -44,15 +44,7 @@ func (c *Collector) softwireNotice() string {
 // LoadFeeds reads the feeds of the configuration. A feed whose file cannot be read keeps its entries
 // in previous, which may be empty. warn is told of skipped lines and of suspect entries.
 func (c Config) LoadFeeds(now time.Time, previous seeds.Loaded, warn func(error)) seeds.Loaded {
-	return c.load(c.loader(now, previous, warn))
-}
-
-func (c Config) load(loader seeds.Loader) seeds.Loaded {
-	loaded := loader.Load(c.Seeds.With(c.Feeds))
-	for _, fault := range loaded.RowFaults {
-		loader.Warn(fault)
-	}
-	return loaded
+	return c.loader(now, previous, warn).Load(c.Seeds.With(c.Feeds))
 }
 
 func (c Config) loader(now time.Time, previous seeds.Loaded, warn func(error)) seeds.Loader {
@@ -63,7 +55,8 @@ func (c Config) loader(now time.Time, previous seeds.Loaded, warn func(error)) s
 }
 
 // useFeeds reads the feeds and puts them into force. Feeds come from elsewhere, so a file that cannot
-// be read is no error: its feed keeps the entries from before, and log, metric and status say so.
+// be read is no error: its feed keeps the entries from before, and log, metric and status say so. The
+// inboxes are read apart from that, so that no report delays the start.
 func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
 	c.reports.mu.Lock()
 	defer c.reports.mu.Unlock()
@@ -71,25 +64,27 @@ func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	return c.loadFeeds(ctx, cfg, cfg.loader(c.deps.Now(), previous, c.warnOfFeed))
-}
-
-func (c *Collector) warnOfFeed(warning error) {
-	c.deps.Logger.Warn("lines of a threat feed skipped", "err", warning)
-}
-
-// loadFeeds is useFeeds with a given loader. The caller holds the lock of the reports.
-func (c *Collector) loadFeeds(ctx context.Context, cfg Config, loader seeds.Loader) error {
-	loaded := cfg.load(loader)
+	loaded := c.loader(cfg, previous).LoadLists(cfg.Seeds.With(cfg.Feeds))
 	if loaded.Err != nil {
 		c.deps.Logger.Error("cannot read a threat feed: it keeps its previous entries until a reload", "err", loaded.Err)
 	}
 	c.feeds.Store(&loaded)
-	c.useReports(cfg, loaded)
-	c.tellReports(ctx)
+	c.reports.cfg = cfg
+	if isReload := c.reports.rows != nil; isReload {
+		c.useReports()
+		c.tellReports(ctx)
+		select {
+		case c.reports.reloaded <- struct{}{}:
+		default:
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, seedsTime)
 	defer cancel()
 	return c.known.UseFeeds(ctx, loaded, c.permuter.Clone(), c.formerPermuters()...)
+}
+
+func (c *Collector) warnOfFeed(warning error) {
+	c.deps.Logger.Warn("lines of a threat feed skipped", "err", warning)
 }
 
 // previousFeeds returns the feeds in force, or at the start those in the log.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gaissmai/bart"
 
+	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -26,8 +27,7 @@ type revision struct {
 	revoked []feed.Entry
 	// isDownload says that the publisher decides what the file has, and not the operator.
 	isDownload bool
-	files      inbox   // nil unless the feed has the role infected
-	rowFaults  []error // see [Loaded.RowFaults]
+	folder     *inbox.Folder // nil unless the feed has the role infected
 }
 
 // ended returns those entries of a feed that were in force, and have ended since.

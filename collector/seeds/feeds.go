@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -31,6 +32,9 @@ type Feed struct {
 	// KeyFile is a file with your API key for the feed. The key replaces `{key}` in `url`. Default:
 	// empty.
 	KeyFile string `yaml:"key_file"`
+	// Timezone is the zone of the times in abuse reports that state none, such as `Europe/Amsterdam` or
+	// `+02:00`. It needs the role `infected`. Shadowserver's times are always UTC. Empty means UTC. Default: empty.
+	Timezone string `yaml:"timezone"`
 }
 
 // KeyMark stands in a URL for a secret, which the configuration must not hold: others read it.
@@ -48,6 +52,14 @@ func (f Feed) validateURL() error {
 	return nil
 }
 
+// zone returns nil if the feed has no timezone, or one that is not known.
+func (f Feed) zone() *time.Location {
+	if f.Timezone == "Local" {
+		return time.Local
+	}
+	return abuse.ZoneNamed(f.Timezone)
+}
+
 // Feeds are threat feeds by their names.
 type Feeds map[string]Feed
 
@@ -61,6 +73,10 @@ func (f Feeds) Validate() error {
 			return fmt.Errorf("%q: want a path", name)
 		case x.Role != wire.C2 && x.Role != wire.Infected && x.Role != wire.Shared:
 			return fmt.Errorf("%q: role %q, want %s, %s or %s", name, x.Role, wire.C2, wire.Infected, wire.Shared)
+		case x.Timezone != "" && x.Role != wire.Infected:
+			return fmt.Errorf("%q: timezone: only abuse reports have one, and need the role %s", name, wire.Infected)
+		case x.Timezone != "" && x.zone() == nil:
+			return fmt.Errorf("%q: timezone %q: not a zone that this machine knows: want a name such as Europe/Berlin, or an offset such as +05:30", name, x.Timezone)
 		}
 		if err := f[name].validateURL(); err != nil {
 			return fmt.Errorf("%q: %w", name, err)
@@ -102,7 +118,7 @@ func (f Feed) Content(now time.Time) (feed.Feed, error) {
 	case wire.Shared:
 		read = feed.ReadNetworks
 	case wire.Infected:
-		read = feed.ReadReports
+		read = f.readAccused
 	}
 	content, err := read(f.Path, now)
 	if isDownload := f.URL != ""; isDownload && content.ErrorPage != nil {

@@ -8,7 +8,7 @@ import (
 )
 
 func TestFeedNames(t *testing.T) {
-	good := Feeds{"feodo": {"x", wire.C2, "https://feeds.example/{key}/c2.csv", "key"}, "drones": {Path: "y", Role: wire.Infected}}
+	good := Feeds{"feodo": {Path: "x", Role: wire.C2, URL: "https://feeds.example/{key}/c2.csv", KeyFile: "key"}, "drones": {Path: "y", Role: wire.Infected, Timezone: "+02:00"}}
 	for _, bad := range []Paths{{"Feodo tracker": "x"}, {"": "x"}, {"own": ""}, {"feodo": "x"}} {
 		if bad.Validate(good) == nil {
 			t.Errorf("%q: no error", bad)
@@ -16,8 +16,9 @@ func TestFeedNames(t *testing.T) {
 	}
 	for _, bad := range []Feeds{
 		{"Feodo": {Path: "x", Role: wire.C2}}, {"a": {Role: wire.C2}}, {"a": {Path: "x"}}, {"a": {Path: "x", Role: "C2"}},
-		{"a": {"x", wire.C2, "feeds.example/c2", ""}}, {"a": {"x", wire.C2, "ftp://feeds.example/c2", ""}},
-		{"a": {"x", wire.C2, "https://feeds.example/{key}", ""}}, {"a": {"x", wire.C2, "https://feeds.example/", "key"}},
+		{"a": {Path: "x", Role: wire.C2, Timezone: "UTC"}}, {"a": {Path: "x", Role: wire.Infected, Timezone: "Dutch"}},
+		{"a": {Path: "x", Role: wire.C2, URL: "feeds.example/c2", KeyFile: ""}}, {"a": {Path: "x", Role: wire.C2, URL: "ftp://feeds.example/c2", KeyFile: ""}},
+		{"a": {Path: "x", Role: wire.C2, URL: "https://feeds.example/{key}", KeyFile: ""}}, {"a": {Path: "x", Role: wire.C2, URL: "https://feeds.example/", KeyFile: "key"}},
 	} {
 		if bad.Validate() == nil {
 			t.Errorf("%q: no error", bad)

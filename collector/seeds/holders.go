@@ -10,18 +10,10 @@ import (
 
 	"github.com/gaissmai/bart"
 
+	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
-)
-
-const (
-	// clockError is by how much the clock of a feed's sensor may differ from that of the accounting.
-	clockError = time.Minute
-
-	day = 24 * time.Hour
-	// The time zones reach from UTC+14 to UTC−12.
-	mostAhead, mostBehind = 14 * time.Hour, 12 * time.Hour
 )
 
 // holder is a subscriber that a feed lists by an address.
@@ -109,7 +101,8 @@ func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscri
 	if holding.Certainty != subscribers.Confirmed && !holding.Assumed { // a session whose Stop was lost seems to go on
 		return flow.Addr{}, false
 	}
-	from, until := mayMean(at)
+	isDate := at.Truncate(24 * time.Hour).Equal(at)
+	from, until := inbox.MayMean(at, isDate)
 	isRival := func(l subscribers.Lease) bool {
 		return l.Subscriber != holding.Subscriber && !l.Until.Before(from) && !l.From.After(until)
 	}
@@ -119,15 +112,6 @@ func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscri
 		}
 	}
 	return holding.Subscriber, true
-}
-
-// mayMean returns the times that an entry's time may stand for. A date alone is read as midnight UTC,
-// and may be any time of that day in any zone.
-func mayMean(at time.Time) (from, until time.Time) {
-	if isDate := at.Truncate(day).Equal(at); isDate {
-		return at.Add(-mostAhead), at.Add(day + mostBehind)
-	}
-	return at.Add(-clockError), at.Add(clockError)
 }
 
 // overlapping returns the prefixes of a table that share an address with p.

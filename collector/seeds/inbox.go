@@ -1,249 +1,144 @@
 package seeds
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"io/fs"
-	"maps"
-	"net/netip"
+	"context"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"time"
 
-	"github.com/flowhound/flowhound/collector/seeds/feed"
+	"github.com/gaissmai/bart"
+
+	"github.com/flowhound/flowhound/collector/internal/inbox"
+	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
-// fileLasts is for how long after its last change a file of an inbox is read.
-const fileLasts = 30 * day
+// The rows of the feeds with the role infected.
+type (
+	// Network is whose rows a report can be about.
+	Network = inbox.Network
+	// Reports follows each row to its holder.
+	Reports = inbox.Reports
+	// Reported is what the rows come to.
+	Reported = inbox.Reported
+)
 
-// inbox has the files of a feed with the role infected, by their paths. Neither it nor they change.
-type inbox map[string]*reportFile
-
-// version tells the contents of a file apart.
-type version struct{ size, modifiedNS int64 }
-
-func (v version) modified() time.Time { return time.Unix(0, v.modifiedNS) }
-
-// reportFile is what one file states.
-type reportFile struct {
-	version
-	rows            []row          // that accuse, and are not too old
-	skipped         map[string]int // rows that accuse nobody, by type
-	invalid, tooOld int
-	issue           uint32 // see [wire.Rows.Issues]; 0 unless it is a report about bots
-	isBad           bool
+// NewReports returns the rows of some feeds, each once, and none of them named.
+func NewReports(n Network, loads ...Loaded) *Reports {
+	var feeds []inbox.Feed
+	for _, loaded := range loads {
+		for _, state := range loaded.States {
+			if state.Role == wire.Infected {
+				feeds = append(feeds, inbox.Feed{Name: state.Name, Folder: loaded.folders[state.Name], AnyAge: loaded.anyAge})
+			}
+		}
+	}
+	return inbox.NewReports(n, feeds)
 }
 
-// row is a report with a time: that of its file if it states none.
-type row struct {
-	feed.Report
-	isUndated bool
+// UseReports takes over who is reported, named by p, and returns that.
+func (k *Known) UseReports(r *Reports, p *pseudonym.Permuter) wire.Reports {
+	return k.UseReported(r.Reported(p.Host, p.Generation()))
 }
 
-func newReportFile(content feed.Feed, v version, now time.Time) *reportFile {
-	f := &reportFile{version: v, skipped: map[string]int{}, invalid: content.BadRows}
-	written := uint32(max(1, min(v.modified().Unix(), now.Unix())))
-	for _, r := range content.Reports {
-		if !r.Accuses {
-			f.skipped[r.Type]++
+// UseReported is UseReports for rows that are summed up already.
+func (k *Known) UseReported(reported Reported) wire.Reports {
+	reported.Collector = k.collector
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.stale = k.stale || !reported.NamesSame(&k.reported)
+	k.reported = reported
+	return reported.Reports
+}
+
+// isInbox reports whether a feed is a folder of reports, or was one until it went missing.
+func (l Loader) isInbox(name string, f Feed) bool {
+	if f.Role != wire.Infected {
+		return false
+	}
+	info, err := os.Stat(f.Path)
+	if err != nil {
+		return l.Previous.state(name).Inbox
+	}
+	return info.IsDir()
+}
+
+func (l Loader) reader(f Feed) inbox.Reader {
+	return inbox.Reader{Now: l.Now, Zone: f.zone(), Settle: l.Settle, AnyAge: l.AnyAge, Warn: l.Warn, Names: l.Names, Discredited: l.Discredited}
+}
+
+// LoadLists is [Loader.Load], but leaves the inboxes as they were. It takes no longer for what they hold.
+func (l Loader) LoadLists(feeds Feeds) Loaded {
+	stays := map[string]bool{}
+	for name, f := range feeds {
+		stays[name] = l.isInbox(name, f)
+	}
+	return l.load(feeds, func(name string) (revision, wire.Feed, error) { return l.read(name, feeds[name]) }, stays)
+}
+
+// LoadInboxes reads what has changed in the inboxes, and leaves all other feeds as they were. Without news, the
+// result still has to be the next Previous: it knows which files are being written. If ctx ends, it is Previous.
+func (l Loader) LoadInboxes(ctx context.Context, feeds Feeds) (loaded Loaded, hasNews bool) {
+	folders, errs, stays := map[string]*inbox.Folder{}, map[string]error{}, map[string]bool{}
+	for name, f := range feeds {
+		stays[name] = true
+		if !l.isInbox(name, f) {
 			continue
 		}
-		isUndated := r.Time == 0
-		r.Time = cmp.Or(r.Time, written)
-		f.rows = append(f.rows, row{r, isUndated})
-	}
-	if content.IsAboutBots {
-		f.issue = cmp.Or(beginOf(f.rows), written)
-	}
-	return f
-}
-
-// beginOf returns the time at which a report begins, 0 without rows. A file that only grows begins
-// [wire.ReportLasts] before its newest row.
-func beginOf(rows []row) (begin uint32) {
-	for i := range rows {
-		begin = max(begin, rows[i].Time)
-	}
-	earliest := int64(begin) - int64(wire.ReportLasts.Seconds())
-	for i := range rows {
-		if int64(rows[i].Time) >= earliest {
-			begin = min(begin, rows[i].Time)
+		previous := l.Previous.folders[name]
+		folder, err := l.reader(f).Read(ctx, f.Path, previous)
+		if ctx.Err() != nil {
+			return l.Previous, false
 		}
-	}
-	return begin
-}
-
-// isReport reports whether the file is more than a list of hosts.
-func (f *reportFile) isReport() bool {
-	return slices.ContainsFunc(f.rows, func(r row) bool { return !r.isUndated || r.Port != 0 || r.Family != "" })
-}
-
-// since returns the file without the rows from before a time.
-func (f *reportFile) since(oldest time.Time) *reportFile {
-	isOld := func(r row) bool { return int64(r.Time) < oldest.Unix() }
-	if !slices.ContainsFunc(f.rows, isOld) {
-		return f
-	}
-	recent := *f
-	recent.rows = nil
-	for _, r := range f.rows {
-		if isOld(r) {
-			recent.tooOld++
+		folders[name], errs[name] = folder, err
+		if problem := l.Previous.state(name).Problem; err != nil {
+			stays[name] = problem == inbox.EndOf(err.Error()) && l.Previous.errs[name] != nil
 		} else {
-			recent.rows = append(recent.rows, r)
+			stays[name] = problem == "" && folder.Same(previous)
+		}
+		hasNews = hasNews || !stays[name]
+	}
+	loaded = l.load(feeds, func(name string) (revision, wire.Feed, error) { return l.ofFolder(folders[name], errs[name]) }, stays)
+	for name, folder := range folders {
+		if folder != nil {
+			loaded.folders[name] = folder
 		}
 	}
-	return &recent
-}
-
-// isInbox reports whether the path of a feed is a folder of reports.
-func (f Feed) isInbox() bool {
-	info, err := os.Stat(f.Path)
-	return f.Role == wire.Infected && err == nil && info.IsDir()
+	return loaded, hasNews
 }
 
 // HasNews reports whether the files of an inbox differ from those that were loaded before.
+//
+// Deprecated: use [Loader.LoadInboxes], which also returns what it has read.
 func (l Loader) HasNews(feeds Feeds) bool {
-	isLoaded := func(v version, f *reportFile) bool { return v == f.version }
-	for name, f := range feeds {
-		if !f.isInbox() {
-			continue
-		}
-		previous, wasRead := l.Previous.inboxes[name]
-		files, err := l.list(f.Path, previous)
-		if err == nil && (!wasRead || !maps.EqualFunc(files, previous, isLoaded)) {
-			return true
-		}
-	}
-	return false
+	l.Warn = func(error) {}
+	_, hasNews := l.LoadInboxes(context.Background(), feeds)
+	return hasNews
 }
 
-// unfinished are the suffixes of files that a download has not completed.
-var unfinished = []string{".part", ".partial", ".tmp", ".crdownload", ".filepart", "~"}
-
-// list returns the files in a folder and below it. One that is being written keeps its previous version.
-func (l Loader) list(folder string, previous inbox) (map[string]version, error) {
-	files := map[string]version{}
-	err := fs.WalkDir(os.DirFS(folder), ".", func(name string, e fs.DirEntry, err error) error {
-		if name == "." {
-			return err
-		}
-		path := filepath.Join(folder, name)
-		isHidden := strings.HasPrefix(e.Name(), ".")
-		hasSuffix := func(suffix string) bool { return strings.HasSuffix(name, suffix) }
-		switch {
-		case isHidden && e.IsDir():
-			return fs.SkipDir
-		case isHidden || slices.ContainsFunc(unfinished, hasSuffix):
-		case err != nil: // a folder that cannot be listed counts as a bad file
-			files[path] = version{}
-		default:
-			l.listFile(files, path, previous[path])
-		}
-		return nil
-	})
+// ofFolder is read for an inbox. What leaves it has ended, as in a download.
+func (l Loader) ofFolder(folder *inbox.Folder, err error) (revision, wire.Feed, error) {
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", folder, err)
+		return revision{}, wire.Feed{}, err
 	}
-	return files, nil
+	r, state := l.ofReports(folder)
+	r.isDownload = true
+	state.Inbox = true
+	return r, state, nil
 }
 
-func (l Loader) listFile(files map[string]version, path string, previous *reportFile) {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() {
-		return
+// ofReports returns an entry for each address that some reports accuse.
+func (l Loader) ofReports(folder *inbox.Folder) (revision, wire.Feed) {
+	var customers bart.Lite
+	for _, p := range l.Customers {
+		customers.Insert(p)
 	}
-	age := l.Now.Sub(info.ModTime())
-	isBeingWritten := age.Abs() < l.Settle
-	switch {
-	case age > fileLasts && !l.AnyAge:
-	case !isBeingWritten:
-		files[path] = version{info.Size(), info.ModTime().UnixNano()}
-	case previous != nil:
-		files[path] = previous.version
-	}
-}
-
-// readInbox reads the files that have changed. A bad file costs only itself.
-func (l Loader) readInbox(f Feed, previous inbox) (inbox, error) {
-	files, err := l.list(f.Path, previous)
-	if err != nil {
-		return nil, err
-	}
-	box := inbox{}
-	for _, path := range slices.Sorted(maps.Keys(files)) {
-		file := previous[path]
-		isRead := file != nil && file.version == files[path]
-		// A reload tries a bad file again: its permissions may have changed.
-		if !isRead || file.isBad && l.Settle == 0 {
-			file = l.readReports(f.Path, path, files[path])
+	r := revision{folder: folder}
+	for _, row := range folder.Accused() {
+		e := Entry{Prefix: alone(row.Addr), Role: wire.Infected, Family: row.Family, Since: row.Time, IsReport: true}
+		e.isOutside = len(l.Customers) > 0 && !customers.Contains(row.Addr)
+		if !l.AnyAge {
+			e.Until = row.Time + uint32(wire.ReportLasts.Seconds())
 		}
-		box[path] = file.since(l.oldestRow())
+		r.stated = append(r.stated, e)
 	}
-	return box, nil
-}
-
-// oldestRow returns the time of the oldest rows that accuse.
-func (l Loader) oldestRow() time.Time {
-	if l.AnyAge {
-		return time.Time{}
-	}
-	return l.Now.Add(-wire.ReportLasts)
-}
-
-func (l Loader) readReports(folder, path string, v version) *reportFile {
-	warn := func(err error) {
-		if wire.CheckRemark(strings.TrimPrefix(path, folder)) != nil { // some senders name a file after the address
-			err = errors.New(strings.ReplaceAll(err.Error(), path, filepath.Join(folder, "(name withheld)")))
-		}
-		l.Warn(err)
-	}
-	content, err := Feed{Path: path, Role: wire.Infected}.Content(l.Now)
-	if err = cmp.Or(err, content.ErrorPage); err != nil {
-		warn(err)
-		return &reportFile{version: v, isBad: true}
-	}
-	for _, skipped := range slices.Concat(content.Skipped, content.RowFaults) {
-		warn(skipped)
-	}
-	return newReportFile(content, v, l.Now)
-}
-
-// entries returns one for each address that the files accuse, with its newest row.
-func (box inbox) entries(lasts time.Duration) []Entry {
-	var entries []Entry
-	places := map[netip.Addr]int{}
-	for _, path := range slices.Sorted(maps.Keys(box)) {
-		for _, r := range box[path].rows {
-			e := Entry{Prefix: alone(r.Addr), Role: wire.Infected, Family: r.Family, Since: r.Time, IsReport: true}
-			if lasts > 0 {
-				e.Until = r.Time + uint32(lasts.Seconds())
-			}
-			switch i, isKnown := places[r.Addr]; {
-			case !isKnown:
-				places[r.Addr] = len(entries)
-				entries = append(entries, e)
-			case e.Since > entries[i].Since:
-				entries[i] = e
-			}
-		}
-	}
-	return entries
-}
-
-// newest returns when the last file arrived that could be read, zero if there is none.
-func (box inbox) newest(now time.Time) (newest time.Time) {
-	for _, f := range box {
-		if arrived := f.modified(); !f.isBad && arrived.After(newest) {
-			newest = arrived
-		}
-	}
-	if newest.After(now) {
-		return now
-	}
-	return newest
+	return r, wire.Feed{SetAside: map[string]int{}, Newest: folder.Newest(l.Now)}
 }

@@ -78,6 +78,14 @@ func (k *Known) UseFeeds(ctx context.Context, feeds Loaded, p *pseudonym.Permute
 	return k.tellSeeds(ctx)
 }
 
+// UseInboxes is UseFeeds after [Loader.LoadInboxes]. It writes nothing: [Known.Tell] does, if the seeds have changed.
+func (k *Known) UseInboxes(feeds Loaded, p *pseudonym.Permuter) {
+	k.use(feeds.Lists, nil, p)
+	k.telling.Lock()
+	defer k.telling.Unlock()
+	k.states = feeds.States[:min(len(feeds.States), wire.MaxFeeds)]
+}
+
 // Recall returns the feeds as the log has them from before a restart. The log lacks the hosts of
 // networks and of very large feeds that were never seen.
 func (k *Known) Recall(ctx context.Context, p *pseudonym.Permuter, former ...*pseudonym.Permuter) (Loaded, error) {
@@ -89,6 +97,7 @@ func (k *Known) Recall(ctx context.Context, p *pseudonym.Permuter, former ...*ps
 		}
 		ip := a.NetIP()
 		e := Entry{Prefix: netip.PrefixFrom(ip, ip.BitLen()), Role: s.Role, Port: s.Port, Family: s.Family, Doubt: s.Doubt, Since: s.Since, Until: s.Until}
+		e.IsReport = loaded.state(s.Feed).Inbox
 		loaded.Lists[s.Feed] = append(loaded.Lists[s.Feed], e)
 	}
 	return loaded, err
@@ -137,7 +146,7 @@ func (k *Known) use(lists Lists, before map[wire.Seed]flow.Addr, p *pseudonym.Pe
 	for name, list := range lists {
 		for _, e := range list {
 			all.Insert(Cut(e.Prefix, bits))
-			if s := e.seed(name); whole[name] && hostBits(e.Prefix, bits) == 0 {
+			if s := e.seed(name); whole[name] && hostBits(e.Prefix, bits) == 0 && !e.isOutside {
 				s.Host, s.Generation = p.Host(flow.AddrFrom(e.Prefix.Addr())), p.Generation()
 				listed = append(listed, s)
 				ofListed.add(name, e)
@@ -197,7 +206,7 @@ func (k *Known) seeds() (seeds []wire.Seed, used bool) {
 	defer k.mu.Unlock()
 	if k.stale {
 		chosen, all := choose(k.listed, k.held, slices.Collect(maps.Values(k.seen)), k.watched, k.generation)
-		chosen = slices.DeleteFunc(chosen, k.reported.isNamed)
+		chosen = slices.DeleteFunc(chosen, k.reported.Names)
 		k.chosen, k.crowded, k.stale = chosen, !all, false
 	}
 	return k.chosen, k.used

@@ -2,17 +2,18 @@ package seeds
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gaissmai/bart"
 
+	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -29,13 +30,16 @@ type Loaded struct {
 	States []wire.Feed // of all feeds, ordered by name
 	// Err says which files could not be read, nil if all could.
 	Err error
-	// RowFaults warn of the rows of a single file that may list a host, but name no subscriber for a notice.
+	// RowFaults is empty.
+	//
+	// Deprecated: [Loader.Warn] is told of them.
 	RowFaults []error
 
 	shared Lists // of the feeds with the role shared
 
-	inboxes map[string]inbox // of the feeds with the role infected
-	anyAge  bool             // see [Loader]
+	errs    map[string]error         // the parts of Err, by feed
+	folders map[string]*inbox.Folder // of the feeds with the role infected
+	anyAge  bool                     // see [Loader]
 }
 
 // Loader reads feeds.
@@ -54,33 +58,51 @@ type Loader struct {
 	Settle time.Duration
 	// AnyAge takes reports however old they are, for traffic from files.
 	AnyAge bool
+	// Names and Discredited are those of [inbox.Reader], and may be nil.
+	Names       inbox.Names
+	Discredited *inbox.Discredited
 }
 
 // Load returns what is in the files now. A file that cannot be read affects only its own feed.
 func (l Loader) Load(feeds Feeds) Loaded {
-	loaded := Loaded{Lists: Lists{}, shared: Lists{}, inboxes: map[string]inbox{}, anyAge: l.AnyAge}
+	return l.load(feeds, func(name string) (revision, wire.Feed, error) { return l.read(name, feeds[name]) }, nil)
+}
+
+// load returns the feeds as read gives them. Those that stay are as they were in Previous.
+func (l Loader) load(feeds Feeds, read func(name string) (revision, wire.Feed, error), stays map[string]bool) Loaded {
+	loaded := Loaded{Lists: Lists{}, shared: Lists{}, errs: map[string]error{}, folders: map[string]*inbox.Folder{}, anyAge: l.AnyAge}
+	names := slices.Sorted(maps.Keys(feeds))
 	states := map[string]wire.Feed{}
 	ended := Lists{}
 	room := maxEntries
-	for _, name := range slices.Sorted(maps.Keys(feeds)) {
+	for _, name := range names {
+		if stays[name] {
+			states[name] = loaded.keep(l.Previous, name, feeds[name])
+			room -= len(loaded.Lists[name]) + len(loaded.shared[name])
+		}
+	}
+	for _, name := range names {
+		if stays[name] {
+			continue
+		}
 		f := feeds[name]
-		r, state, err := l.read(name, f, room)
+		r, state, err := read(name)
+		if err == nil {
+			err = r.fit(room, f, &state)
+		}
 		entries := r.stated
 		if err == nil {
 			ended[name] = l.ended(name, f.Role, r)
 		} else {
-			loaded.Err = errors.Join(loaded.Err, fmt.Errorf("feed %s: %w", name, err))
+			loaded.errs[name] = fmt.Errorf("feed %s: %w", name, err)
 			entries, state = l.Previous.kept(name, f.Role)
-			state.Problem = problemOf(err)
-			r.files = l.Previous.inboxes[name]
+			state.Problem = inbox.EndOf(err.Error())
+			state.Inbox = l.isInbox(name, f)
+			r.folder = l.Previous.folders[name]
 		}
-		loaded.RowFaults = append(loaded.RowFaults, r.rowFaults...)
-		if r.files != nil && f.Role == wire.Infected {
-			loaded.inboxes[name] = r.files
+		if f.Role == wire.Infected {
+			loaded.folders[name] = r.folder
 		}
-		state.Name = name
-		state.Role = f.Role
-		state.Downloaded = f.URL != ""
 		states[name] = state
 		room -= len(entries)
 		if f.Role == wire.Shared {
@@ -90,12 +112,18 @@ func (l Loader) Load(feeds Feeds) Loaded {
 		}
 	}
 	shared := tableOf(loaded.shared)
-	for _, name := range slices.Sorted(maps.Keys(feeds)) {
-		doubtShared(loaded.Lists[name], shared)
+	for _, name := range names {
 		state := states[name]
-		count(&state, loaded.Lists[name], l.Now)
-		count(&state, loaded.shared[name], l.Now)
+		state.Name = name
+		state.Role = feeds[name].Role
+		state.Downloaded = feeds[name].URL != ""
+		if !stays[name] {
+			doubtShared(loaded.Lists[name], shared)
+			count(&state, loaded.Lists[name], l.Now)
+			count(&state, loaded.shared[name], l.Now)
+		}
 		loaded.States = append(loaded.States, state)
+		loaded.Err = errors.Join(loaded.Err, loaded.errs[name])
 		if kept := ended[name][:min(len(ended[name]), max(0, room))]; len(kept) > 0 {
 			doubtShared(kept, shared)
 			loaded.Lists[name] = append(loaded.Lists[name], kept...)
@@ -103,6 +131,45 @@ func (l Loader) Load(feeds Feeds) Loaded {
 		}
 	}
 	return loaded
+}
+
+// keep takes a feed over from an earlier load, and returns its state.
+func (l Loaded) keep(previous Loaded, name string, f Feed) wire.Feed {
+	state := previous.state(name)
+	if state.Role != f.Role { // it is a new inbox, which is read later
+		l.Lists[name] = nil
+		return wire.Feed{Inbox: true}
+	}
+	l.errs[name] = previous.errs[name]
+	l.folders[name] = previous.folders[name]
+	if f.Role == wire.Shared {
+		l.shared[name] = previous.shared[name]
+	} else {
+		l.Lists[name] = previous.Lists[name]
+	}
+	return state
+}
+
+// state returns that of a feed, the zero value if there is no such feed.
+func (l Loaded) state(name string) wire.Feed {
+	if i := slices.IndexFunc(l.States, func(s wire.Feed) bool { return s.Name == name }); i >= 0 {
+		return l.States[i]
+	}
+	return wire.Feed{}
+}
+
+// fit refuses a feed for which there is no room. An inbox only loses entries: their rows still name subscribers.
+func (r *revision) fit(room int, f Feed, state *wire.Feed) error {
+	excess := len(r.stated) - max(0, room)
+	switch {
+	case excess <= 0:
+	case state.Inbox:
+		state.SetAside["no-room"] = excess
+		r.stated = r.stated[excess:]
+	default:
+		return fmt.Errorf("%s: more than %d addresses and networks in all feeds", f.Path, maxEntries)
+	}
+	return nil
 }
 
 // DoubtShared doubts the entries of other lists that are in the networks of the feeds with the role shared.
@@ -114,17 +181,24 @@ func (l Loaded) DoubtShared(others Lists) {
 }
 
 // read returns the entries of a feed, and a state that counts only what was skipped.
-func (l Loader) read(name string, f Feed, room int) (revision, wire.Feed, error) {
-	if f.isInbox() {
-		return l.readFolder(f, l.Previous.inboxes[name], room)
+func (l Loader) read(name string, f Feed) (revision, wire.Feed, error) {
+	switch {
+	case l.isInbox(name, f):
+		folder, err := l.reader(f).Read(context.Background(), f.Path, l.Previous.folders[name])
+		return l.ofFolder(folder, err)
+	case f.Role == wire.Infected:
+		return l.readInfected(name, f)
 	}
 	content, err := f.Content(l.Now)
 	if err != nil {
 		return revision{}, wire.Feed{}, err
 	}
-	if len(content.Entries) > room {
-		return revision{}, wire.Feed{}, fmt.Errorf("%s: more than %d addresses and networks in all feeds", f.Path, maxEntries)
-	}
+	r, state := l.ofList(f, content)
+	return r, state, nil
+}
+
+// ofList is read for the content of a list.
+func (l Loader) ofList(f Feed, content feed.Feed) (revision, wire.Feed) {
 	for _, skipped := range content.Skipped {
 		l.Warn(skipped)
 	}
@@ -140,42 +214,7 @@ func (l Loader) read(name string, f Feed, room int) (revision, wire.Feed, error)
 	if len(content.Entries) > 0 {
 		state.Newest = cmp.Or(content.Newest, modified(f.Path, l.Now)).UTC().Truncate(time.Second)
 	}
-	r := revision{stated: entries, revoked: content.Revoked, isDownload: f.URL != ""}
-	if f.Role == wire.Infected {
-		file := newReportFile(content, version{modifiedNS: modified(f.Path, l.Now).UnixNano()}, l.Now)
-		if file.isReport() {
-			markUndated(entries)
-			r.rowFaults = content.RowFaults
-		}
-		r.files = inbox{f.Path: file.since(l.oldestRow())}
-	}
-	return r, state, nil
-}
-
-// markUndated leaves the undated addresses of a report to [Reports], where they name only a static line.
-func markUndated(entries []Entry) {
-	for i := range entries {
-		entries[i].IsReport = entries[i].Prefix.IsSingleIP() && entries[i].Since == 0
-	}
-}
-
-// readFolder is read for an inbox. What leaves it has ended, as in a download.
-func (l Loader) readFolder(f Feed, previous inbox, room int) (revision, wire.Feed, error) {
-	files, err := l.readInbox(f, previous)
-	if err != nil {
-		return revision{}, wire.Feed{}, err
-	}
-	lasts := wire.ReportLasts
-	if l.AnyAge {
-		lasts = 0
-	}
-	entries := files.entries(lasts)
-	state := wire.Feed{Inbox: true, SetAside: map[string]int{}, Newest: files.newest(l.Now).UTC().Truncate(time.Second)}
-	if excess := len(entries) - max(0, room); excess > 0 { // their rows still name subscribers
-		state.SetAside["no-room"] = excess
-		entries = entries[excess:]
-	}
-	return revision{stated: entries, isDownload: true, files: files}, state, nil
+	return revision{stated: entries, revoked: content.Revoked, isDownload: f.URL != ""}, state
 }
 
 // modified returns when a file changed, at the latest now.
@@ -217,12 +256,11 @@ func (l Loader) checkOwnNetworks(path string, entries []Entry) {
 // kept returns a copy of the entries of a feed, and a state that counts only what was skipped.
 func (l Loaded) kept(name string, role wire.Role) (entries []Entry, state wire.Feed) {
 	state.SetAside = map[string]int{}
-	if i := slices.IndexFunc(l.States, func(s wire.Feed) bool { return s.Name == name }); i >= 0 {
-		state.Newest = l.States[i].Newest
-		for _, o := range objections {
-			if n := l.States[i].SetAside[o.reason]; n > 0 {
-				state.SetAside[o.reason] = n
-			}
+	before := l.state(name)
+	state.Newest = before.Newest
+	for _, o := range objections {
+		if n := before.SetAside[o.reason]; n > 0 {
+			state.SetAside[o.reason] = n
 		}
 	}
 	if role != wire.Shared {
@@ -240,15 +278,6 @@ func (l Loaded) kept(name string, role wire.Role) (entries []Entry, state wire.F
 		}
 	}
 	return entries, state
-}
-
-// problemOf returns an error as [wire.Feed.Problem].
-func problemOf(err error) string {
-	text := err.Error()
-	if excess := len(text) - wire.MaxProblem; excess > 0 { // the cause is at the end, after the path
-		text = text[excess:]
-	}
-	return strings.ToValidUTF8(text, "")
 }
 
 func tableOf(lists Lists) *bart.Lite {

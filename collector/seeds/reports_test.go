@@ -20,6 +20,8 @@ import (
 )
 
 const (
+	day = 24 * time.Hour
+
 	sinkholeHeader = "timestamp,protocol,src_ip,src_port,src_asn,src_geo,src_naics,dst_ip,dst_port,public_source,infection,family,tag\n"
 	resolverReport = "timestamp,protocol,src_ip,src_port,src_geo,src_naics,infection,family,tag,query_type,query,count\n" +
 		"2026-03-02 10:00:00,udp,198.51.100.1,4000,ZZ,,andromeda,andromeda,andromeda,A,c2.example,3\n"
@@ -143,6 +145,10 @@ func TestEachRowIsCounted(t *testing.T) {
 
 	got := d.want("anna")
 	got.Feeds[0].Issues = nil
+	if unread := got.Feeds[0].Unread; len(unread) != 1 || unread[0].File != "(name withheld)" || !strings.Contains(unread[0].Problem, "damaged") {
+		t.Errorf("got the unread files %+v, want the damaged one", unread)
+	}
+	got.Feeds[0].Unread = nil
 	want := wire.Rows{
 		Feed: "cert", Files: 3, BadFiles: 1, Named: 2, NotCustomer: 1, NoHolder: 1, TooOld: 1, Repeated: 1, Invalid: 1,
 		Skipped: map[string]int{"sinkhole-dns": 1, "exempt": 1},
@@ -211,12 +217,8 @@ func TestRowWithoutATimeNamesOnlyAStaticLine(t *testing.T) {
 	if got := d.want("bakery"); got.Hosts[0].Precision != wire.Undated {
 		t.Errorf("got %+v, want it undated", got.Hosts[0])
 	}
-	for _, path := range []string{d.folder, filepath.Join(d.folder, "report.csv")} {
-		loaded := d.loader.Load(Feeds{"cert": {Path: path, Role: wire.Infected}})
-		loaded.Lists["own"] = []Entry{{Prefix: netip.MustParsePrefix("192.0.2.0/24")}}
-		if got := NewIndex(loaded.Lists, 64).SubscriberSeeds(d.table); len(got) > 0 {
-			t.Errorf("%s: the entries list %v, want only the reports to name subscribers", path, got)
-		}
+	if got := NewIndex(d.loader.Previous.Lists, 64).SubscriberSeeds(d.table); len(got) > 0 {
+		t.Errorf("the entries list %v, want only the rows to name subscribers", got)
 	}
 }
 
@@ -224,7 +226,7 @@ func TestRowsWithoutSubscribers(t *testing.T) {
 	d := newDesk(t)
 	d.network.Table = nil
 	d.drop("dated.csv", sinkholeHeader+sinkholed("198.51.100.1", 4000, "10h")+sinkholed("203.0.113.1", 4000, "10h"))
-	d.drop("undated.txt", "198.51.100.2\n")
+	d.drop("undated.csv", "ip,malware\n198.51.100.2,mirai\n")
 	d.drop("dates.csv", "ip,date,malware\n198.51.100.3,2026-03-02,mirai\n")
 	d.load()
 	d.want("198.51.100.1")
@@ -253,43 +255,51 @@ func TestLateAccountingNamesARow(t *testing.T) {
 	d.want("")
 }
 
-func TestInboxTakesAFileOnceItIsWritten(t *testing.T) {
+func TestInboxIsStaleAWeekAfterItsLastFile(t *testing.T) {
 	d := newDesk(t)
-	d.loader.Settle = 2 * time.Minute
-	d.session("anna", "198.51.100.1", "0h", "20h")
-	d.session("ben", "198.51.100.12", "0h", "20h")
-	hasNews := func(want bool) {
-		t.Helper()
-		d.loader.Now = d.now
-		if got := d.loader.HasNews(d.feeds()); got != want {
-			t.Errorf("%v: got news %t, want %t", d.now, got, want)
-		}
-	}
-	hasNews(true)
-	const header = "timestamp,malware,ip\n2026-03-02 10:00:00,mirai,"
-	d.drop("report.csv", header+"198.51.100.1")
-	d.load()
-	d.want("")
-	hasNews(false)
-
-	d.drop("report.csv", header+"198.51.100.12\n")
-	d.at(61)
-	hasNews(true)
-	d.load()
-	d.want("ben")
-	hasNews(false)
-
-	d.drop("report.csv", "")
-	hasNews(false)
-	d.load()
-	d.want("ben")
-
-	d.at(61 + 8*24)
 	d.drop("other.csv", resolverReport)
-	d.at(62 + 8*24)
 	d.load()
 	if state := d.loader.Previous.States[0]; state.State(d.now) != wire.FeedOK || state.State(d.now.Add(8*day)) != wire.FeedStale {
 		t.Errorf("got %+v, want it stale a week after its last file", state)
+	}
+}
+
+func TestInboxAndListsAreLoadedApart(t *testing.T) {
+	d := newDesk(t)
+	list := filepath.Join(t.TempDir(), "c2.txt")
+	feeds := d.feeds()
+	feeds["own"] = Feed{Path: list, Role: wire.C2}
+	writeFile(t, list, "203.0.113.1\n203.0.113.2\n")
+	d.drop("report.csv", sinkholeHeader+sinkholed("198.51.100.1", 4000, "10h"))
+	want := func(servers, bots int) {
+		t.Helper()
+		if got := d.loader.Previous; len(got.Lists["own"]) != servers || len(got.Lists["cert"]) != bots || got.States[1].Entries.C2 != servers {
+			t.Errorf("got %+v, want %d servers and %d bots", got, servers, bots)
+		}
+	}
+	d.loader.Now = d.now
+	d.loader.Previous = d.loader.LoadLists(feeds)
+	want(2, 0)
+
+	writeFile(t, list, "203.0.113.1\n")
+	for _, wantNews := range []bool{true, false} {
+		var hasNews bool
+		if d.loader.Previous, hasNews = d.loader.LoadInboxes(t.Context(), feeds); hasNews != wantNews {
+			t.Errorf("got news %t, want %t", hasNews, wantNews)
+		}
+		want(2, 1)
+	}
+	d.loader.Previous = d.loader.LoadLists(feeds)
+	want(1, 1)
+
+	// A folder that is gone, as after a failed mount, says so and keeps its rows.
+	if err := os.RemoveAll(d.folder); err != nil {
+		t.Fatal(err)
+	}
+	d.loader.Previous, _ = d.loader.LoadInboxes(t.Context(), feeds)
+	want(1, 1)
+	if state := d.loader.Previous.States[0]; state.State(d.now) != wire.FeedUnreadable || !d.loader.Previous.folders["cert"].HasRows() {
+		t.Errorf("got %+v, want it unreadable, with its rows", state)
 	}
 }
 
@@ -304,25 +314,5 @@ func TestIssues(t *testing.T) {
 	want := []uint32{uint32(monday.Unix()) + 3600, uint32(monday.Unix()) + 30*3600}
 	if got := d.want("").Feeds[0].Issues; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
-func TestReportsFitIntoAMessage(t *testing.T) {
-	d := newDesk(t)
-	d.network = Network{Customers: []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10")}}
-	d.drop("empty.csv", sinkholeHeader)
-	d.load()
-	long := strings.Repeat("x", wire.MaxName-5)
-	for i := range wire.MaxReports + wire.MaxLabels {
-		x := &row{}
-		x.Addr = netip.AddrFrom4([4]byte{100, 64 + byte(i>>16), byte(i >> 8), byte(i)})
-		x.Time, x.Reporter, x.Type = uint32(d.now.Unix()), long, long
-		x.Family = fmt.Sprint(long, i%(wire.MaxLabels+1))
-		d.reports.feeds[0].rows = append(d.reports.feeds[0].rows, followed{row: x})
-	}
-	got := d.UseReports(d.reports, d.p)
-	m := got.Message()
-	if err := wire.Check(m); err != nil || len(m.Payload) > 7<<20 || got.Feeds[0].NoRoom != wire.MaxLabels {
-		t.Errorf("got %d bytes, %+v, %v; want %d rows without room", len(m.Payload), got.Feeds, err, wire.MaxLabels)
 	}
 }

@@ -21,6 +21,8 @@ type Entry struct {
 	Since, Until uint32
 	// IsReport says that the entry lists only its address: [Reports] finds the subscribers of its rows.
 	IsReport bool
+	// isOutside says that a report is about no customer, so that its host becomes a seed only when it is seen.
+	isOutside bool
 }
 
 // entries gives what a file states its role in this feed. What cannot be a C2 server is left out of

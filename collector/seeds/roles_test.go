@@ -44,7 +44,7 @@ func TestRoles(t *testing.T) {
 	const first = "192.0.2.1/32 c2:443:cobalt-strike, 192.0.2.2/32 infected:0:, 192.0.2.3/32 infected:0:, 192.0.2.4/32 :0:, "
 	f(wire.C2, stated, first+"192.0.2.5/32 c2:0:", "")
 	f("", stated, first+"192.0.2.5/32 :0:", "")
-	f(wire.Infected, stated, "192.0.2.1/32 infected:0:cobalt-strike, 192.0.2.2/32 infected:0:, 192.0.2.3/32 infected:0:, 192.0.2.4/32 infected:0:, 192.0.2.5/32 infected:0:", "")
+	f(wire.Infected, stated, "192.0.2.2/32 infected:0:, 192.0.2.3/32 infected:0:", "")
 	f(wire.C2, "192.0.2.1:23\n192.0.2.1:666\n198.18.0.0/20\n", "192.0.2.1/32 c2:23:, 192.0.2.1/32 c2:666:, 198.18.0.0/20 c2:0:", "")
 
 	const server = "192.0.2.1/32 c2:0:"

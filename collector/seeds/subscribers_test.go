@@ -228,6 +228,7 @@ func TestEntriesListTheHolderOfTheirTime(t *testing.T) {
 	cowrie := func(at string) string {
 		return `{"eventid":"cowrie.login.failed","src_ip":"192.0.2.7","session":"a1","timestamp":"` + at + `"}` + "\n"
 	}
+	role := wire.Role("") // with the role infected, events are the rows of a report
 	f := func(name, feed string, want ...string) {
 		t.Run(name, func(t *testing.T) {
 			x := newISP(t)
@@ -239,11 +240,11 @@ func TestEntriesListTheHolderOfTheirTime(t *testing.T) {
 			x.account(subscribers.Stop, "alice", "192.0.2.7")
 			x.account(subscribers.Start, "bob", "192.0.2.7")
 			x.at(40)
-			x.useFeed(wire.Infected, feed)
+			x.useFeed(role, feed)
 			x.flush("bob", "192.0.2.7")
 			x.wantListed("at first", want...)
 			x.restart()
-			x.useFeed(wire.Infected, feed)
+			x.useFeed(role, feed)
 			x.wantListed("after a restart", want...)
 			x.useFeed(wire.Infected, "198.51.100.1\n")
 			x.wantListed("without the entry")
@@ -253,6 +254,7 @@ func TestEntriesListTheHolderOfTheirTime(t *testing.T) {
 	f("present holder", cowrie("2026-03-03T12:00:00Z"), "bob")
 	f("at the change", cowrie("2026-03-03T06:00:30Z"))
 	f("before any lease", cowrie("2026-03-01T12:00:00Z"))
+	role = wire.Infected
 	f("a day with two holders", "ip,first_seen\n192.0.2.7,2026-03-03\n")
 	f("a day with one holder", "ip,first_seen\n192.0.2.8,2026-03-03\n", "carol")
 	f("no time, two holders", "192.0.2.7\n")
@@ -327,7 +329,7 @@ func TestEntriesAwaitAnInterimUpdate(t *testing.T) {
 		x.at(hour)
 		x.account(subscribers.Interim, "alice", "192.0.2.7")
 	}
-	x.useFeed(wire.Infected, "ip,timestamp\n192.0.2.7,2026-03-02T03:30:00Z\n")
+	x.useFeed("", "ip,timestamp\n192.0.2.7,2026-03-02T03:30:00Z\n")
 	x.wantListed("before the next update")
 	x.at(4)
 	x.account(subscribers.Interim, "alice", "192.0.2.7")

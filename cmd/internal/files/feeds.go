@@ -47,9 +47,6 @@ func (f *graphFlags) readFeed(cmd *cobra.Command, lists seeds.Lists, feed seeds.
 func (f *graphFlags) loadFeeds(cmd *cobra.Command, feeds seeds.Feeds) seeds.Loaded {
 	warn := func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), warning) }
 	loaded := seeds.Loader{Now: time.Now(), Customers: f.customers, Warn: warn, AnyAge: true}.Load(feeds)
-	for _, fault := range loaded.RowFaults {
-		warn(fault)
-	}
 	f.loaded = append(f.loaded, loaded)
 	return loaded
 }

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
 // The fields in which feeds qualify an entry, as [keyOf] spells them.
 var (
-	confidenceNames = strings.Fields(`confidence confidencelevel confidencescore abuseconfidencescore
-		feedaccuracy extraconfidence extraconfidencelevel metaconfidence`)
+	confidenceNames  = abuse.ConfidenceNames
 	statusNames      = strings.Fields(`c2status urlstatus status state`)
 	onlineNames      = strings.Fields(`online isonline active isactive alive`)
 	compromisedNames = strings.Fields(`iscompromised compromised extraiscompromised`)
@@ -36,12 +36,9 @@ var (
 		changeNames, fetchNames, expiryNames, tagNames, decayNames))
 
 	offlineWords = strings.Fields(`offline inactive down dead expired removed takendown`)
-	lowWords     = strings.Fields(`none low verylow`)
 )
 
 const (
-	// leastConfidence is the lowest one that convicts, of 100.
-	leastConfidence = 50
 	// sightingLasts is how long an entry convicts after the last thing known of it. Rented servers change
 	// hands. An entry that the feed calls online lasts twice as long, which is the six months after
 	// which ThreatFox drops its entries.
@@ -141,7 +138,7 @@ func (r record) doubt() wire.Doubt {
 	switch {
 	case slices.ContainsFunc(compromisedNames, r.is):
 		return wire.Compromised
-	case isLow(r.get(confidenceNames...)) || tags != "" && doubtingTag.MatchString(tags):
+	case abuse.IsLow(r.get(confidenceNames...)) || tags != "" && doubtingTag.MatchString(tags):
 		return wire.LowConfidence
 	case hasOfflineStatus || isNotOnline:
 		return wire.Offline
@@ -149,23 +146,6 @@ func (r record) doubt() wire.Doubt {
 		return wire.Outdated
 	}
 	return ""
-}
-
-// isLow reports whether a confidence is too low to convict. It is a word, a number of 100, or a
-// fraction with a decimal point.
-func isLow(confidence string) bool {
-	if confidence == "" {
-		return false
-	}
-	number, isPercent := strings.CutSuffix(strings.Replace(confidence, ",", ".", 1), "%")
-	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-	if err != nil {
-		return slices.Contains(lowWords, keyOf(confidence))
-	}
-	if isFraction := !isPercent && n <= 1 && strings.ContainsAny(number, ".eE"); isFraction {
-		n *= 100
-	}
-	return n < leastConfidence
 }
 
 // doubt gives a doubt to the entries that have none.

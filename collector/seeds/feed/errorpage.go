@@ -4,6 +4,8 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+
+	"github.com/flowhound/flowhound/collector/internal/cells"
 )
 
 // errErrorPage occurs when a file is a server's error message. These often name the client, whose
@@ -53,15 +55,15 @@ func isErrorLine(line string, entries int) bool {
 	if strings.IndexByte(commentMarks+";", line[0]) >= 0 {
 		return entries == 0
 	}
-	separator := separatorOf(line)
+	separator := cells.Separator(line)
 	if separator == 0 {
 		separator = ' '
 	}
-	cells, _ := splitCells(line, separator)
-	for i, c := range cells {
-		_, why := value(c.text)
+	row, _ := cells.Split(line, separator)
+	for i, c := range row {
+		_, why := value(c.Text)
 		hasOwnCell := separator != ' ' || i == 0
-		isColumnName := separator != ' ' && entries > 0 && isAddressName(c.text)
+		isColumnName := separator != ' ' && entries > 0 && isAddressName(c.Text)
 		if why == fine && hasOwnCell || isColumnName {
 			return false
 		}

@@ -1,7 +1,6 @@
 // Package feed reads threat feeds by their structure, so that only the addresses which a
 // feed means are taken: not its sinkholes, victims, comments or revoked indicators.
 //
-//	file.go     files and zip archives
 //	lines.go    text: comments, and lines of addresses, networks, ranges and URLs
 //	table.go, rows.go  text with a line of column names; each row is a record
 //	json.go     each object is a record
@@ -9,15 +8,12 @@
 //	columns.go  which of several fields has the listed host
 //	doubts.go   confidence, status and dates of a record
 //	ports.go    the ports of a record
-//	schemas.go  records of MISP, abuse.ch and Cowrie
-//	intelmq.go, shadowserver.go, xarf.go  abuse reports in these formats
+//	schemas.go  records of MISP and abuse.ch
+//	events.go   records of Shadowserver, IntelMQ, XARF and Cowrie
 //	crowdsec.go, maltrail.go, routeros.go  the lists of these programs
 //	stix.go     STIX 2 indicators
 //	rules.go    Suricata and Snort rules
 //	word.go     one address, in the ways that it is written
-//	reports.go  each row as a [Report]
-//	event.go, times.go, types.go  its ports, its time, and whether it is about a bot
-//	cert.go     the reported host of an unknown record or a line
 //
 // No error or warning quotes an address: it may be a subscriber's.
 package feed
@@ -27,10 +23,12 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
@@ -95,6 +93,8 @@ type Feed struct {
 	// ErrorPage says that the file looks like a server's error message, nil if it does not. That is a reason
 	// to refuse a download. A file that somebody maintains may have the same words.
 	ErrorPage error
+	// IsKnown says that the file has a format that the maker of a program or of a feed defines.
+	IsKnown bool
 
 	// Only [ReadReports] fills the rest.
 
@@ -102,7 +102,7 @@ type Feed struct {
 	Reports []Report
 	// BadRows counts the rows that give no Report.
 	BadRows int
-	// RowFaults has one warning for each reason why rows that may give an entry give no report.
+	// RowFaults has one warning for each reason why rows give no report.
 	RowFaults []error
 	// IsAboutBots says that a row accuses, or that the file has only the header of a report about bots.
 	IsAboutBots bool
@@ -118,32 +118,43 @@ const (
 	Footer // a comment follows the entries, or the format shows a cut by itself
 )
 
+// ReadFile reads the feed at path as [Read] does.
+func ReadFile(path string, now time.Time) (Feed, error) { return readFile(path, &parser{now: now}) }
+
+// ReadNetworks reads a list of networks that accuses nobody, such as that of a CDN. Unlike
+// [ReadFile] it takes the addresses in all fields of an unknown structure.
+func ReadNetworks(path string, now time.Time) (Feed, error) {
+	return readFile(path, &parser{now: now, allFields: true})
+}
+
+func readFile(path string, p *parser) (Feed, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return Feed{}, err
+	}
+	defer f.Close()
+	return p.read(f, path)
+}
+
 // Read reads a feed, packed or not. It refuses a file that has as many bad lines as good ones.
 // Errors and warnings begin with name:line.
 func Read(in io.Reader, name string, now time.Time) (Feed, error) {
-	return (&parser{options: options{now: now}}).read(in, name, filepath.Base(name))
+	return (&parser{now: now}).read(in, name)
 }
 
-// read reads a file. Its title may tell the type of its rows, and its name stands in messages.
-func (p *parser) read(in io.Reader, name, title string) (Feed, error) {
-	p.noteTitle(title)
+func (p *parser) read(in io.Reader, name string) (Feed, error) {
+	p.namedType = abuse.NamedType(filepath.Base(name))
 	text, err := textfile.Open(in)
 	if err != nil {
 		return Feed{}, fmt.Errorf("%s:1: %w", name, err)
 	}
 	peeked, _ := text.Peek(1 << 16)
 	begin := string(peeked)
-	content := io.TeeReader(textfile.Limit(text, maxFile), &p.size)
-	switch {
-	case p.wantsReports && isTar(begin):
-		err = errors.New("a tar archive: extract it first")
-	case p.byLine:
-		err = p.jsonLines(content)
-	case isJSON(peeked):
+	if isJSON(peeked) {
 		p.ending = Footer
-		err = p.json(content)
-	default:
-		err = p.lines(content)
+		err = p.json(textfile.Limit(text, maxFile))
+	} else {
+		err = p.lines(textfile.Limit(text, maxFile))
 	}
 	if err == nil {
 		err = p.finish()
@@ -155,23 +166,12 @@ func (p *parser) read(in io.Reader, name, title string) (Feed, error) {
 	if p.known == 0 && isErrorPage(begin, len(p.sure.entries)) {
 		errorPage = fmt.Errorf("%s:1: %w", name, errErrorPage)
 	}
-	f := Feed{
+	return Feed{
 		Entries: p.sure.entries, Revoked: p.revoked, Newest: p.newest, Ending: p.ending, ErrorPage: errorPage,
+		IsKnown:     p.known > 0,
 		Skipped:     append(p.sure.warnings(name), p.uncertainties(name)...),
 		UnusedPorts: p.unusedPorts.warning(name, errUnusedPort),
-	}
-	if p.wantsReports {
-		p.addReports(&f, name)
-	}
-	return f, nil
-}
-
-// byteCount counts the bytes that are written to it.
-type byteCount int64
-
-func (n *byteCount) Write(b []byte) (int, error) {
-	*n += byteCount(len(b))
-	return len(b), nil
+	}, nil
 }
 
 var errUnusedPort = errors.New("a possible port is not used, so all ports match: write ADDRESS:PORT, or name the column port")
@@ -182,7 +182,7 @@ func (p *parser) uncertainties(name string) (all []error) {
 	if p.allFields {
 		return nil
 	}
-	if p.known == 0 && p.fields.clash != "" && !p.rows.hasNamedHost {
+	if p.known == 0 && p.fields.clash != "" {
 		outcome := "the first one is used"
 		if slices.ContainsFunc(p.sure.entries, func(e Entry) bool { return e.Doubt == wire.UncertainColumn }) {
 			outcome = "uncertain entries give only hints"
@@ -213,11 +213,10 @@ func (p *parser) doubtScattered() {
 
 // parser reads one feed.
 type parser struct {
-	options
-	byLine    bool      // each line is a JSON value of its own
-	namedType string    // of Shadowserver's report, as the file's name states it
-	size      byteCount // read so far, unpacked
-	line      int       // at hand; after an error, the one that it is about
+	now       time.Time
+	allFields bool   // see [ReadNetworks]
+	namedType string // of Shadowserver's report, as the file's name states it
+	line      int    // at hand; after an error, the one that it is about
 	newest    time.Time
 	ending    Ending
 
@@ -232,9 +231,6 @@ type parser struct {
 	fields     addressFields
 	stix       indicators
 	revoked    []Entry
-
-	rows     rows
-	rowCount int // good and bad ones, once the file is read
 }
 
 // revoke notes addresses that the feed takes back.
@@ -255,7 +251,6 @@ func (p *parser) full() error {
 // finish settles what only the whole feed tells, and returns why it is refused.
 func (p *parser) finish() error {
 	p.settleIndicators()
-	p.rowCount = p.sure.count() + p.guessed.count()
 	if p.known > 0 {
 		p.sure.skips[outside] = p.guessed.taken
 	} else {
@@ -274,9 +269,7 @@ func (p *parser) finish() error {
 	good := p.sure.taken.count
 	bad, line, why := p.sure.faults()
 	other := p.sure.skips[noAddress].count + p.sure.skips[hostName].count
-	hasRows := good+p.sure.withdrawn()+p.known > 0 || p.rows.header != nil
 	switch {
-	case p.wantsReports && hasRows:
 	case bad > 0 && bad >= good+p.sure.withdrawn():
 		p.line = line
 		return why

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -68,29 +67,6 @@ func (p *parser) json(r io.Reader) error {
 			return err
 		}
 	}
-}
-
-// jsonLines reads one JSON object from each line, and skips the lines that are none.
-func (p *parser) jsonLines(r io.Reader) error {
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, maxFields)
-	w := &walker{parser: p, tokens: tokens{in: bufio.NewReader(nil)}}
-	for w.at = 1; lines.Scan(); w.at++ {
-		line := lines.Bytes()
-		if trimmed := bytes.TrimSpace(line); len(trimmed) == 0 || strings.IndexByte(commentMarks, trimmed[0]) >= 0 {
-			continue
-		}
-		if line[0] != '{' || !json.Valid(line) { // an indented object is a part of a larger one
-			p.sure.skip(w.at, notJSON)
-			continue
-		}
-		w.in.Reset(bytes.NewReader(line))
-		if err := w.value("", true); err != nil {
-			return err
-		}
-		w.drop(0)
-	}
-	return lines.Err()
 }
 
 // value reads a member of an object, or what stands alone: an item of an array, or a value
@@ -165,7 +141,6 @@ func (w *walker) drop(from int) {
 func (w *walker) object(name string, alone bool) error {
 	line, from, before := w.at, len(w.open), w.sure.mark()
 	guessed, fields := w.guessed.mark(), w.fields
-	reports, rowFaults := len(w.rows.reports), w.rows.faults
 	if err := w.each('}', w.member); err != nil || w.muted > 0 {
 		return err
 	}
@@ -178,7 +153,6 @@ func (w *walker) object(name string, alone bool) error {
 		if !stix { // what is in a known record tells more of it
 			w.sure.undo(&before)
 		}
-		w.rows.reports, w.rows.faults = w.rows.reports[:reports], rowFaults
 		w.guessed.undo(&guessed)
 		if w.fields = fields; stix {
 			w.stixObject(r)
@@ -187,8 +161,6 @@ func (w *walker) object(name string, alone bool) error {
 		}
 	case w.sure.taken.count > before.taken.count && r.is("deleted"): // an object of MISP, with its attributes
 		w.revoke(w.sure.entries[before.entries:])
-		w.rows.acquit(reports)
-		w.rows.hidden += w.sure.count() - before.count() - 1 // they count as one line from here on
 		w.sure.undo(&before)
 		w.sure.skip(line, revoked)
 	case name == "Tag":
@@ -196,17 +168,12 @@ func (w *walker) object(name string, alone bool) error {
 	case alone || strings.ContainsAny(name, "0123456789"): // such a name is an id
 		w.inherit(r, before.entries)
 		usual := func(f field) bool { return !f.item && f.key == w.fields.first.key }
-		w.classifyWithin(r, reports)
-		earlier := before.count() + guessed.count()
-		hasNoRows := w.sure.count()+w.guessed.count() == earlier
-		isAmongRows := w.depth == 2 && alone || w.depth == 1 && earlier > 0 || slices.ContainsFunc(r, func(f field) bool { return f.namesHost() })
-		isRow := w.fields.keys != nil && slices.ContainsFunc(r, usual) || w.wantsReports && hasNoRows && isAmongRows
+		isRow := w.fields.keys != nil && slices.ContainsFunc(r, usual)
 		if !w.unknownRecord(r) && isRow {
 			w.guessed.skip(line, r.lack())
 		}
 	default:
 		w.inherit(r, before.entries)
-		w.classifyWithin(r, reports)
 		return w.prefix(from, name)
 	}
 	w.drop(from)
@@ -235,19 +202,6 @@ func (w *walker) inherit(event record, from int) {
 	for i := from; i < len(w.sure.entries) && family != ""; i++ {
 		if e := w.sure.entries[i : i+1]; e[0].Family == "" {
 			describe(e, 0, family, e[0].Role)
-		}
-	}
-}
-
-// classifyWithin tells the reports from one on, which stand within an object, if that says that they are not about bots.
-func (w *walker) classifyWithin(r record, from int) {
-	if from == len(w.rows.reports) {
-		return
-	}
-	for _, f := range r {
-		if kind := benignType(f.value); kind != "" && !f.item {
-			w.rows.classify(from, kind)
-			return
 		}
 	}
 }

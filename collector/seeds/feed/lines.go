@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/collector/internal/cells"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
@@ -25,7 +26,6 @@ type text struct {
 	heading bool    // nothing but titles and comments came so far
 
 	hasStrayQuote bool
-	isInLongLine  bool // see [text.splitLines]
 
 	routerOS          routerOS
 	trails, trailRows bool // the file is one of Maltrail's: of a family, or trails.csv
@@ -43,16 +43,10 @@ func (p *parser) lines(r io.Reader) error {
 		}
 		t.noteAnyAddress(line)
 		t.heading = t.heading && p.sure.taken.count+p.guessed.taken.count+p.known == 0
-		if t.heading {
-			t.noteTopic(line)
-		}
 	}
 	if err := t.in.Err(); err != nil {
 		p.line = t.read + 1
 		return textfile.LineError(err)
-	}
-	if t.table.sure {
-		p.rows.header = t.table.names
 	}
 	if t.pairs.count > 1 && t.pairs.count == p.sure.taken.count { // columns, such as source and destination
 		p.severalAddresses = t.pairs
@@ -88,21 +82,9 @@ func (t *text) noteAnyAddress(raw string) {
 	}
 }
 
-// splitLines is [bufio.ScanLines], and notes how the last line that has text ends. In a file of reports, a line
-// that is too long is skipped, and returned as an empty one.
+// splitLines is [bufio.ScanLines], and notes how the last line that has text ends.
 func (t *text) splitLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	advance, line, err = bufio.ScanLines(data, atEOF)
-	if t.wantsReports && advance == 0 && len(data) >= bufio.MaxScanTokenSize {
-		if !t.isInLongLine {
-			t.sure.skip(t.read+1, longLine)
-		}
-		t.isInLongLine = true
-		return len(data), nil, nil
-	}
-	if t.isInLongLine && advance > 0 {
-		t.isInLongLine = false
-		return advance, []byte{}, nil
-	}
 	switch trimmed := bytes.TrimSpace(line); {
 	case len(trimmed) == 0:
 	case trimmed[0] == '#' && !t.heading:
@@ -122,7 +104,6 @@ func (t *text) take(raw string) error {
 	case strings.Trim(line, ",;|\t \"") == "" || strings.HasPrefix(line, "```"):
 	case t.isComment(line):
 		t.comments++
-		t.noteTopic(line)
 		t.trails = t.trails || isTrailComment(line)
 		t.table.offerComment(line)
 	case isRule(line):
@@ -134,7 +115,7 @@ func (t *text) take(raw string) error {
 			t.known++
 		}
 		t.qualify(entries, metadataOf(line))
-		t.put(entries, why)
+		t.sure.put(t.line, entries, why)
 	case !t.trails && t.routerOS.owns(line):
 		t.command(line)
 	case t.trail(line):
@@ -179,11 +160,10 @@ func (t *text) join(line *string, n int, between string) bool {
 
 // free reads a line whose columns, if it has any, have no names. All of its addresses
 // count if it has nothing else; otherwise only one does.
-func (t *text) free(whole string) {
-	line := cutComment(whole)
+func (t *text) free(line string) {
+	line = cutComment(line)
 	if entries, why := value(line); why == fine && len(entries) == 1 {
 		t.noteNumber(line, entries[0])
-		t.reportLine(whole, entries)
 		t.sure.put(t.line, entries, fine)
 		return
 	}
@@ -192,10 +172,7 @@ func (t *text) free(whole string) {
 		return
 	}
 	found, wrong, others := scan(splitWords(line))
-	if len(found) == 0 {
-		t.noteTopic(line)
-	}
-	separator := separatorOf(line)
+	separator := cells.Separator(line)
 	if others && separator != 0 {
 		found, wrong, _ = scan(addressWords(line, separator))
 	}
@@ -205,7 +182,7 @@ func (t *text) free(whole string) {
 	case len(found) == 0:
 		t.sure.skip(t.line, cmp.Or(wrong, noAddress))
 	case others && (wrong == mistyped || slices.ContainsFunc(found, func(e []Entry) bool { return !sameAddresses(e, found[0]) })):
-		t.reportLine(whole, t.choose(found, wrong == fine))
+		t.choose(found, wrong == fine)
 	default:
 		t.noteNumber(line, found[0][0])
 		if wrong != fine && !others {
@@ -214,15 +191,13 @@ func (t *text) free(whole string) {
 		if len(found) == 2 && !others {
 			t.pairs.add(t.line)
 		}
-		entries := slices.Concat(found...)
-		t.reportLine(whole, entries)
-		t.sure.put(t.line, entries, fine)
+		t.sure.put(t.line, slices.Concat(found...), fine)
 	}
 }
 
-// choose takes and returns one of the different addresses of a line that has other words too. complete is false
+// choose takes one of the different addresses of a line that has other words too. complete is false
 // if the line also has a malformed address, which may be the one that is meant.
-func (t *text) choose(found [][]Entry, complete bool) []Entry {
+func (t *text) choose(found [][]Entry, complete bool) {
 	var columns []column
 	for _, entries := range found[:min(len(found), maxItems)] {
 		columns = append(columns, column{entries: entries})
@@ -235,7 +210,6 @@ func (t *text) choose(found [][]Entry, complete bool) []Entry {
 	}
 	t.severalAddresses.add(t.line)
 	t.sure.put(t.line, chosen.entries, fine)
-	return chosen.entries
 }
 
 // guess takes the first address of JSON or a rule that follows other text, as a hint.
@@ -281,20 +255,20 @@ func scan(words []string) (found [][]Entry, wrong reason, others bool) {
 // addressWords returns the words of those cells of a line that may hold its address: the
 // cells that are addresses, else all that are no quoted text.
 func addressWords(line string, separator byte) (words []string) {
-	cells, _ := splitCells(line, separator)
-	if first := splitWords(line); len(first) > 0 && strings.Contains(first[0], "://") && !cells[0].quoted {
+	row, _ := cells.Split(line, separator)
+	if first := splitWords(line); len(first) > 0 && strings.Contains(first[0], "://") && !row[0].Quoted {
 		return first // a URL may have separators in it
 	}
 	var prose []string
 	found := false
-	for _, c := range cells {
-		_, why := value(c.text)
+	for _, c := range row {
+		_, why := value(c.Text)
 		found = found || why < noAddress
-		if why != noAddress || port(c.text) > 0 { // a number may be a prefix length
-			words = append(words, splitWords(c.text)...)
+		if why != noAddress || port(c.Text) > 0 { // a number may be a prefix length
+			words = append(words, splitWords(c.Text)...)
 		}
-		if !c.quoted || why != noAddress {
-			prose = append(prose, splitWords(c.text)...)
+		if !c.Quoted || why != noAddress {
+			prose = append(prose, splitWords(c.Text)...)
 		}
 	}
 	if found {
@@ -311,7 +285,7 @@ func cutComment(line string) string {
 		if quoted = quoted != (line[i] == '"'); line[i] != '#' || quoted {
 			continue
 		}
-		if found, wrong, _ := scan(splitWords(line[:i])); len(found) == 0 && wrong == fine && separatorOf(line[i:]) != 0 {
+		if found, wrong, _ := scan(splitWords(line[:i])); len(found) == 0 && wrong == fine && cells.Separator(line[i:]) != 0 {
 			return line
 		}
 		return strings.TrimSpace(line[:i])

@@ -31,9 +31,6 @@ const (
 	badRule
 	badPattern
 	tooLong
-	longLine
-	cutLine
-	notJSON
 
 	// The line is about something else.
 	noAddress
@@ -66,9 +63,6 @@ var reasonTexts = [reasons]string{
 	badRule:         "a rule whose header cannot be read",
 	badPattern:      "a STIX pattern with an operator other than =, IN or ISSUBSET",
 	tooLong:         fmt.Sprintf("a text longer than the limit of %d MiB", maxString>>20),
-	cutLine:         "a last line that is cut",
-	notJSON:         "not valid JSON",
-	longLine:        "a line longer than the limit of 64 KiB",
 	noAddress:       "no IP address",
 	hostName:        "a host name, not an IP address",
 	outside:         "an address outside the feed's indicators",
@@ -100,15 +94,6 @@ func (s *lineSet) add(line int) {
 type tally struct {
 	taken lineSet
 	skips [reasons]lineSet
-}
-
-// count returns the number of lines, taken or skipped.
-func (t *tally) count() int {
-	n := t.taken.count
-	for i := range t.skips {
-		n += t.skips[i].count
-	}
-	return n
 }
 
 // list collects entries, each once.

@@ -26,7 +26,7 @@ func (t *text) trail(line string) bool {
 		t.sure.skip(t.line, noAddress)
 	case t.trails:
 		entries, why := trailAddress(cutComment(line))
-		t.put(entries, why)
+		t.sure.put(t.line, entries, why)
 	default:
 		return false
 	}
@@ -55,7 +55,7 @@ func (t *text) trailRow(line string) bool {
 	default: // such as mining pools, Tor relays and parked sites
 		doubt(entries, wire.LowConfidence)
 	}
-	t.put(entries, why)
+	t.sure.put(t.line, entries, why)
 	return true
 }
 

@@ -3,8 +3,8 @@ package feed
 import (
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -21,14 +21,7 @@ type record []field
 
 // keyOf returns the letters and digits of a name in lower case, so that src_ip, "Src IP"
 // and src.ip are one.
-func keyOf(name string) string {
-	return strings.Map(func(c rune) rune {
-		if unicode.IsLetter(c) || unicode.IsDigit(c) {
-			return unicode.ToLower(c)
-		}
-		return -1
-	}, name)
-}
+func keyOf(name string) string { return abuse.KeyOf(name) }
 
 // has reports whether the record has one of the fields, even an empty one.
 func (r record) has(keys ...string) bool {
@@ -87,13 +80,7 @@ func (r record) all(keys ...string) string {
 }
 
 // is reports whether a flag is set, in the words of JSON, databases and spreadsheets.
-func (r record) is(key string) bool {
-	switch strings.ToLower(r.get(key)) {
-	case "1", "1.0", "true", "t", "yes", "y", "wahr", "vrai":
-		return true
-	}
-	return false
-}
+func (r record) is(key string) bool { return abuse.IsSet(r.get(key)) }
 
 // withdrawn returns why the record's flags say that it is no indicator.
 func (r record) withdrawn() reason {
@@ -130,11 +117,6 @@ func (p *parser) unknownRecord(r record) bool {
 	if why == fine {
 		p.fields.note(in, p.line)
 		why = r.withdrawn()
-		chosen := column{entries: entries}
-		if len(in) > 0 {
-			chosen.field = in[0]
-		}
-		p.reportRecord(r, chosen, why != fine)
 	}
 	if why.takesBack() {
 		p.revoke(entries)
@@ -157,6 +139,12 @@ func (p *parser) unknownRecord(r record) bool {
 
 // role returns the role that an unknown record states.
 func (r record) role() Role { return roleOf(r.get("role", "threattype", "threat", "category", "type")) }
+
+// hasBenignType reports whether the type of a record is that of a victim, or of an open or vulnerable service.
+func (r record) hasBenignType() bool {
+	types := r.all("classificationtype", "type", "eventtype", "reporttype", "threattype", "classification", "category", "threat")
+	return abuse.NamesVulnerability(types) && roleOf(types) == Unstated
+}
 
 // familyNames are the fields that name an entry's malware.
 var familyNames = strings.Fields(`malware family malwarefamily malwarename malwareprintable`)

@@ -47,7 +47,7 @@ func (t *text) command(line string) {
 	if call := routerOSCall.FindStringSubmatch(line); call != nil {
 		entries, why := listed(call[1], "", "", Attacker)
 		t.known++
-		t.put(entries, why)
+		t.sure.put(t.line, entries, why)
 		return
 	}
 	if s.otherMenu || !routerOSAdd.MatchString(line) {
@@ -68,7 +68,7 @@ func (t *text) addToList(r record) {
 	if r.is("disabled") {
 		entries, _ := value(r.get("address"))
 		t.revoke(entries)
-		t.put(entries, revoked)
+		t.sure.put(t.line, entries, revoked)
 		return
 	}
 	s := &t.routerOS
@@ -83,5 +83,5 @@ func (t *text) addToList(r record) {
 		role = Attacker
 	}
 	entries, why := listed(r.get("address"), "", "", role)
-	t.put(entries, why)
+	t.sure.put(t.line, entries, why)
 }

@@ -5,31 +5,35 @@ import (
 	"slices"
 	"strings"
 	"unique"
+
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 )
 
 // schema is a structure of records that one maker defines. Keys are spelled as by [keyOf].
 type schema struct {
 	matches func(record) bool
-	// A schema has one of these. named is the type of report that the file's name states.
-	read  func(record) ([]Entry, reason)
-	event func(r record, named string) event
+	// A schema has one of these.
+	read   func(record) ([]Entry, reason)
+	events *abuse.Format
 }
 
-// schemas are tried in this order.
+// schemas are tried in this order, after the formats of events.
 var schemas = []schema{
-	{matches: isMISP, read: misp},
-	{matches: isXARF, event: xarf},
-	{matches: isXARF3, event: xarf3},
-	{matches: isIntelMQ, event: intelMQ},
-	{matches: isCowrie, event: cowrie},
-	{matches: isShadowserver, event: shadowserver},
 	{matches: isThreatFox, read: threatFox},
 	{matches: isFeodo, read: feodo},
 	{matches: isURLhaus, read: urlhaus},
 	{matches: isCrowdSec, read: crowdSec},
 }
 
+var mispSchema = schema{read: misp}
+
 func schemaOf(r record) *schema {
+	if isMISP(r) {
+		return &mispSchema
+	}
+	if format := abuse.FormatOf(r.asReport()); format != nil {
+		return &schema{events: format}
+	}
 	for i := range schemas {
 		if schemas[i].matches(r) {
 			return &schemas[i]
@@ -49,8 +53,8 @@ func (p *parser) knownRecord(r record) bool {
 
 func (p *parser) takeRecord(s *schema, r record) {
 	p.known++
-	if s.event != nil {
-		p.takeEvent(s.event(r, p.namedType), r)
+	if s.events != nil {
+		p.takeEvent(s.events.Event(r.asReport(), p.namedType), r)
 		return
 	}
 	entries, why := s.read(r)
@@ -62,23 +66,7 @@ func (p *parser) takeRecord(s *schema, r record) {
 	if isMISP(r) && r.get("type") == "port" { // an attribute of its own, which is tied to no address here
 		p.unusedPorts.add(p.line)
 	}
-	p.put(entries, why)
-}
-
-// takeEvent takes the event of a known record.
-func (p *parser) takeEvent(e event, r record) {
-	entries, why := e.hosts()
-	if e.isBenign {
-		p.sure.skip(p.line, innocent)
-	} else {
-		p.qualify(entries, r)
-		p.sure.put(p.line, entries, why)
-	}
-	if e.isBenign && why != fine && p.wantsReports {
-		p.rows.faults[severalHosts].add(p.line)
-	}
-	e.accuses = e.accuses && !e.isBenign && r.withdrawn() == fine
-	p.report(e, entries)
+	p.sure.put(p.line, entries, why)
 }
 
 // listed returns the addresses in a field, with what the record states of them.
@@ -111,6 +99,9 @@ func describe(entries []Entry, port uint16, family string, role Role) {
 		}
 	}
 }
+
+// FamilyOf returns the name of a family in the form of [wire.NameOf], without its platform.
+func FamilyOf(text string) string { return abuse.FamilyName(text) }
 
 // roleWords are the words by which feeds state roles.
 var roleWords = map[string]Role{
@@ -178,20 +169,6 @@ func galaxyFamily(tags string) string {
 		return m[1]
 	}
 	return ""
-}
-
-// isCowrie recognises an event of the Cowrie honeypot. All addresses but the visitor's are
-// the honeypot's own, or the visitor's choice.
-func isCowrie(r record) bool {
-	return strings.HasPrefix(r.get("eventid"), "cowrie.") || r.has("eventid") && r.has("srcip") && r.has("session") && !r.has("infection")
-}
-
-func cowrie(r record, _ string) event {
-	e := event{address: r.get("srcip"), time: r.get("timestamp"), protocol: "tcp", reporter: "cowrie", kind: "honeypot", role: Attacker, accuses: true}
-	if r.get("eventid") == "cowrie.session.connect" { // other events have the ports of what the visitor asks for
-		e.port, e.dstPort = r.get("srcport"), r.get("dstport")
-	}
-	return e
 }
 
 // isThreatFox recognises an indicator of abuse.ch's ThreatFox, in its exports or its API.

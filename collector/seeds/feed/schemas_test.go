@@ -2,6 +2,9 @@ package feed
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -133,33 +136,33 @@ func TestRules(t *testing.T) {
 	refused(t, "alert ip any any -> [192.0.2.10,198.51.", "1: a rule whose header")
 }
 
-func TestReportsOfIntelMQ(t *testing.T) {
-	const infected = "!infected-system 192.0.2.10:4379>80/6 10:00:00=zeus by cert"
-	wantReports(t, `{"time": {"observation": "2026-09-30T23:00:00+00:00", "source": "2026-09-30T10:00:00+00:00"}, "feed": {"provider": "CERT"},
-		"destination": {"ip": "203.0.113.1", "port": 80}, "source": {"ip": "192.0.2.10", "port": 4379}, "protocol": {"application": "http"},
-		"malware": {"name": "zeus"}, "classification": {"type": "infected-system"}}`, infected)
-	wantReports(t, "time.source,source.ip,source.port,destination.port,protocol.transport,malware.name,feed.name,classification.type\n"+
-		"2026-09-30 10:00:00+00,192.0.2.10,4379,80,tcp,zeus,CERT,infected-system\n", infected)
-	wantReports(t, intelMQEvents, "!infected-system 192.0.2.10:50000=mirai, c2-server 198.51.100.7:23, vulnerable-system 203.0.113.3, 2 bad")
-	f := func(kind, more, want string, entries int) {
+func TestEventsAreEntries(t *testing.T) {
+	f := func(kind, more, entries string, warnings ...string) {
 		t.Helper()
-		text := `{"source.ip": "192.0.2.10", "time.observation": "2026-09-30", "classification.type": "` + kind + `", ` + more + "}"
-		got := readReports(t, "events.json", text)
-		if showReports(got) != want || len(got.Entries) != entries {
-			t.Errorf("%s: got %s and %d entries, want %s and %d", text, showReports(got), len(got.Entries), want, entries)
-		}
+		want(t, `{"source.ip": "192.0.2.10", "classification.type": "`+kind+`", `+more+"}", entries, warnings...)
 	}
-	f("other", `"classification.identifier": "sinkholedns"`, "other 192.0.2.10", 0)
-	f("masquerade", `"classification.identifier": "ip-spoofer"`, "masquerade 192.0.2.10", 0)
-	f("ddos", `"classification.identifier": "amplification-ddos-victim"`, "ddos 192.0.2.10", 0)
-	f("infected-system", `"feed.name": "HTTP-Referer"`, "infected-system 192.0.2.10 by http-referer", 0)
-	f("spam", `"classification.identifier": "spam-url"`, "spam 192.0.2.10", 1)
-	f("scanner", `"protocol.transport": "udp"`, "scanner 192.0.2.10/17", 1)
-	f("blacklist", `"tlp": "AMBER"`, "blacklist 192.0.2.10", 1)
+	const benign = "1 listed as benign"
+	f("other", `"classification.identifier": "sinkholedns"`, "", benign)
+	f("masquerade", `"classification.identifier": "ip-spoofer"`, "", benign)
+	f("ddos", `"classification.identifier": "amplification-ddos-victim"`, "", benign)
+	f("infected-system", `"feed.name": "HTTP-Referer"`, "", benign)
+	f("scanner", `"protocol.transport": "udp"`, "", benign)
+	f("scanner", `"protocol.transport": "tcp"`, "192.0.2.10@attacker")
+	f("blacklist", `"tlp": "AMBER"`, "192.0.2.10")
+
+	const xarf = `{"xarf_version": "4.2.0", "source_identifier": "192.0.2.10", "type": "botnet", "confidence": 1, "malware_family": "Mirai"}`
+	want(t, xarf, "192.0.2.10=Mirai@bot")
+	want(t, strings.Replace(xarf, "botnet", "open_service", 1), "", benign)
+	want(t, "ip,type\n192.0.2.10,open-resolver\n192.0.2.11,bot\n", "192.0.2.11@bot", "2 listed as benign")
 }
 
-func TestReportsOfCowrie(t *testing.T) {
-	wantReports(t, `{"eventid": "cowrie.session.connect", "src_ip": "192.0.2.10", "src_port": 4379, "dst_ip": "203.0.113.1", "dst_port": 22, "timestamp": "2026-09-30T10:00:00.1Z"}
-{"eventid": "cowrie.direct-tcpip.request", "src_ip": "192.0.2.10", "src_port": 5555, "dst_port": 25, "timestamp": "2026-09-30T10:00:01.1Z"}`,
-		"!honeypot 192.0.2.10:4379>22/6 10:00:00 by cowrie, !honeypot 192.0.2.10/6 10:00:01 by cowrie")
+func TestReadReports(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "events.json")
+	if err := os.WriteFile(path, []byte(intelMQEvents), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got, err := ReadReports(path, today)
+	if err != nil || len(got.Reports) != 3 || show(got.Entries) != "192.0.2.10=mirai@bot" || got.Reports[0].Port != 50000 || !got.IsAboutBots {
+		t.Errorf("got %+v, %v, want three rows, of which the first accuses", got, err)
+	}
 }

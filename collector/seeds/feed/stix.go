@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 )
 
 // indicators holds those of STIX until the end of a feed, because a later object may
@@ -116,7 +118,7 @@ func (p *parser) indicator(r record) {
 		p.revoke(x.entries)
 	}
 	if why != fine {
-		p.put(x.entries, why)
+		p.sure.put(p.line, x.entries, why)
 		return
 	}
 	describe(x.entries, 0, cmp.Or(x.entries[0].Family, galaxyFamily(labels)), cmp.Or(x.entries[0].Role, roleOf(labels+","+r.get("name"))))
@@ -144,14 +146,14 @@ func (p *parser) settleIndicators() {
 	for _, x := range s.pending {
 		p.line = x.line
 		if x.modified < s.newest[x.id] {
-			p.put(x.entries, revoked)
+			p.sure.put(p.line, x.entries, revoked)
 			p.revoke(x.entries)
 			continue
 		}
 		if malware, ok := s.indicate[x.id]; ok && s.malware[malware] != "" {
 			describe(x.entries, 0, s.malware[malware], x.entries[0].Role)
 		}
-		p.put(x.entries, fine)
+		p.sure.put(p.line, x.entries, fine)
 	}
 	p.line = last
 	*s = indicators{}
@@ -244,7 +246,7 @@ func (o *observation) compare(path string, not bool, operator, literals string) 
 		if i%2 == 0 {
 			continue
 		}
-		e, wrong := single(arm(literal))
+		e, wrong := single(abuse.Arm(literal))
 		if wrong == fine {
 			*to = append(*to, e)
 		} else if why = wrong; why < noAddress {

@@ -11,26 +11,16 @@ import (
 	"unicode"
 
 	"go4.org/netipx"
-)
 
-// armed undoes what keeps people from clicking on addresses in a report.
-var armed = strings.NewReplacer(
-	"[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[:]", ":", "[://]", "://", "hxxp", "http", "hXXp", "http", `\.`, ".",
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 )
-
-func arm(text string) string {
-	if strings.ContainsAny(text, `[({\xX`) {
-		return armed.Replace(text)
-	}
-	return text
-}
 
 // splitWords returns what stands between blanks, quotes and the separators of CSV. A URL
 // stays whole: an address in its path or query is not its host.
 func splitWords(text string) (words []string) {
 	blank := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune("\"'`<>\u200b\ufeff“”", c) }
 	separator := func(c rune) bool { return strings.ContainsRune(",;|{}()", c) }
-	for field := range strings.FieldsFuncSeq(arm(text), blank) {
+	for field := range strings.FieldsFuncSeq(abuse.Arm(text), blank) {
 		url := len(field)
 		if scheme := strings.Index(field, "://"); scheme >= 0 {
 			url = strings.LastIndexFunc(field[:scheme], separator) + 1
@@ -169,7 +159,6 @@ func single(word string) (e Entry, why reason) {
 var (
 	nearlyAddress = regexp.MustCompile(`^\[?([0-9]+(\.[0-9]+){3}|[0-9a-fA-F:]*::[0-9a-fA-F:]*)([^0-9.].*)?$`)
 	domain        = regexp.MustCompile(`^(\*\.)?([\w-]+\.)+[a-zA-Z][a-zA-Z0-9-]+\.?(:[0-9]+)?$`)
-	padded        = regexp.MustCompile(`^0{0,2}([0-9]+)\.0{0,2}([0-9]+)\.0{0,2}([0-9]+)\.0{0,2}([0-9]+)$`)
 )
 
 // nearAddress reports whether people mean a word as an address.
@@ -179,18 +168,8 @@ func nearAddress(word string) bool {
 
 func isDomain(word string) bool { return strings.Contains(word, ".") && domain.MatchString(word) }
 
-// address reads an address, also in brackets, or padded to 001.002.003.004 as DShield
-// writes it. Other leading zeros may mean octal numbers, and are refused.
-func address(word string) (netip.Addr, bool) {
-	if n := len(word); n > 2 && word[0] == '[' && word[n-1] == ']' {
-		word = word[1 : n-1]
-	}
-	a, err := netip.ParseAddr(word)
-	if err != nil && len(word) == 15 && word[3] == '.' && word[7] == '.' && word[11] == '.' {
-		a, err = netip.ParseAddr(padded.ReplaceAllString(word, "$1.$2.$3.$4"))
-	}
-	return a.Unmap(), err == nil && a.Zone() == ""
-}
+// address reads an address, as [abuse.ParseAddr] does.
+func address(word string) (netip.Addr, bool) { return abuse.ParseAddr(word) }
 
 // port reads a port, 0 if the text is none.
 func port(text string) uint16 {

@@ -1,4 +1,4 @@
-package feed
+package abuse
 
 import (
 	"strings"
@@ -17,22 +17,18 @@ func eventReport(more, protocol, infection string) string {
 }
 
 func TestShadowserverTypes(t *testing.T) {
-	wantReports(t, eventReport(",ssl_cipher", "tcp", "Andromeda"), "!sinkhole 192.0.2.10:4379>80/6 10:00:00=andromeda by shadowserver")
-	wantReports(t, eventReport(",http_url", "", "Andromeda"), "!sinkhole-http 192.0.2.10:4379>80/6 10:00:00=andromeda by shadowserver")
+	wantRows(t, eventReport(",ssl_cipher", "tcp", "Andromeda"), "!sinkhole 192.0.2.10:4379>80/6 10:00:00=andromeda by shadowserver")
+	wantRows(t, eventReport(",http_url", "", "Andromeda"), "!sinkhole-http 192.0.2.10:4379>80/6 10:00:00=andromeda by shadowserver")
 
-	// A row is an entry if it accuses, or if it is a C2 server.
 	f := func(name, text, want string) {
 		t.Helper()
-		got := readReports(t, name, text)
-		entries, err := ReadFile(write(t, name, text), today)
-		isEntry := want[0] == '!' || want == "honeypot-ddos"
-		if !strings.HasPrefix(showReports(got), want+" 192.0.2.10") || len(got.Reports) != 1 || err != nil || (len(entries.Entries) == 1) != isEntry {
-			t.Errorf("%s: %s: got %s and the entries %q, %v, want %s", name, text, showReports(got), show(entries.Entries), err, want)
+		if got := read(t, name, text); !strings.HasPrefix(show(got), want+" 192.0.2.10") || len(got.Rows) != 1 {
+			t.Errorf("%s: %s: got %s, %v, want %s", name, text, show(got), got.Problem, want)
 		}
 	}
 	f("a", eventReport("", "udp", "zeroaccess"), "!sinkhole")
 	f("a", eventReport(",service,password", "tcp", "ssh-brute-force"), "!honeypot-brute-force")
-	f("a", eventReport(",http_url,http_request_method,vulnerability_enum", "tcp", "http-scan"), "!honeypot-http-scan")
+	f("a", eventReport(",http_url,http_request_method,vulnerability_enum", "tcp", "http-scan"), "honeypot-http-scan")
 	f("a", eventReport(",slave_id", "tcp", "ics-scan"), "!honeypot-ics-scan")
 	f("a", eventReport(",slave_id", "udp", "ics-scan"), "honeypot-ics-scan")
 	f("a", eventReport(",vulnerability_enum", "udp", "ikev2-scan"), "honeypot-ikev2-scan")
@@ -49,7 +45,9 @@ func TestShadowserverTypes(t *testing.T) {
 	f("a", eventReport(",novel", "tcp", "mirai"), "unknown")
 
 	f("2026-09-30-event4_ddos_participant-example-asn.csv", eventReport(",attack", "tcp", ""), "ddos-participant")
-	f("2026-09-30-event4_novel-example-asn.csv", eventReport(",ssl_cipher", "tcp", "mirai"), "novel")
+	if r := read(t, "2026-09-30-event4_novel-example-asn.csv", eventReport(",ssl_cipher", "tcp", "mirai")); r.Problem == nil {
+		t.Errorf("a new type: got %s, want it unread", show(r))
+	}
 	f("event6_microsoft_sinkhole_20260930.csv", eventReport(",novel", "tcp", "mirai"), "!sinkhole")
 	f("event4_sinkhole.csv", eventReport(",query_type", "tcp", "mirai"), "sinkhole-dns")
 

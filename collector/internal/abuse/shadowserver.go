@@ -1,4 +1,4 @@
-package feed
+package abuse
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 
 // isShadowserver recognises a row of Shadowserver's reports: src_ip in those of events, ip
 // in those of scans and in older ones.
-func isShadowserver(r record) bool {
+func isShadowserver(r Record) bool {
 	if r.has("srcip") && r.has("infection", "srcnaics", "srcgeo") || r.has("ip") && r.has("naics") && r.has("geo") {
 		return true
 	}
@@ -43,13 +43,21 @@ var (
 		{"leaksiteurl", "ransomware-victim"}, {"email", "compromised-account"}, {"potentialexposuretime", "special"},
 		{"sender", "spam-url"}, {"md5", "sandbox"},
 	}
-
-	// botReports are the types whose host is a bot, at least in some rows. All others accuse nobody.
-	botReports = strings.Fields(`sinkhole sinkhole-http drone compromised-iot ddos-participant honeypot honeypot-darknet
-		honeypot-brute-force honeypot-http-scan honeypot-adb-scan honeypot-ics-scan honeypot-rdp-scan honeypot-rocketmq-scan honeypot-smb-scan`)
 )
 
-func (r record) marked(markers []marker) string {
+// shadowserverClaims has the types that say more than [Harmless].
+var shadowserverClaims = map[string]Claim{
+	"sinkhole": Infected, "sinkhole-http": Infected, "drone": Infected, "compromised-iot": Infected,
+	"honeypot": Attacks, "honeypot-brute-force": Attacks, "honeypot-adb-scan": Attacks, "honeypot-ics-scan": Attacks,
+	"honeypot-rdp-scan": Attacks, "honeypot-rocketmq-scan": Attacks, "honeypot-smb-scan": Attacks,
+	"honeypot-darknet": Probes, "honeypot-http-scan": Requests, "ddos-participant": Floods,
+	"honeypot-ddos": Controls, // the source commands the attack
+}
+
+// isAboutBots reports whether the host is a bot in some rows of a type.
+func isAboutBots(kind string) bool { return shadowserverClaims[kind] >= Infected }
+
+func (r Record) marked(markers []marker) string {
 	for _, m := range markers {
 		if r.has(m.key) {
 			return m.kind
@@ -65,8 +73,8 @@ var reportName = regexp.MustCompile(`(?:^|[^a-z0-9])event[46]_(?:microsoft_)?([a
 // numbering is what people append to a name: a date or a serial number.
 var numbering = regexp.MustCompile(`(_[a-z]*\d+)+$`)
 
-// namedType returns the type of report that a file's name states, "" for none.
-func namedType(name string) string {
+// NamedType returns the type of Shadowserver's report that a file's name states, "" for none.
+func NamedType(name string) string {
 	m := reportName.FindStringSubmatch(strings.ToLower(name))
 	if m == nil {
 		return ""
@@ -78,81 +86,80 @@ func namedType(name string) string {
 }
 
 // shadowserver reads a row. named is the type that the file's name states.
-func shadowserver(r record, named string) event {
-	e := event{reporter: "shadowserver", family: r.get("family", "malwarefamily", "infection"), time: r.get("timestamp")}
-	if e.time == "" {
-		e.time, e.zone, _ = r.time()
-	}
+func shadowserver(r Record, named string) Event {
+	e := Event{Reporter: "shadowserver", Family: r.get("family", "malwarefamily", "infection"), isUTC: true}
+	e.takeTime(r)
+	var kind string
 	if isEvent := r.has("srcip") && !r.has("ip"); isEvent {
-		e.address, e.port, e.dstPort = r.get("srcip"), r.get("srcport"), r.get("dstport")
-		e.kind = eventType(r, named)
+		e.Address = r.get("srcip")
+		e.Port = r.get("srcport")
+		e.DstPort = r.get("dstport")
+		kind = eventType(r, named)
 	} else {
-		e.address, e.port, e.dstPort = r.get("srcip", "ip", "httprefererip"), r.get("srcport", "port", "httprefererport"), r.get("ccport", "dstport")
-		e.kind = hostType(r, named)
+		e.Address = r.get("srcip", "ip", "httprefererip")
+		e.Port = r.get("srcport", "port", "httprefererport")
+		e.DstPort = r.get("ccport", "dstport")
+		kind = hostType(r, named)
 	}
-	if e.kind == "sandbox" || e.kind == "spam-url" {
-		e.address = r.get("ip", "response")
+	if kind == "sandbox" || kind == "spam-url" {
+		e.Address = r.get("ip", "response")
 	}
-	e.protocol = cmp.Or(r.get("protocol"), r.get("application", "service"))
-	if e.protocol == "" && strings.Contains(e.kind, "http") {
-		e.protocol = "http"
-	}
-	if roleOf(e.family) == Attacker || e.family == "ddos-participant" { // honeypots name what they saw, such as ssh-brute-force
-		e.family, e.role = "", Attacker
-	} else if e.family != "" {
-		e.role = Bot
-	}
-	if e.kind == "sinkhole" && e.role == Attacker {
-		e.kind = "honeypot"
-	}
+	e.Protocol = r.get("protocol", "application", "service")
+	e.takeShadowserverType(kind, r, "")
+
+	hasOwnColumns := named != "" || r.has("srcgeo", "srcnaics", "naics")
+	isDefaultType := named == "" && (kind == "sinkhole" || kind == "drone")
 	switch {
-	case e.kind == "honeypot-ddos": // the source commands the attack
-		e.role = C2
-	case !isBotRow(r, &e):
-		e.role, e.isBenign = Unstated, true
-	case named == "" && !r.has("srcgeo", "srcnaics", "naics"):
+	case isAboutBots(kind) && !hasOwnColumns:
 		return e.ofOtherReporter(r)
-	default:
-		e.accuses = true
+	case isDefaultType && e.Claim == Infected && e.Family == "":
+		e.Claim = Unstated
 	}
 	return e
 }
 
+// takeShadowserverType gives an event the claim of a type, and the proof that its record has. IntelMQ puts a
+// prefix before the keys.
+func (e *Event) takeShadowserverType(kind string, r Record, prefix string) {
+	// In place of a family, honeypots name what they saw, such as ssh-brute-force.
+	if isActivity := hasWord(e.Family, attack) || e.Family == "ddos-participant"; isActivity {
+		e.Family = ""
+		if strings.HasPrefix(kind, "sinkhole") && isAboutBots(kind) {
+			kind = "honeypot"
+		}
+	}
+	if e.Protocol == "" && strings.Contains(kind, "http") {
+		e.Protocol = "http"
+	}
+	e.Type = kind
+	e.Claim = cmp.Or(shadowserverClaims[kind], Harmless)
+	switch e.Claim {
+	case Requests:
+		e.hasExploit = isStated(r.get(prefix+"vulnerabilityid", "productvulnerabilities", prefix+"vulnerabilityenum", prefix+"vulnerabilityclass", prefix+"filesha256"))
+	case Floods:
+		e.hasRequest = r.get(prefix+"httpmethod") != "" || strings.HasPrefix(r.get(prefix+"application", "protocolapplication"), "http")
+	}
+}
+
 // ofOtherReporter reads an event again whose table only has some of Shadowserver's columns, as those of CERTs have.
-func (e event) ofOtherReporter(r record) event {
-	other := r.connection("srcip")
-	other.address, other.family, other.role = e.address, e.family, e.role
-	if other.reporter == "" && r.has("infection") {
-		other.reporter = e.reporter
+func (e Event) ofOtherReporter(r Record) Event {
+	other := cert(r, "")
+	if other.Reporter == "" && r.has("infection") {
+		other.Reporter = e.Reporter
 	}
-	other.judge(r)
-	if other.accuses {
-		other.kind = cmp.Or(other.kind, e.kind)
+	if hasOwnType := r.get(typeNames...) != ""; !hasOwnType && other.Claim >= Infected {
+		other.Claim = e.Claim
+		other.Family = e.Family
+		other.Type = e.Type
+		other.hasExploit = e.hasExploit
+		other.hasRequest = e.hasRequest
 	}
-	other.isBenign = r.hasBenignType()
 	return other
 }
 
-// isBotRow reports whether a row shows that its host is a bot.
-func isBotRow(r record, e *event) bool {
-	switch {
-	case !slices.Contains(botReports, e.kind):
-		return false
-	case e.kind == "honeypot-darknet": // also backscatter and spoofed packets, but Mirai's scans have a fingerprint
-		return protocolOf(e.protocol) == tcp && strings.Contains(strings.ToLower(e.family), "mirai")
-	case e.kind == "ddos-participant": // also reflectors and spoofed packets, but neither sends a request
-		isRequest := r.get("httpmethod") != "" || strings.HasPrefix(r.get("application"), "http")
-		return isRequest && !e.isSpoofable()
-	case strings.HasPrefix(e.kind, "honeypot"):
-		return !e.isSpoofable()
-	}
-	return true
-}
-
 // eventType returns the type of a row with src_ip. Its columns overrule a name that says it is about bots.
-func eventType(r record, named string) string {
-	own := r.ownColumns()
-	kind := own.marked(eventMarkers)
+func eventType(r Record, named string) string {
+	kind := r.marked(eventMarkers)
 	switch infection := r.get("infection"); {
 	case infection == "ddos-participant", infection == "ip-spoofer":
 		return infection
@@ -162,7 +169,7 @@ func eventType(r record, named string) string {
 		return named
 	case kind == "honeypot-ddos" && r.index("dstip") >= 0 && r.index("dstip") < r.index("srcip"):
 		return "honeypot-ddos-target"
-	case named != "" && !slices.Contains(botReports, named) && (kind == "" || slices.Contains(botReports, kind)):
+	case named != "" && !isAboutBots(named) && (kind == "" || isAboutBots(kind)):
 		return named
 	case kind != "":
 		return kind
@@ -174,44 +181,35 @@ func eventType(r record, named string) string {
 		return "honeypot-darknet"
 	case named != "":
 		return named
-	case isWhole && len(own) > 0:
+	case isWhole && r.hasOwnColumn():
 		return "unknown"
 	}
 	return "sinkhole"
 }
 
-// The columns that all events have.
-var (
-	// unreadColumns are half of each row, and are left out for speed.
-	unreadColumns = strings.Fields(`srcasn srcregion srccity srchostname srcsector devicevendor devicetype devicemodel
-		dstasn dstgeo dstregion dstcity dsthostname dstnaics dstsector publicsource version`)
-	eventColumns = setOf(slices.Concat(unreadColumns, strings.Fields(`timestamp protocol srcip srcport srcgeo srcnaics severity
-		dstip dstport infection family tag application eventid`)))
-)
+// eventColumns are those that all events have.
+var eventColumns = strings.Fields(`timestamp protocol srcip srcport srcasn srcgeo srcregion srccity srchostname srcnaics srcsector
+	devicevendor devicetype devicemodel severity dstip dstport dstasn dstgeo dstregion dstcity dsthostname dstnaics dstsector
+	publicsource infection family tag application version eventid`)
 
-// ownColumns returns the columns of an event that not all events have.
-func (r record) ownColumns() (own record) {
-	for i := range r {
-		if !eventColumns[r[i].key] && !isUnnamed(r[i].key) {
-			own = append(own, r[i])
-		}
-	}
-	return own
+// hasOwnColumn reports whether an event has a named column that not all events have.
+func (r Record) hasOwnColumn() bool {
+	return slices.ContainsFunc(r, func(f Field) bool { return f.Key != "" && !slices.Contains(eventColumns, f.Key) })
 }
 
 // hostType returns the type of a row without src_ip.
-func hostType(r record, named string) string {
+func hostType(r Record, named string) string {
 	isScan := r.has("port") && r.has("protocol")
 	isCurrent := r.has("severity") && r.has("naics") // only older reports have bots in the column ip
 	kind := r.marked(hostMarkers)
 	switch {
-	case named != "" && !slices.Contains(botReports, named):
+	case named != "" && !isAboutBots(named):
 		return named
 	case !isCurrent && r.has("ip") && r.has("infection"):
 		return "drone"
 	case kind != "":
 		return kind
-	case !isCurrent && (r.has(eventFamilyNames...) || r.has("srcport")):
+	case !isCurrent && (r.has(familyNames...) || r.has("srcport")):
 		return "drone"
 	case isScan:
 		return "scan"

@@ -1,4 +1,4 @@
-package seeds
+package inbox
 
 import (
 	"cmp"
@@ -14,18 +14,46 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
+const (
+	// clockError is by how much the clock of a reporter's sensor may differ from that of the accounting.
+	clockError = time.Minute
+
+	day = 24 * time.Hour
+	// The time zones reach from UTC+14 to UTC−12.
+	mostAhead, mostBehind = 14 * time.Hour, 12 * time.Hour
+)
+
+// MayMean returns the times that the time of a row may stand for. A date is read as midnight UTC, and may be any
+// time of that day in any zone.
+func MayMean(at time.Time, isDate bool) (from, until time.Time) {
+	if isDate {
+		return at.Add(-mostAhead), at.Add(day + mostBehind)
+	}
+	return at.Add(-clockError), at.Add(clockError)
+}
+
 // Network is whose rows a report can be about.
 type Network struct {
 	Customers []netip.Prefix
 	Exempt    []netip.Prefix // from the finding listed
 	// Table is nil without a source of subscribers. Then a dated row counts for its address, as a flow does.
 	Table *subscribers.Table
+	// Names keeps the names of subscribers out of those of the unread files.
+	Names Names
+}
+
+// Feed is a feed with the role infected.
+type Feed struct {
+	Name    string
+	*Folder      // nil if it was never read
+	AnyAge  bool // see [Reader]
 }
 
 // Reports follows each row of the feeds with the role infected to its holder. It is not safe for
 // concurrent use.
 type Reports struct {
 	table             *subscribers.Table
+	names             Names
 	customers, exempt bart.Lite
 	anyAge            bool
 	feeds             []*feedRows
@@ -33,14 +61,19 @@ type Reports struct {
 
 // feedRows are the rows of one feed.
 type feedRows struct {
-	fixed wire.Rows // the counts that no accounting changes
-	rows  []followed
+	fixed  wire.Rows // the counts that no accounting changes
+	rows   []followed
+	unread []*file // the newest ones, the newest first
+	// isPartial says that a read error has kept some of the files from ever being read.
+	isPartial bool
 }
 
 // followed is a row with what is known of it.
 type followed struct {
 	*row
+	file    *file
 	outcome outcome
+	lack    lack      // if it has no holder
 	holder  flow.Addr // if it is named
 	isFinal bool      // no later record is expected to change that
 }
@@ -54,38 +87,53 @@ const (
 	tooOld
 )
 
+// lack is why a row has no holder.
+type lack uint8
+
+const (
+	noSession lack = iota
+	noTime
+	noPort
+	noProof
+	severalHolders
+)
+
+var lackTexts = [...]string{
+	noSession:      "no session is known for that time",
+	noTime:         "the row has no time",
+	noPort:         "the address is shared, and the row has no source port or no exact time",
+	noProof:        "no accounting record proves the holder yet",
+	severalHolders: "another subscriber may have held the address",
+}
+
 // exemptType is the type under which the rows of exempt addresses are skipped.
 const exemptType = "exempt"
 
 // NewReports returns the rows of some feeds, each once, and none of them named.
-func NewReports(n Network, loads ...Loaded) *Reports {
-	r := &Reports{table: n.Table}
+func NewReports(n Network, feeds []Feed) *Reports {
+	r := &Reports{table: n.Table, names: n.Names}
 	for _, p := range n.Customers {
 		r.customers.Insert(p)
 	}
 	for _, p := range n.Exempt {
 		r.exempt.Insert(p)
 	}
-	for _, loaded := range loads {
-		r.anyAge = loaded.anyAge
-		for _, state := range loaded.States {
-			if state.Role == wire.Infected && len(r.feeds) < wire.MaxFeeds {
-				r.feeds = append(r.feeds, r.newFeedRows(state.Name, loaded.inboxes[state.Name]))
-			}
-		}
+	for _, f := range feeds[:min(len(feeds), wire.MaxFeeds)] {
+		r.anyAge = f.AnyAge
+		r.feeds = append(r.feeds, r.newFeedRows(f.Name, f.Folder))
 	}
 	return r
 }
 
-func (r *Reports) newFeedRows(name string, box inbox) *feedRows {
-	f := &feedRows{fixed: wire.Rows{Feed: name, Skipped: map[string]int{}}}
-	for _, file := range box {
+func (r *Reports) newFeedRows(name string, folder *Folder) *feedRows {
+	f := &feedRows{fixed: wire.Rows{Feed: name, Skipped: map[string]int{}}, isPartial: folder == nil}
+	for _, file := range folder.all() {
 		f.count(file)
 		for i := range file.rows {
 			if x := &file.rows[i]; r.exempt.Contains(x.Addr) {
 				f.fixed.Skipped[exemptType]++
 			} else {
-				f.rows = append(f.rows, followed{row: x})
+				f.rows = append(f.rows, followed{row: x, file: file})
 			}
 		}
 	}
@@ -97,15 +145,20 @@ func (r *Reports) newFeedRows(name string, box inbox) *feedRows {
 	slices.Sort(f.fixed.Issues)
 	issues := slices.Compact(f.fixed.Issues)
 	f.fixed.Issues = issues[max(0, len(issues)-wire.MaxIssues):]
+	slices.SortStableFunc(f.unread, func(a, b *file) int { return b.arrived.Compare(a.arrived) })
+	f.unread = f.unread[:min(len(f.unread), wire.MaxUnread)]
 	return f
 }
 
-func (f *feedRows) count(file *reportFile) {
-	if file.isBad {
+func (f *feedRows) count(file *file) {
+	f.isPartial = f.isPartial || file.isUnknown
+	if file.problem != "" {
 		f.fixed.BadFiles++
-		return
+		f.unread = append(f.unread, file)
 	}
-	f.fixed.Files++
+	if file.isRead {
+		f.fixed.Files++
+	}
 	f.fixed.Invalid += file.invalid
 	f.fixed.TooOld += file.tooOld
 	for name, n := range file.skipped {
@@ -216,11 +269,8 @@ func (r *row) port() uint16 {
 
 // query asks for all times that the row's time may stand for.
 func (r *row) query(now time.Time) subscribers.Query {
-	at := r.time()
-	q := subscribers.Query{Addr: r.Addr, Port: r.port(), From: at.Add(-clockError), Until: at.Add(clockError)}
-	if r.IsDate {
-		q.From, q.Until = at.Add(-mostAhead), at.Add(day+mostBehind)
-	}
+	q := subscribers.Query{Addr: r.Addr, Port: r.port()}
+	q.From, q.Until = MayMean(r.time(), r.IsDate)
 	if r.IsDate && q.Until.After(now) { // a report tells of the past
 		q.Until = now
 	}
@@ -233,6 +283,7 @@ func (x *followed) name(table *subscribers.Table, q subscribers.Query, now time.
 	isProven := held.Certainty == subscribers.Confirmed
 	isAssumed := held.Static || held.Assumed && !now.Before(held.Due)
 	if !isProven && !isAssumed || x.isUndated && !held.Static {
+		x.lack = x.lackOf(held, table)
 		return
 	}
 	for _, edge := range []time.Time{q.From, q.Until} {
@@ -241,12 +292,28 @@ func (x *followed) name(table *subscribers.Table, q subscribers.Query, now time.
 		isSame := other.Subscriber == held.Subscriber && (!x.IsDate || other.From.Equal(held.From))
 		isFree := other.Certainty == subscribers.Unknown && !x.IsDate
 		if !isSame && !isFree {
+			x.lack = severalHolders
 			return
 		}
 	}
 	x.outcome = named
 	x.holder = held.Subscriber
 	x.isFinal = isProven && now.Sub(x.time()) > lateRecords
+}
+
+// lackOf returns why a row does not name the holder that the table gives.
+func (r *row) lackOf(held subscribers.Holding, table *subscribers.Table) lack {
+	switch {
+	case r.isUndated:
+		return noTime
+	case r.port() == 0 && table.Shares(r.Addr):
+		return noPort
+	case held.Certainty == subscribers.Unknown:
+		return noSession
+	case held.Certainty == subscribers.Ambiguous:
+		return severalHolders
+	}
+	return noProof
 }
 
 // lateRecords is for how long after a row's time a record may still show that its address had a second holder.

@@ -1,4 +1,4 @@
-package feed
+package abuse
 
 import (
 	"strings"
@@ -21,7 +21,7 @@ func TestXARF(t *testing.T) {
 		if report == xarf3Report {
 			protocol = ""
 		}
-		wantReports(t, strings.NewReplacer(changes...).Replace(report), kind+" 192.0.2.10:4379>80"+protocol+" 10:00:00=mirai by example-cert")
+		wantRows(t, strings.NewReplacer(changes...).Replace(report), kind+" 192.0.2.10:4379>80"+protocol+" 10:00:00=mirai by example-cert")
 	}
 	f(xarfReport, "!botnet")
 	f(xarfReport, "!login-attack", "botnet", "login_attack")
@@ -37,7 +37,31 @@ func TestXARF(t *testing.T) {
 	f(xarf3Report, "copyright", "Botnet", "Copyright", `"ReportClass": "Content",`, "")
 	f(xarf3Report, "malware", "Botnet", "Malware")
 	f(xarf3Report, "!malware", "Botnet", "Malware", "Content", "Activity")
-	wantReports(t, "["+strings.Replace(xarfReport, "192.0.2.10", "a.example", 1)+"]", "1 bad")
-	want(t, xarfReport, "192.0.2.10=Mirai@bot")
-	want(t, strings.Replace(xarfReport, "botnet", "open_service", 1), "", "1 listed as benign")
+	wantRows(t, strings.Replace(xarfReport, "192.0.2.10", "2001:db8:3:4::/64", 1), "!botnet 2001:db8:3:4:::4379>80/6 10:00:00=mirai by example-cert")
+	wantRows(t, strings.NewReplacer("192.0.2.10", "a.example", "botnet", "phishing").Replace(xarfReport), "phishing")
+}
+
+const (
+	xarfTextReport = `---
+Reported-From: abuse@hoster.example
+Category: abuse
+Report-Type: login-attack
+Service: ssh
+User-Agent: Fail2ban
+Date: Wed, 30 Sep 2026 12:00:00 +0200
+Source-Type: ip-address
+Source: 192.0.2.10
+Port: '22'
+`
+	xarfTextRow = "!login-attack 192.0.2.10>22/6 10:00:00 by hoster-example"
+)
+
+func TestXARFText(t *testing.T) {
+	wantRows(t, xarfTextReport, xarfTextRow)
+	wantRows(t, xarfTextReport+xarfTextReport, xarfTextRow+", "+xarfTextRow)
+	wantRows(t, strings.Replace(xarfTextReport, "login-attack", "malware-attack", 1), "malware-attack"+strings.TrimPrefix(xarfTextRow, "!login-attack"))
+	wantRows(t, xarfTextReport+"Download-Link: http://a.example/x\n", xarfTextRow[1:])
+	if r := read(t, "report.txt", xarfTextReport).Rows[0]; !r.IsAttack || r.Details != nil {
+		t.Errorf("got %+v, want an attack without the reporter's user agent", r)
+	}
 }

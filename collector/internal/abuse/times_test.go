@@ -1,4 +1,4 @@
-package feed
+package abuse
 
 import (
 	"testing"
@@ -14,20 +14,20 @@ func TestEventTimes(t *testing.T) {
 		"30/09/2026 22:05", "Wed, 30 Sep 2026 22:05:00 GMT", "September 30, 2026 10:05 pm", "30/Sep/2026:22:05:00 +0000",
 		"20260930T220500Z", "20260930220500", "1790805900", "1790805900.25", "1790805900250", "1790805900250000000", "2026-10-01 12:05 AM +02:00",
 	} {
-		if got, isDate := eventTime(text, ""); got.Unix() != want.Unix() || isDate {
-			t.Errorf("%q: got %v (a date: %v), want %v", text, got, isDate, want)
+		if got, form := parseTime(text); got.Unix() != want.Unix() || form < wallClock {
+			t.Errorf("%q: got %v (form %d), want %v", text, got, form, want)
 		}
 	}
 	for _, text := range []string{"2026-09-09", "20260909", "9.9.2026", "09/09/2026", "9 Sep 2026"} {
-		if got, isDate := eventTime(text, "CET"); !got.Equal(time.Date(2026, 9, 9, 0, 0, 0, 0, time.UTC)) || !isDate {
-			t.Errorf("%q: got %v (a date: %v)", text, got, isDate)
+		if got, form := parseTime(text); !got.Equal(time.Date(2026, 9, 9, 0, 0, 0, 0, time.UTC)) || form != dateOnly {
+			t.Errorf("%q: got %v (form %d)", text, got, form)
 		}
 	}
 	for _, text := range []string{
 		"03/04/2026", "03-04-2026 10:00", "26/09/30 10:00", "2026-09-30 10:00:00 IST", "2026-09-30 25:00:00", "2026-02-30 10:00:00",
 		"1.79081E+09", "46295.92", "0", "10:00:00", "2026-09-30 10", "2026-09-30 10:0", "2026-09-30 13:00 PM", "179080590",
 	} {
-		if got, _ := eventTime(text, ""); !got.IsZero() {
+		if got, form := parseTime(text); form != noTime {
 			t.Errorf("%q: got %v, want no time", text, got)
 		}
 	}

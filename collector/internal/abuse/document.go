@@ -1,0 +1,317 @@
+package abuse
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// document collects the rows of one text: a file, a member of an archive, or an attachment.
+type document struct {
+	*reader
+	place    string // in the file, for messages; "" if it is the whole file
+	named    string // see [NamedType]
+	isPacked bool   // in an archive or a mail, which would show a cut
+	line     int    // at hand
+	err      error  // why it cannot be read
+
+	rows    []pendingRow
+	faults  [faults]lineCount
+	remarks remarks
+
+	hasStructure  bool // it has a header or an object that names a host, or is an empty array
+	isUnderstood  bool // some row has a claim about a bot, or a known type
+	isAboutBots   bool
+	hasUnreadTime bool // a row would accuse, but its time is in a field that was not read
+	hasWeakClaim  bool // see [Event]
+	looseLines    int  // that have an address, and are no row
+
+	// These tell a report from an operator's own list.
+	isReport     bool
+	hasInnocents bool // a row says that its host is no bot
+	hasTimes     bool
+	isLog        bool // a row has a time of day, and more than a list has
+}
+
+// pendingRow is a row whose time and port the rest of its document may change.
+type pendingRow struct {
+	Row
+	form       timeForm
+	isUTC      bool // see [Event]
+	isBarePort bool
+}
+
+// fault is why a row is invalid. The zero value is no fault.
+type fault uint8
+
+const (
+	noHost fault = iota + 1
+	unreadablePort
+	unreadableTime
+	wrongWidth
+	openQuote
+	cutRow
+	longLine
+	notJSON
+
+	faults
+)
+
+var faultTexts = [faults]string{
+	noHost:         "not a single address of the reported host",
+	unreadablePort: "a port that cannot be read",
+	unreadableTime: "a time that cannot be read, or whose date or zone is ambiguous: want YYYY-MM-DD hh:mm:ss",
+	wrongWidth:     "more or fewer cells than the header has",
+	openQuote:      "a quote that is not closed in its line",
+	cutRow:         "a last line without a line break, which may be cut",
+	longLine:       "a line longer than the limit of 64 KiB",
+	notJSON:        "not valid JSON",
+}
+
+// lineCount counts the lines that have a fault.
+type lineCount struct{ count, first int }
+
+func (d *document) fault(why fault) {
+	if d.faults[why].count == 0 {
+		d.faults[why].first = d.line
+	}
+	d.faults[why].count++
+}
+
+// read reads a text in the format that its beginning shows.
+func (d *document) read(in *bufio.Reader) error {
+	begin, _ := in.Peek(peekSize)
+	if comments := commentsBeforeJSON(begin); len(comments) > 0 {
+		d.noteComments(string(comments))
+		_, _ = in.Discard(len(comments)) // they were peeked
+		begin, _ = in.Peek(peekSize)
+	}
+	start := bytes.TrimSpace(begin)
+	isWhole := len(begin) < peekSize
+	switch {
+	case len(start) == 0 && isWhole:
+		return ErrEmpty
+	case bytes.IndexByte(begin[:min(len(begin), 1024)], 0) >= 0, bytes.HasPrefix(start, []byte("%PDF")):
+		return errNoText
+	case isJSON(start) && isJSONLines(start):
+		return d.jsonLines(in)
+	case isJSON(start):
+		return d.json(in, start[0] == '[')
+	}
+	if isWhole && bytes.Contains(bytes.ToLower(begin), []byte("reported-from:")) && d.xarfText(string(start)) {
+		return nil
+	}
+	return d.table(in)
+}
+
+// xarfText reads a text if it is X-ARF 0.2, and reports whether it is.
+func (d *document) xarfText(text string) bool {
+	reports := xarfReports(text)
+	for i, r := range reports {
+		d.line = i + 1
+		d.isReport = true
+		d.hasStructure = true
+		d.add(xarfText.Event(r, ""), nil) // its User-Agent is the reporter's program
+	}
+	return reports != nil
+}
+
+// formatAmongAll is [FormatOf] with the formats that only an inbox reads.
+func formatAmongAll(r Record) *Format {
+	switch known := FormatOf(r); {
+	case known != nil:
+		return known
+	case crowdSecBans.matches(r):
+		return &crowdSecBans
+	case certTables.matches(r):
+		return &certTables
+	}
+	return nil
+}
+
+// record reads a row.
+func (d *document) record(format *Format, r Record) {
+	d.hasStructure = true
+	e := format.Event(r, d.named)
+	isFirst := len(d.rows) == 0
+	d.noteZoneCells(r, isFirst)
+	if format == &certTables || format == &crowdSecBans {
+		e.hasUnreadTime = e.hasUnreadTime || isFirst && r.hasRivalTime(&e)
+		d.noteKind(&e, r)
+	} else {
+		d.isReport = true
+	}
+	d.add(e, r)
+}
+
+// noteZoneCells notes the zones in the notes of a row. In the first row, it also looks for a cell that is a zone,
+// although its column does not say so.
+func (d *document) noteZoneCells(r Record, isFirst bool) {
+	for i := range r {
+		f := &r[i]
+		isNote := len(f.Value) >= len("CET") && strings.IndexByte(f.Value, ' ') > 0 && slices.Contains(noteNames, f.Key)
+		if !isNote && (!isFirst || slices.Contains(zoneNames, f.Key)) {
+			continue
+		}
+		if zone := mention.FindString(f.Value); zone != "" && (isNote || zone == f.Value) {
+			d.remarks.note(zone, true)
+		}
+	}
+}
+
+// add takes an event. r has its details, and may be nil.
+func (d *document) add(e Event, r Record) {
+	d.isUnderstood = d.isUnderstood || e.Claim >= Infected || e.Type != "" && meaningOf(e.Type, "") != unknownWords
+	d.hasTimes = d.hasTimes || e.Time != ""
+	row, why := d.rowOf(&e)
+	if isAboutSite := why == noHost && e.Claim != Unstated && !e.Accuses(); isAboutSite {
+		row.Type = d.types.of(e.Type)
+	} else if why != 0 {
+		d.fault(why)
+		return
+	}
+	if row.Accuses {
+		row.Details = d.detailsOf(r)
+		d.isAboutBots = true
+		d.hasUnreadTime = d.hasUnreadTime || e.hasUnreadTime
+		d.hasWeakClaim = d.hasWeakClaim || e.isWeak
+	}
+	d.rows = append(d.rows, row)
+	d.rowCount++
+}
+
+// rowOf reads the texts of an event.
+func (d *document) rowOf(e *Event) (pendingRow, fault) {
+	host, ok := hostOf(e.Address)
+	if !ok {
+		return pendingRow{}, noHost
+	}
+	row := pendingRow{isUTC: e.isUTC, isBarePort: e.isBarePort, Row: Row{
+		Addr: host.Addr(), Proto: protocolOf(e.Protocol), Port: portOf(e.Port), DstPort: portOf(e.DstPort),
+		Family: d.families.of(e.Family), Reporter: d.families.of(e.Reporter), Type: ListType,
+		Accuses: e.Accuses(), IsAttack: !e.SaysInfected(),
+	}}
+	if e.Type != "" {
+		row.Type = d.types.of(e.Type)
+	}
+	if host.Port() != 0 {
+		row.Port = host.Port()
+		row.isBarePort = false
+	}
+	if row.Port == 0 && isStated(e.Port) && !e.isBarePort {
+		return pendingRow{}, unreadablePort
+	}
+	if e.Time == "" {
+		return row, 0
+	}
+	at, form := parseTime(e.Time)
+	if form == wallClock && e.Zone != "" {
+		at, form = inZone(at, ZoneNamed(e.Zone))
+	}
+	if !row.setTime(at, form) {
+		return pendingRow{}, unreadableTime
+	}
+	return row, 0
+}
+
+// setTime reports whether a row can have a time.
+func (r *pendingRow) setTime(at time.Time, form timeForm) bool {
+	const latest = 1<<32 - 1
+	r.Time = uint32(min(at.Unix(), latest))
+	r.IsDate = form == dateOnly
+	r.form = form
+	return form != noTime && at.Unix() > 0
+}
+
+// noteEmptyTable notes a header without rows: a report that had nothing to report.
+func (d *document) noteEmptyTable(h header) {
+	if d.looseLines > 0 {
+		return
+	}
+	d.hasStructure = true
+	e := h.format.Event(h.names, d.named)
+	namesFamily := e.Claim == Unstated && h.names.has(familyNames...)
+	d.isAboutBots = d.isAboutBots || e.Claim >= Infected || namesFamily
+}
+
+// Why a document is not understood.
+var (
+	// ErrEmpty occurs for a file without any text.
+	ErrEmpty = errors.New("an empty file")
+
+	errNoText     = errors.New("not text, such as a picture or a PDF")
+	errNoReport   = errors.New("an unknown format: no table or JSON object with a field such as ip or src_ip")
+	errNoColumns  = errors.New("addresses without column names, so it is not known what they did, or when; for your own list, add a feed with this file as its path")
+	errNoClaim    = errors.New("no row says that its host is infected or attacked somebody: want a field such as malware, or a type such as bot")
+	errVictims    = errors.New("its name or a comment speaks of victims, and its rows only name a family: name that column malware, or add a type")
+	errUnreadTime = errors.New("a possible time in a field whose name is not known: name it timestamp")
+	errLooseTimes = errors.New("lines without column names, such as a log, with a time that cannot be used")
+)
+
+// problem returns why none of the rows can be used, nil if they can.
+func (d *document) problem() error {
+	switch {
+	case d.err != nil:
+		return d.err
+	case !d.hasStructure && d.isLog:
+		return errLooseTimes
+	case !d.hasStructure && d.looseLines > 0:
+		return errNoColumns
+	case !d.hasStructure:
+		return errNoReport
+	case len(d.rows) > 0 && !d.isUnderstood:
+		return errNoClaim
+	case d.hasWeakClaim && !d.IsVouched && d.remarks.namesVictims():
+		return errVictims
+	case d.hasUnreadTime:
+		return errUnreadTime
+	}
+	return nil
+}
+
+// settleZone puts the times that state no zone into the one of their document.
+func (d *document) settleZone() error {
+	zones := map[bool]*time.Location{} // by isUTC
+	kept := d.rows[:0]
+	for _, row := range d.rows {
+		if row.form == wallClock {
+			wall := time.Unix(int64(row.Time), 0)
+			if zones[row.isUTC] == nil {
+				zone, err := d.remarks.zones().resolve(wall, row.isUTC, d.Zone)
+				if err != nil {
+					return err
+				}
+				zones[row.isUTC] = zone
+			}
+			if !row.setTime(inZone(wall, zones[row.isUTC])) {
+				d.fault(unreadableTime)
+				continue
+			}
+		}
+		kept = append(kept, row)
+	}
+	d.rows = kept
+	return nil
+}
+
+// rowFaults returns an error for each fault of the rows.
+func (d *document) rowFaults() (all []error) {
+	for why, lines := range d.faults {
+		if lines.count > 0 {
+			all = append(all, fmt.Errorf("invalid row: %s (%d in all, first in line %d)", faultTexts[why], lines.count, lines.first))
+		}
+	}
+	return all
+}
+
+// locate says in which part of the file an error is. The name of the part may have an address.
+func (d *document) locate(err error) error {
+	if d.place == "" {
+		return err
+	}
+	return fmt.Errorf("%s: %w", strings.TrimPrefix(d.place, ", "), err)
+}

@@ -1,0 +1,155 @@
+package abuse
+
+import (
+	"cmp"
+	"errors"
+	"html"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A title, a comment, a last line, an outer object or the text of a mail may state the zone of the rows.
+
+var (
+	// mention finds zones in a text, also those whose abbreviation is ambiguous.
+	mention = regexp.MustCompile(region + `|(?i:\b(?:UTC|GMT)(?: ?[+-] ?\d\d?(?::?\d\d)?)?\b|\b(?:CES?T|MES?Z|EES?T)\b)|` +
+		`(?:^|[\s(=]|:\d\d)([+-]\d\d:?[034][05])\b|^[#; ]*([+-]\d\d?)$|` +
+		`\b(?:WES?T|[ECMP][SD]T|A[ECW][SD]T|NZ[SD]T|MSK|[JKBIAH]ST|BRT|SGT|HKT|ICT|WIB|SAST)\b`)
+	// aboutZones finds words that speak of a zone.
+	aboutZones = regexp.MustCompile(`(?i)time.?zone|zeitzone|\btz\b|\btime(?:stamp)?s (?:are|in)\b|\bzeiten (?:sind|in)\b|` +
+		`ortszeit|sommerzeit|local.?time|(?:standard|summer|daylight|european|eastern|central|pacific) time`)
+	// qualifier finds words that make a zone beside them another one.
+	qualifier   = regexp.MustCompile(`(?i)\b(?:not|nicht|local|ahead|behind|plus|minus|offset|hours?|stunden?)\b`)
+	clockInText = regexp.MustCompile(`(?:^|[^+\d-])\d\d?:\d\d`)
+)
+
+// remarks are the lines around the rows, each once. Most files never need them, since their times have a zone.
+type remarks struct {
+	lines  []remark
+	isSeen map[remark]bool
+	size   int
+	outer  *remarks     // of the archive or the mail around them, nil for none
+	said   *zoneRemarks // see [remarks.zones]
+}
+
+type remark struct {
+	text    string
+	isProse bool // of a mail or a name, where a zone may be about anything
+}
+
+// maxRemarks bounds their bytes.
+const maxRemarks = 1 << 20
+
+func (r *remarks) note(line string, isProse bool) {
+	x := remark{line, isProse}
+	if r.size > maxRemarks || r.isSeen[x] {
+		return
+	}
+	if r.isSeen == nil {
+		r.isSeen = map[remark]bool{}
+	}
+	r.isSeen[x] = true
+	r.lines = append(r.lines, x)
+	r.size += len(line) + 16
+}
+
+// sentenceEnd also ends one at a tag of HTML.
+var sentenceEnd = regexp.MustCompile(`\. |<`)
+
+// dashes are what word processors put into UTC-4.
+var dashes = strings.NewReplacer("\u2212", "-", "\u2013", "-", "\u2014", "-", "\u2011", "-")
+
+// zones returns what the remarks and the outer ones say of zones. Call it once all are noted.
+func (r *remarks) zones() zoneRemarks {
+	if r == nil {
+		return zoneRemarks{}
+	}
+	if r.said == nil {
+		z := r.outer.zones().clone()
+		z.isCut = z.isCut || r.size > maxRemarks
+		for _, x := range r.lines {
+			for _, sentence := range sentenceEnd.Split(x.text, -1) {
+				words := strings.Fields(dashes.Replace(html.UnescapeString(sentence)))
+				z.note(strings.Join(words, " "), x.isProse)
+			}
+		}
+		r.said = &z
+	}
+	return *r.said
+}
+
+// namesVictims reports whether a remark of the file itself speaks of victims or of vulnerable hosts.
+func (r *remarks) namesVictims() bool {
+	return slices.ContainsFunc(r.lines, func(x remark) bool { return hasWord(x.text, vulnerable) })
+}
+
+// zoneRemarks is what remarks say of zones.
+type zoneRemarks struct {
+	stated    []*time.Location // nil for one that is not known
+	mentioned []*time.Location // in passing, such as beside the time of the export
+	isVague   bool             // they speak of a zone without naming one
+	isCut     bool             // there are too many to read
+}
+
+// note reads a sentence. In prose, a zone counts as stated only beside words about zones.
+func (z *zoneRemarks) note(line string, isProse bool) {
+	const mostZones = 16
+	isAboutZones := aboutZones.MatchString(line)
+	found := mention.FindAllStringSubmatch(line, mostZones)
+	z.isVague = z.isVague || isAboutZones && found == nil
+	isQualified := found != nil && qualifier.MatchString(line)
+	isStatement := (isAboutZones || !isProse) && !clockInText.MatchString(line) && !isQualified
+	list := &z.mentioned
+	if isStatement {
+		list = &z.stated
+	}
+	for _, m := range found {
+		zone := ZoneNamed(cmp.Or(m[1], m[2], m[0]))
+		if isQualified && zone == time.UTC { // as in "two hours ahead of UTC"
+			zone = nil
+		}
+		if len(*list) < mostZones && !slices.Contains(*list, zone) {
+			*list = append(*list, zone)
+		}
+	}
+}
+
+func (z zoneRemarks) clone() zoneRemarks {
+	z.stated = slices.Clone(z.stated)
+	z.mentioned = slices.Clone(z.mentioned)
+	return z
+}
+
+var (
+	errZones       = errors.New("it states several time zones, or one that is not known")
+	errUnclearZone = errors.New("it mentions a time zone, but not whether its times are in it: set the timezone of the feed")
+)
+
+// resolve returns the zone of the times that state none, of which sample is one. isUTC says that their format
+// defines it. ofFeed may be nil.
+func (z zoneRemarks) resolve(sample time.Time, isUTC bool, ofFeed *time.Location) (*time.Location, error) {
+	differsFrom := func(zone *time.Location) func(*time.Location) bool {
+		want, _ := inZone(sample, zone)
+		return func(other *time.Location) bool {
+			got, _ := inZone(sample, other)
+			return other == nil || !got.Equal(want)
+		}
+	}
+	zone := time.UTC
+	if len(z.stated) > 0 && !isUTC {
+		zone = z.stated[0]
+	}
+	switch {
+	case slices.ContainsFunc(z.stated, differsFrom(zone)):
+		return nil, errZones
+	case len(z.stated) > 0 || isUTC:
+		return zone, nil
+	case ofFeed != nil:
+		return ofFeed, nil
+	case z.isCut, z.isVague && len(z.mentioned) == 0, slices.ContainsFunc(z.mentioned, differsFrom(zone)):
+		return nil, errUnclearZone
+	}
+	return zone, nil
+}
