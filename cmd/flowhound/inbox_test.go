@@ -111,6 +111,9 @@ func TestReportedBotsLeadToTheirServer(t *testing.T) {
 		}
 	}
 	x.drop("today", rows...)
+	if err := os.WriteFile(filepath.Join(x.feed, "complaint.eml"), []byte("From: desk@example.org\n\nHello\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	x.hook.await(x.appliance, "notices", &x.hook.accepted, campaignScanners)
 	x.play(func(s *situations) {
 		browse(s)
@@ -143,5 +146,5 @@ func TestReportedBotsLeadToTheirServer(t *testing.T) {
 	x.wantScoreboard(campaignScanners-1, len(c.quiet()), 1)
 
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
-	v.look("feeds", "12 rows in 1 file: 12 named", "Scoreboard", "All families", "andromeda")
+	v.look("feeds", "12 rows in 1 file: 12 named", "complaint.eml", "an e-mail without a report", "Scoreboard", "All families", "andromeda")
 }

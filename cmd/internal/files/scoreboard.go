@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -28,13 +29,21 @@ type scoreboard struct {
 	board    roster.Board
 	end      roster.Time // of the newest flow or row
 	err      error       // of an epoch
+	// byAddress says that no subscribers are known.
+	byAddress bool
 }
 
 // detectedScoreboard is a scoreboard in the JSON of detect.
 type detectedScoreboard struct {
 	api.Scoreboard
 	Feeds []wire.Rows `json:"feeds"`
+	// Warning says that the counts are of addresses, "" if they are of subscribers.
+	Warning string `json:"warning,omitempty"`
 }
+
+// countsAddresses is the warning of a scoreboard without subscribers.
+const countsAddresses = "Without --subscribers, the scoreboard counts addresses, not customers. A bot that changed its address, " +
+	"or is behind a CGNAT, can count twice: as reported only, and as found only."
 
 // readReports adds the files and folders of --reports to lists.
 func (f *graphFlags) readReports(cmd *cobra.Command, lists seeds.Lists) error {
@@ -59,6 +68,7 @@ func (f *graphFlags) newScoreboard(table *subscribers.Table) *scoreboard {
 	reports := seeds.NewReports(network, f.loaded...)
 	_ = reports.Name(time.Now()) // this table has no files
 	s := &scoreboard{Reports: reports.Reported(replay.Host, 0).Reports, harmless: f.collector().Harmless}
+	s.byAddress = table == nil
 	if len(s.Feeds) == 0 {
 		return nil
 	}
@@ -107,7 +117,11 @@ func (s *scoreboard) detected() *detectedScoreboard {
 	if s == nil {
 		return nil
 	}
-	return &detectedScoreboard{api.NewScoreboard(s.board, s.end), s.Feeds}
+	d := &detectedScoreboard{Scoreboard: api.NewScoreboard(s.board, s.end), Feeds: s.Feeds}
+	if s.byAddress {
+		d.Warning = countsAddresses
+	}
+	return d
 }
 
 func (d *detectedScoreboard) String() string {
@@ -115,5 +129,9 @@ func (d *detectedScoreboard) String() string {
 	for _, rows := range d.Feeds {
 		text += fmt.Sprintf("%s: %s\n", rows.Feed, api.SayRows(rows))
 	}
-	return text + words.Scoreboard(d.Scoreboard)
+	text += words.Scoreboard(d.Scoreboard)
+	if d.Warning != "" {
+		text += fmt.Sprintln("\n" + cli.Wrap(d.Warning, 0, 0))
+	}
+	return text
 }

@@ -47,11 +47,14 @@ func TestDetectPrintsTheScoreboard(t *testing.T) {
 	if all.ReportedOnly != 1 || all.FoundOnly != 1 || all.Both != 1 || *all.HoursEarlier < 8.5 || *all.HoursEarlier > 10 || len(found.Infected) != 3 {
 		t.Errorf("got %+v, %s hours earlier and %d infected; want one host in each column, 9 hours and 3", all, all.SayHoursEarlier(), len(found.Infected))
 	}
+	if found.Scoreboard.Warning == "" {
+		t.Error("got no warning that it counts addresses")
+	}
 
 	lines := writeFile(t, "lines.csv", "198.19.1.1,anna\n198.19.1.3,carl\n")
 	text := run("--reports", report, "--subscribers", lines)
 	_, board, _ := strings.Cut(text, "cert: 3 rows in 1 file: 2 named, 1 not a customer\n")
-	if got := strings.Join(strings.Fields(board), " "); !strings.Contains(got, "7 all 1 1 1") || !strings.Contains(got, "7 qsnatch 1 0 0 -") {
+	if got := strings.Join(strings.Fields(board), " "); !strings.Contains(got, "7 all 1 1 1") || !strings.Contains(got, "7 qsnatch 1 0 0 -") || strings.Contains(got, "--subscribers") {
 		t.Errorf("got %s, want the rows and the scoreboard", text)
 	}
 	if strings.Contains(board, "198.19") || strings.Contains(board, "anna") || !strings.Contains(text, "(carl)") {

@@ -40,6 +40,8 @@ Select the hosts in one of these ways:
   --request   a request file saved from the console, with the pseudonyms, the case and
               the reason; use it where you cannot reach the appliance
 
+--no-holder shows the rows of abuse reports that name no subscriber instead, and why.
+
 For a case, --since selects the hosts that joined since a given time, and --active the
 hosts that sent traffic since then. --only selects customers or outside hosts.
 
@@ -104,6 +106,7 @@ the servers that the verdict lists, and the clients that these servers convict.
 	cmd.Flags().StringVar(&r.database, "networks", "", "show each address's AS or ISP from this MaxMind `file`, such as GeoLite2-ASN.mmdb or GeoIP2-ISP.mmdb")
 	cmd.Flags().BoolVar(&r.infected, "infected", false, "reveal the infected list; --case is then optional and takes your ticket number")
 	cmd.Flags().StringVar(&r.kind, "kind", "", "with --infected: only hosts with a finding of this `kind`")
+	noHolder := cmd.Flags().Bool("no-holder", false, "show the rows of abuse reports for which no subscriber was found; needs only --reason")
 	verify := cmd.Flags().Bool("verify", false, "verify the hash chain of the audit file, and reveal nothing")
 	output := cli.AddOutputFlag(cmd, cli.CSV, xarfOutput, feedOutput, exabgp, gobgp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -111,6 +114,9 @@ the servers that the verdict lists, and the clients that these servers convict.
 			return verifyAudit(cmd, r.audit(), *output)
 		}
 		r.named, r.output = args, *output
+		if *noHolder {
+			return r.runNoHolder()
+		}
 		if err := r.checkInfected(); err != nil {
 			return err
 		}

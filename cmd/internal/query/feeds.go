@@ -65,6 +65,12 @@ func sayEntries(f api.Feed) string {
 	}
 	if f.Rows != nil {
 		text += "\n" + f.SayRows()
+		for _, file := range f.Rows.Unread {
+			text += fmt.Sprintf("\nnot read: %s: %s", file.File, file.Problem)
+		}
+		if more := f.Rows.BadFiles - len(f.Rows.Unread); more > 0 && len(f.Rows.Unread) > 0 {
+			text += fmt.Sprintf("\nnot read: %d older ones, see the collector's log", more)
+		}
 	}
 	if f.Problem != "" {
 		text += "\n" + f.Problem

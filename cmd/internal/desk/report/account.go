@@ -10,6 +10,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // account is what the table says of an event's subscriber. It is fixed when the event is made, since
@@ -20,23 +21,46 @@ type account struct {
 	Inside  netip.Addr `json:"inside,omitzero"` // see [holder.Inside]
 	// Unconfirmed says that no records prove that the flow is this subscriber's.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	// Reported is what an abuse report says of the device. An event about an address has only this.
+	Reported reportfile.Details `json:"reported,omitzero"`
 }
 
 // Seal implements [notice.Holders].
 func (h holders) Seal(e, last *notice.Event) notice.Sealed {
+	a := h.accountOf(e, last)
+	a.Reported = h.keys.reported(e)
+	return h.keys.seal(a)
+}
+
+// reported returns the details of the report among an event's findings.
+func (k *keyring) reported(e *notice.Event) reportfile.Details {
+	for _, p := range e.Findings {
+		// Without a subscriber, the address may have been somebody else's at the time of an older finding.
+		isOwn := holder.IsSubscriber(k.address(e.Pseudonym)) || p.Flow == e.Findings[0].Flow
+		if p.Report != nil && isOwn && k.reportFile != nil {
+			source := k.address(cmp.Or(p.Flow.Public, e.Pseudonym))
+			return k.reportFile().DetailsOf(k.prefix(source), p.Flow.SrcPort, p.Flow.Time)
+		}
+	}
+	return reportfile.Details{}
+}
+
+// accountOf returns what the table says of an event's subscriber.
+func (h holders) accountOf(e, last *notice.Event) account {
 	host := h.keys.address(e.Pseudonym)
 	if !holder.IsSubscriber(host) {
-		return notice.Sealed{}
+		return account{}
 	}
 	subscriber := flow.AddrFrom(host)
 	f := e.Flow()
 	source := h.keys.address(f.Public)
 	if a := holder.Check(h.table, host, source, &f); a.Subscriber == subscriber {
-		return h.keys.seal(account{a.Name, a.Session, holder.Inside(h.table, subscriber, source, &f), a.Verdict != holder.Confirmed})
+		inside := holder.Inside(h.table, subscriber, source, &f)
+		return account{Name: a.Name, Session: a.Session, Inside: inside, Unconfirmed: a.Verdict != holder.Confirmed}
 	}
 	isAnothers := h.table.Holder(source, f.Proto, f.SrcPort, f.Time).Certainty != subscribers.Unknown
 	if isAnothers {
-		return notice.Sealed{}
+		return account{}
 	}
 	// The event that ends an incident may come when the table has forgotten the session.
 	var a account
@@ -50,7 +74,7 @@ func (h holders) Seal(e, last *notice.Event) notice.Sealed {
 		a.Name = cmp.Or(h.table.Name(subscriber), a.Name)
 		a.Unconfirmed = a.Name != ""
 	}
-	return h.keys.seal(a)
+	return a
 }
 
 // seal encrypts an account with the newest generation.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
@@ -13,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // keyring is the key file as it is now: it is read for each use, so that a rotation counts at once.
@@ -22,6 +24,8 @@ type keyring struct {
 	permuters map[flow.Generation]*pseudonym.Permuter
 	// err is about the first pseudonym that this file cannot have made.
 	err error
+	// reportFile returns the collector's, and is nil if that is not at hand.
+	reportFile func() *reportfile.Content
 }
 
 func openKeyring(path string) (*keyring, error) {
@@ -40,6 +44,14 @@ func newKeyring(keys *pseudonym.Keys) (k *keyring, err error) {
 		}
 	}
 	return k, nil
+}
+
+// useReportFile opens the report file beside a table of subscribers, once an event needs it.
+func (k *keyring) useReportFile(subscribersFile string) {
+	k.reportFile = sync.OnceValue(func() *reportfile.Content {
+		content, _ := reportfile.Read(reportfile.Path(subscribersFile), k.Keys) // a notice must not wait for its details
+		return content
+	})
 }
 
 // address returns the zero Addr for a pseudonym of an erased generation, and for one that sets k.err.
@@ -158,6 +170,7 @@ func (k *keyring) reveal(queue []queued) ([]output.Event, error) {
 			}
 		}
 		events[i] = output.Event{Event: q.Event, Host: k.prefix(addresses[q.Pseudonym]), Public: addresses, Servers: servers}
+		events[i].Reported = k.open(q.Account).Reported
 		if holder.IsSubscriber(addresses[q.Pseudonym]) {
 			k.revealSubscriber(&events[i], addresses)
 		}

@@ -53,6 +53,7 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	if err != nil {
 		return nil, err
 	}
+	keys.useReportFile(deps.SubscribersFile)
 	lines := subscribers.NewReader(deps.SubscribersFile)
 	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, lines)
 	if err != nil {
@@ -151,11 +152,12 @@ func (k *keyring) disclose(events []notice.Event, audit func(pseudonyms []string
 
 // Notices returns the notices that some customers get once their findings are released, in the format
 // flowhound and by the given pseudonyms. It returns none unless audit accepts the pseudonyms that they reveal.
-func (d *Desk) Notices(g holder.Register, names []string, audit func(pseudonyms []string) error) (map[string]json.RawMessage, error) {
+func (d *Desk) Notices(g holder.Register, subscribersFile string, names []string, audit func(pseudonyms []string) error) (map[string]json.RawMessage, error) {
 	keys, err := newKeyring(g.Keys)
 	if err != nil {
 		return nil, err
 	}
+	keys.useReportFile(subscribersFile)
 	st, err := d.store.loadFor(keys)
 	if err != nil {
 		return nil, err

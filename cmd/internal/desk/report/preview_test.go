@@ -39,10 +39,10 @@ func TestPreviewIsTheNotice(t *testing.T) {
 	table, err := subscribers.NewReader(n.deps.SubscribersFile).Read(n.keys.Keys)
 	n.must(err)
 	g := holder.Register{Keys: n.keys.Keys, Table: table, Now: time.Now()}
-	if shown, err := d.Notices(g, []string{name}, func([]string) error { return os.ErrPermission }); err == nil || shown != nil {
+	if shown, err := d.Notices(g, "", []string{name}, func([]string) error { return os.ErrPermission }); err == nil || shown != nil {
 		t.Errorf("without an audit line: got %s, %v", shown, err)
 	}
-	shown, err := d.Notices(g, []string{name, n.name("198.51.100.8")}, func([]string) error { return nil })
+	shown, err := d.Notices(g, "", []string{name, n.name("198.51.100.8")}, func([]string) error { return nil })
 	n.must(err)
 
 	plain, err := DryRun(t.Context(), n.cfg, n.deps)

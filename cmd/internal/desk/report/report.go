@@ -209,6 +209,7 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 		return err
 	}
 	defer keys.Wipe()
+	keys.useReportFile(s.deps.SubscribersFile)
 	var dropped int
 	st, err := s.deps.Store.update(func(st *state) (err error) {
 		if dropped, err = keys.adopt(st); err != nil {

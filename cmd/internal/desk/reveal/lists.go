@@ -49,7 +49,7 @@ func (h *Handler) revealTickets(ctx context.Context, c *call, names []string) (R
 	if err != nil {
 		return answer, err
 	}
-	notices, err := h.deps.Desk.Notices(c.Register, names, func(shown []string) error { return h.auditOthers(c, shown, hosts) })
+	notices, err := h.deps.Desk.Notices(c.Register, h.deps.SubscribersFile, names, func(shown []string) error { return h.auditOthers(c, shown, hosts) })
 	for i := range answer.Hosts {
 		answer.Hosts[i].Notice = notices[answer.Hosts[i].Pseudonym]
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // ecsRecord has fields of the Elastic Common Schema, and under flowhound what that lacks.
@@ -66,12 +67,13 @@ type ecsEndpoint struct {
 
 // ecsOwn shares an index with the detector's events, in which flowhound.case is an object.
 type ecsOwn struct {
-	Incident    string `json:"incident"`
-	MergedInto  string `json:"merged_into,omitempty"`
-	Pseudonym   string `json:"pseudonym"`
-	Family      string `json:"family,omitempty"`
-	Session     string `json:"session,omitempty"`
-	Attribution string `json:"attribution,omitempty"`
+	Incident    string             `json:"incident"`
+	MergedInto  string             `json:"merged_into,omitempty"`
+	Pseudonym   string             `json:"pseudonym"`
+	Family      string             `json:"family,omitempty"`
+	Session     string             `json:"session,omitempty"`
+	Attribution string             `json:"attribution,omitempty"`
+	Reported    reportfile.Details `json:"reported,omitzero"`
 	Case        struct {
 		Number uint32 `json:"number"`
 	} `json:"case,omitzero"`
@@ -91,6 +93,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	r.ECS.Version, r.Rule.Name, r.FlowHound.Case.Number = "8.11.0", p.Kind, p.Case
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]
 	r.User.Name = e.Subscriber
+	r.FlowHound.Reported = e.Reported
 	r.Threat.Software.Name = m.family
 	r.Threat.Indicator.IP = addressOf(m.server)
 	r.Threat.Indicator.Name = nameOf(m.server)

@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // nativeEvent is the format flowhound.
@@ -23,23 +24,24 @@ type nativeEvent struct {
 	Created    time.Time     `json:"created"`
 	Address    string        `json:"address"` // a prefix for IPv6
 	flow.Evidence
-	Subscriber  string       `json:"subscriber,omitempty"`
-	Session     string       `json:"session,omitempty"`
-	Attribution string       `json:"attribution,omitempty"`
-	Family      string       `json:"family,omitempty"`
-	Server      string       `json:"server,omitempty"` // the C2 server; a prefix for IPv6
-	ServerPort  uint16       `json:"server_port,omitempty"`
-	Message     string       `json:"message"`
-	Pseudonym   string       `json:"pseudonym"`
-	Score       int          `json:"score"`
-	Findings    []score.Part `json:"findings"`
+	Subscriber  string             `json:"subscriber,omitempty"`
+	Session     string             `json:"session,omitempty"`
+	Attribution string             `json:"attribution,omitempty"`
+	Family      string             `json:"family,omitempty"`
+	Server      string             `json:"server,omitempty"` // the C2 server; a prefix for IPv6
+	ServerPort  uint16             `json:"server_port,omitempty"`
+	Reported    reportfile.Details `json:"reported,omitzero"`
+	Message     string             `json:"message"`
+	Pseudonym   string             `json:"pseudonym"`
+	Score       int                `json:"score"`
+	Findings    []score.Part       `json:"findings"`
 }
 
 func native(e *Event, _ xarf.Contact) any {
 	n := nativeEvent{
 		ID: e.ID, Incident: e.Incident, Type: e.Type, Reason: e.Reason, Created: e.Created, Address: xarf.Name(e.Host),
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
-		Attribution: e.Attribution, MergedInto: e.MergedInto,
+		Attribution: e.Attribution, MergedInto: e.MergedInto, Reported: e.Reported,
 	}
 	m := e.malware()
 	n.Family = m.family

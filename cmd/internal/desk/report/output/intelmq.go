@@ -11,40 +11,42 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // intelMQEvent has the flat keys of IntelMQ's data format, as its harmonization.conf defines them.
 type intelMQEvent struct {
-	Feed        string        `json:"feed.name"`
-	Time        string        `json:"time.source"`
-	Observed    string        `json:"time.observation"`
-	Taxonomy    string        `json:"classification.taxonomy"`
-	Type        string        `json:"classification.type"`
-	Identifier  string        `json:"classification.identifier"`
-	Status      string        `json:"status"`
-	IP          netip.Addr    `json:"source.ip"`
-	Network     netip.Prefix  `json:"source.network,omitzero"`
-	LocalIP     netip.Addr    `json:"source.local_ip,omitzero"`
-	SrcPort     uint16        `json:"source.port,omitempty"`
-	Account     string        `json:"source.account,omitempty"`
-	DstIP       netip.Addr    `json:"destination.ip,omitzero"`
-	DstNetwork  netip.Prefix  `json:"destination.network,omitzero"`
-	DstPort     uint16        `json:"destination.port,omitempty"`
-	Transport   string        `json:"protocol.transport,omitempty"`
-	Malware     string        `json:"malware.name,omitempty"`
-	Text        string        `json:"event_description.text"`
-	ID          string        `json:"extra.event_id"`
-	Incident    string        `json:"extra.incident_id"`
-	MergedInto  string        `json:"extra.merged_into,omitempty"`
-	Event       notice.Type   `json:"extra.event_type"`
-	Reason      notice.Reason `json:"extra.reason,omitempty"`
-	Score       int           `json:"extra.bot_score"`
-	Case        uint32        `json:"extra.case,omitempty"`
-	Server      string        `json:"extra.c2_server,omitempty"`
-	ServerPort  uint16        `json:"extra.c2_port,omitempty"`
-	Pseudonym   string        `json:"extra.pseudonym"`
-	Session     string        `json:"extra.session_id,omitempty"`
-	Attribution string        `json:"extra.attribution,omitempty"`
+	Feed        string             `json:"feed.name"`
+	Time        string             `json:"time.source"`
+	Observed    string             `json:"time.observation"`
+	Taxonomy    string             `json:"classification.taxonomy"`
+	Type        string             `json:"classification.type"`
+	Identifier  string             `json:"classification.identifier"`
+	Status      string             `json:"status"`
+	IP          netip.Addr         `json:"source.ip"`
+	Network     netip.Prefix       `json:"source.network,omitzero"`
+	LocalIP     netip.Addr         `json:"source.local_ip,omitzero"`
+	SrcPort     uint16             `json:"source.port,omitempty"`
+	Account     string             `json:"source.account,omitempty"`
+	DstIP       netip.Addr         `json:"destination.ip,omitzero"`
+	DstNetwork  netip.Prefix       `json:"destination.network,omitzero"`
+	DstPort     uint16             `json:"destination.port,omitempty"`
+	Transport   string             `json:"protocol.transport,omitempty"`
+	Malware     string             `json:"malware.name,omitempty"`
+	Text        string             `json:"event_description.text"`
+	ID          string             `json:"extra.event_id"`
+	Incident    string             `json:"extra.incident_id"`
+	MergedInto  string             `json:"extra.merged_into,omitempty"`
+	Event       notice.Type        `json:"extra.event_type"`
+	Reason      notice.Reason      `json:"extra.reason,omitempty"`
+	Score       int                `json:"extra.bot_score"`
+	Case        uint32             `json:"extra.case,omitempty"`
+	Server      string             `json:"extra.c2_server,omitempty"`
+	ServerPort  uint16             `json:"extra.c2_port,omitempty"`
+	Pseudonym   string             `json:"extra.pseudonym"`
+	Session     string             `json:"extra.session_id,omitempty"`
+	Attribution string             `json:"extra.attribution,omitempty"`
+	Reported    reportfile.Details `json:"extra.reported,omitzero"`
 }
 
 // infectedSystem is the class of the kinds that name no other.
@@ -67,7 +69,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
 		ID: e.ID, Incident: e.Incident, MergedInto: e.MergedInto, Event: e.Type, Reason: e.Reason, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
-		Account: e.Subscriber, Session: e.Session, Attribution: e.Attribution,
+		Account: e.Subscriber, Session: e.Session, Attribution: e.Attribution, Reported: e.Reported,
 	}
 	if public := e.public(); public.IsValid() {
 		m.IP, m.LocalIP, m.Network = public, m.IP, netip.Prefix{}

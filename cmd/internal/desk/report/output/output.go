@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/internal/escape"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // Event is an event with its addresses.
@@ -29,6 +30,8 @@ type Event struct {
 	// Sources is nil unless the customer is a subscriber. Then it has the addresses of the findings' flows,
 	// by pseudonym, in the form of Host. Public has only that of the evidence flow, if that is shared.
 	Sources map[string]netip.Prefix
+	// Reported is what an abuse report among the findings says of the device.
+	Reported reportfile.Details
 }
 
 // source returns the address that a finding's flow names by a pseudonym.
