@@ -137,6 +137,23 @@ func TestFeedStale(t *testing.T) {
 	s.check()
 }
 
+// The alert names the file, and says why it was not read.
+func TestReportUnread(t *testing.T) {
+	peer.Need(t, "promtool")
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "failed.csv"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const config = "slice: 1s\nwindow: 10m\ncollector: {listen: [LISTEN], flush: 200ms, feeds: {inbox: {path: %s, role: infected}}}\n"
+	a := startAppliance(t, "run", fmt.Sprintf(config, dir))
+	s := newScrapes(t, map[string]*appliance{"box": a})
+	a.await(t, "flowhound_detector_feed_bad_file_info", 0)
+	s.take(1)
+	s.goOn(5)
+	s.want(`group by (file, problem) (ALERTS{alertname="FlowHoundReportUnread", alertstate="firing"})`, 1, `file="failed.csv", problem="an empty file"`)
+	s.check()
+}
+
 // network is three appliances on one log: good is a whole one, pop collects for
 // it, and bad has whatever can go wrong within seconds.
 type network struct {

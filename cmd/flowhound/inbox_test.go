@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -96,6 +97,22 @@ func (x *reportedISP) wantScoreboard(reportedOnly, foundOnly, both int) {
 		all := board.Rows[0]
 		return all.ReportedOnly == reportedOnly && all.FoundOnly == foundOnly && all.Both == both
 	})
+}
+
+// The inputs have their right values beside them. Those about NATs need no inbox.
+func TestSharedAbuseReports(t *testing.T) {
+	t.Parallel()
+	script := peer.Data(t, "inputs", "abuse-reports", "check.py")
+	binary, err := exec.LookPath("flowhound")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := []string{"mail", "not-a-bot", "single-file", "nested", "zone", "unread-time", "attacked-port", "skipped-bot"}
+	check := exec.Command(peer.Need(t, "python3"), append([]string{script}, kinds...)...)
+	check.Env = append(os.Environ(), "FH="+binary, "WORK="+t.TempDir())
+	if said, err := check.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, said)
+	}
 }
 
 // The reported bots do nothing but hold a connection. They lead to their C2 server, and that to the other bots.

@@ -2,6 +2,7 @@ package seeds
 
 import (
 	"context"
+	"maps"
 	"os"
 
 	"github.com/gaissmai/bart"
@@ -96,7 +97,12 @@ func (l Loader) LoadInboxes(ctx context.Context, feeds Feeds) (loaded Loaded, ha
 		}
 		hasNews = hasNews || !stays[name]
 	}
-	loaded = l.load(feeds, func(name string) (revision, wire.Feed, error) { return l.ofFolder(folders[name], errs[name]) }, stays)
+	if hasNews {
+		loaded = l.load(feeds, func(name string) (revision, wire.Feed, error) { return l.ofFolder(folders[name], errs[name]) }, stays)
+	} else {
+		loaded = l.Previous
+		loaded.folders = maps.Clone(loaded.folders)
+	}
 	for name, folder := range folders {
 		if folder != nil {
 			loaded.folders[name] = folder

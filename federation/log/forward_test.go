@@ -102,6 +102,7 @@ func TestForward(t *testing.T) {
 		wire.Seeds{Source: collectorName, Hosts: []wire.Seed{{Generation: 1}}}.Message(),
 		wire.Rules{Collector: collectorName, FileSharing: true}.Message(),
 		wire.Tenures{Collector: collectorName}.Message(),
+		wire.ReportChanges{Collector: collectorName}.Message(),
 	}
 	for _, m := range told {
 		if _, err := local.Append(limit(t), 0, m); err != nil {

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -118,7 +119,13 @@ func goldens() []golden {
 		}}}},
 		{name: "reports", c: Reports{
 			Collector: "pop-1", Feeds: []Rows{{Feed: "cert", Files: 2, Named: 1, Skipped: map[string]int{"scan": 3}, Issues: []uint32{1_789_990_000}}},
-			Hosts: ReportList{{Label{"cert", "mirai", "shadowserver", "sinkhole"}, Sighting{host, flow.Pseudonym{1}, 2, 1_790_000_000, 1_789_990_000, ToTheDay, 6, 40_000, 80}}},
+			Hosts: ReportList{{Label{"cert", "mirai", "shadowserver", "sinkhole", false}, Sighting{host, flow.Pseudonym{1}, 2, 1_790_000_000, 1_789_990_000, ToTheDay, 6, 40_000, 80}}},
+		}},
+		{name: "reportchanges", c: ReportChanges{
+			Collector: "pop-1", After: 7, Inboxes: []Feed{{Name: "cert", Role: Infected, Inbox: true}},
+			Feeds:   []Rows{{Feed: "cert", BadFiles: 1, Unread: []Unread{{"a.eml", time.Unix(1_790_000_000, 0).UTC(), "an empty file"}}}},
+			Added:   ReportList{{Label{Feed: "cert", Type: "scanner", IsAttack: true}, Sighting{Host: host, Generation: 2, Time: 1_790_000_000}}},
+			Removed: ReportList{{Label{Feed: "cert", Family: "mirai"}, Sighting{Host: host, Generation: 2, Time: 1_789_990_000}}},
 		}},
 		{name: "rules-none", c: Rules{Collector: "pop-1"}},
 		{name: "names", c: Names{map[Name]Name{{host.Pseudonym, 1}: {flow.Pseudonym{1}, 2}, {flow.Pseudonym{1}, 2}: {flow.Pseudonym{2}, 3}}}},

@@ -66,7 +66,7 @@ func sayEntries(f api.Feed) string {
 	if f.Rows != nil {
 		text += "\n" + f.SayRows()
 		for _, file := range f.Rows.Unread {
-			text += fmt.Sprintf("\nnot read: %s: %s", file.File, file.Problem)
+			text += fmt.Sprintf("\nnot read: %s: %s (arrived %s UTC)", file.File, file.Problem, file.Arrived.UTC().Format(time.DateTime))
 		}
 		if more := f.Rows.BadFiles - len(f.Rows.Unread); more > 0 && len(f.Rows.Unread) > 0 {
 			text += fmt.Sprintf("\nnot read: %d older ones, see the collector's log", more)

@@ -6,6 +6,8 @@
 //	formats.go           a record gives an [Event]: Shadowserver, IntelMQ, XARF, IDEA, and the tables of CERTs
 //	event.go             [Event.Accuses] judges it
 //	document.go          an event gives a [Row]; remarks.go and ports.go settle what only all rows tell
+//	problems.go          why a text or a row is not understood
+//	lists.go             whether a text may be an operator's own list
 //
 // No error or warning quotes the file: it has subscribers' addresses, and may have their names.
 package abuse

@@ -20,8 +20,8 @@ var (
 		threatname schadprogramm mwtype virus`)
 	// weakFamilyNames do not say that the host has the malware, or even that it is malware.
 	weakFamilyNames = strings.Fields(`family botnet botnetname`)
-	// serverNames are in lists of the servers of malware.
-	serverNames = strings.Fields(`url urlstatus c2status lastonline ioc iocvalue ioctype channel`)
+	// serverNames, like a URL, are in lists of the servers of malware.
+	serverNames = strings.Fields(`urlstatus c2status lastonline ioc iocvalue ioctype channel`)
 
 	sourcePortNames = strings.Fields(`srcport sourceport sport spt clientport quellport portsrc`)
 	targetNames     = strings.Fields(`dstip destinationip destip dip destaddr dstaddr remoteip ccip sinkholeip`)
@@ -71,7 +71,8 @@ func (e *Event) takeClaim(r Record) {
 	if isFlagged := IsSet(r.get("malware", "infected")); isFlagged || e.Family != "" {
 		said = max(said, malware)
 	}
-	isConnection := r.has(sourcePortNames...) || r.has(targetNames...)
+	isConnection := r.get(sourcePortNames...) != "" || r.get(targetNames...) != ""
+	isOfServer := r.get("url") != "" || r.has(serverNames...)
 	switch {
 	case said == unknownWords:
 		e.Type = notUnderstood
@@ -86,7 +87,7 @@ func (e *Event) takeClaim(r Record) {
 	case namesC2.MatchString(e.Family):
 		e.Claim = Controls
 		e.Type = "c2"
-	case r.has(serverNames...) && !isConnection:
+	case isOfServer && !isConnection:
 		e.Claim = Serves
 		e.Type = "hosting"
 	case e.isWeak && !r.hasOnly(botReportNames): // it may be a family of products
@@ -137,12 +138,13 @@ func familyOf(text string) string {
 // hasRival reports whether another field that names the reported host has a different address.
 func (r Record) hasRival(host Field) bool {
 	return slices.ContainsFunc(r, func(f Field) bool {
-		return f.Value != host.Value && slices.Contains(hostNames, f.Key) && hasAddress(f.Value)
+		namesHost := slices.Contains(hostNames, f.Key) || slices.Contains([]string{"attacker", "src", "source", "bot"}, f.Key)
+		return namesHost && f.Value != host.Value && hasAddress(f.Value)
 	})
 }
 
 // notePair is a name and its value in Team Cymru's notes: "family: tinba; port: 4379", or "mwtype tinba srcport 4379".
-var notePair = regexp.MustCompile(`(?i)\b(family|mwtype|infection|srcport|port|dest_port|dstport|dest_addr|destaddr|dstaddr|protocol)(?:: ?| )([\w.:-]+)`)
+var notePair = regexp.MustCompile(`(?i)\b(?:(family|infection|port|dest_port|dest_addr|protocol): ?|(mwtype|srcport|dstport|dstaddr|destaddr) )([\w.:-]+)`)
 
 // withNotes returns the record with the pairs in its notes as further fields. Notes in prose give none.
 func (r Record) withNotes() Record {
@@ -154,9 +156,12 @@ func (r Record) withNotes() Record {
 	if len(pairs) == 0 || !strings.HasPrefix(notes, pairs[0][0]) {
 		return r
 	}
+	hasType := r.get(typeNames...) != ""
 	r = slices.Clip(r)
 	for _, pair := range pairs {
-		r = append(r, Field{Key: KeyOf(pair[1]), Value: pair[2]})
+		if isOrdinaryWord := pair[1] != ""; !isOrdinaryWord || hasType { // else it may be prose: "Infection: cleared"
+			r = append(r, Field{Key: KeyOf(pair[1] + pair[2]), Value: pair[3]})
+		}
 	}
 	return r
 }

@@ -28,6 +28,7 @@ func TestReportsOfCERTs(t *testing.T) {
 	wantRows(t, "asn,ip,malware,proto\n#N/A,192.0.2.10,zeus,UDP/53\n", "!list 192.0.2.10/17=zeus")
 	wantRows(t, "attacker_ip,victim_ip\n192.0.2.10,203.0.113.1\n", "!list 192.0.2.10")
 	wantRows(t, "ip,asn,family\n192.0.2.10,64496,mirai\n", "!list 192.0.2.10=mirai")
+	wantRows(t, "type,ip,url\nbot,192.0.2.10,\n", "!bot 192.0.2.10")
 	wantRows(t, "ip,botname\n192.0.2.10,ssh-brute-force\n", "!ssh-brute-force 192.0.2.10")
 	wantRows(t, "ip,type,malware\n192.0.2.10,Mirai bot,mirai\n", "!other 192.0.2.10=mirai")
 }
@@ -47,6 +48,7 @@ func TestRowWithoutAClaimAccusesNobody(t *testing.T) {
 		"ip,malware\n192.0.2.10,none\n192.0.2.11,clean\n192.0.2.12,false\n192.0.2.13,3\n",
 		"ip,family\n192.0.2.10,ipv4\n", "ip,family,version\n192.0.2.10,RouterOS,6.40\n", "ip,malware,role\n192.0.2.10,zeus,sinkhole\n",
 		"# Targets of DDoS attacks\nip,botnet\n192.0.2.10,mirai\n",
+		"ip,comment\n192.0.2.10,Infection: cleared\n192.0.2.11,family business\n", "ip,attacker,type\n203.0.113.1,192.0.2.10,brute force\n",
 		"ip,src_ip,malware\n203.0.113.1,192.0.2.10,zeus\n",
 		"src_ip,src_geo,timestamp\n192.0.2.10,ZZ,2026-09-30 10:00:00\n",
 	} {

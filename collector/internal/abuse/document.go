@@ -3,10 +3,6 @@ package abuse
 import (
 	"bufio"
 	"bytes"
-	"errors"
-	"fmt"
-	"slices"
-	"strings"
 	"time"
 )
 
@@ -43,43 +39,6 @@ type pendingRow struct {
 	form       timeForm
 	isUTC      bool // see [Event]
 	isBarePort bool
-}
-
-// fault is why a row is invalid. The zero value is no fault.
-type fault uint8
-
-const (
-	noHost fault = iota + 1
-	unreadablePort
-	unreadableTime
-	wrongWidth
-	openQuote
-	cutRow
-	longLine
-	notJSON
-
-	faults
-)
-
-var faultTexts = [faults]string{
-	noHost:         "not a single address of the reported host",
-	unreadablePort: "a port that cannot be read",
-	unreadableTime: "a time that cannot be read, or whose date or zone is ambiguous: want YYYY-MM-DD hh:mm:ss",
-	wrongWidth:     "more or fewer cells than the header has",
-	openQuote:      "a quote that is not closed in its line",
-	cutRow:         "a last line without a line break, which may be cut",
-	longLine:       "a line longer than the limit of 64 KiB",
-	notJSON:        "not valid JSON",
-}
-
-// lineCount counts the lines that have a fault.
-type lineCount struct{ count, first int }
-
-func (d *document) fault(why fault) {
-	if d.faults[why].count == 0 {
-		d.faults[why].first = d.line
-	}
-	d.faults[why].count++
 }
 
 // read reads a text in the format that its beginning shows.
@@ -146,21 +105,6 @@ func (d *document) record(format *Format, r Record) {
 		d.isReport = true
 	}
 	d.add(e, r)
-}
-
-// noteZoneCells notes the zones in the notes of a row. In the first row, it also looks for a cell that is a zone,
-// although its column does not say so.
-func (d *document) noteZoneCells(r Record, isFirst bool) {
-	for i := range r {
-		f := &r[i]
-		isNote := len(f.Value) >= len("CET") && strings.IndexByte(f.Value, ' ') > 0 && slices.Contains(noteNames, f.Key)
-		if !isNote && (!isFirst || slices.Contains(zoneNames, f.Key)) {
-			continue
-		}
-		if zone := mention.FindString(f.Value); zone != "" && (isNote || zone == f.Value) {
-			d.remarks.note(zone, true)
-		}
-	}
 }
 
 // add takes an event. r has its details, and may be nil.
@@ -236,82 +180,4 @@ func (d *document) noteEmptyTable(h header) {
 	e := h.format.Event(h.names, d.named)
 	namesFamily := e.Claim == Unstated && h.names.has(familyNames...)
 	d.isAboutBots = d.isAboutBots || e.Claim >= Infected || namesFamily
-}
-
-// Why a document is not understood.
-var (
-	// ErrEmpty occurs for a file without any text.
-	ErrEmpty = errors.New("an empty file")
-
-	errNoText     = errors.New("not text, such as a picture or a PDF")
-	errNoReport   = errors.New("an unknown format: no table or JSON object with a field such as ip or src_ip")
-	errNoColumns  = errors.New("addresses without column names, so it is not known what they did, or when; for your own list, add a feed with this file as its path")
-	errNoClaim    = errors.New("no row says that its host is infected or attacked somebody: want a field such as malware, or a type such as bot")
-	errVictims    = errors.New("its name or a comment speaks of victims, and its rows only name a family: name that column malware, or add a type")
-	errUnreadTime = errors.New("a possible time in a field whose name is not known: name it timestamp")
-	errLooseTimes = errors.New("lines without column names, such as a log, with a time that cannot be used")
-)
-
-// problem returns why none of the rows can be used, nil if they can.
-func (d *document) problem() error {
-	switch {
-	case d.err != nil:
-		return d.err
-	case !d.hasStructure && d.isLog:
-		return errLooseTimes
-	case !d.hasStructure && d.looseLines > 0:
-		return errNoColumns
-	case !d.hasStructure:
-		return errNoReport
-	case len(d.rows) > 0 && !d.isUnderstood:
-		return errNoClaim
-	case d.hasWeakClaim && !d.IsVouched && d.remarks.namesVictims():
-		return errVictims
-	case d.hasUnreadTime:
-		return errUnreadTime
-	}
-	return nil
-}
-
-// settleZone puts the times that state no zone into the one of their document.
-func (d *document) settleZone() error {
-	zones := map[bool]*time.Location{} // by isUTC
-	kept := d.rows[:0]
-	for _, row := range d.rows {
-		if row.form == wallClock {
-			wall := time.Unix(int64(row.Time), 0)
-			if zones[row.isUTC] == nil {
-				zone, err := d.remarks.zones().resolve(wall, row.isUTC, d.Zone)
-				if err != nil {
-					return err
-				}
-				zones[row.isUTC] = zone
-			}
-			if !row.setTime(inZone(wall, zones[row.isUTC])) {
-				d.fault(unreadableTime)
-				continue
-			}
-		}
-		kept = append(kept, row)
-	}
-	d.rows = kept
-	return nil
-}
-
-// rowFaults returns an error for each fault of the rows.
-func (d *document) rowFaults() (all []error) {
-	for why, lines := range d.faults {
-		if lines.count > 0 {
-			all = append(all, fmt.Errorf("invalid row: %s (%d in all, first in line %d)", faultTexts[why], lines.count, lines.first))
-		}
-	}
-	return all
-}
-
-// locate says in which part of the file an error is. The name of the part may have an address.
-func (d *document) locate(err error) error {
-	if d.place == "" {
-		return err
-	}
-	return fmt.Errorf("%s: %w", strings.TrimPrefix(d.place, ", "), err)
 }

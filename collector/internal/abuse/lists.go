@@ -37,7 +37,7 @@ func (d *document) noteKind(e *Event, r Record) {
 	}
 	if isInnocent := e.Claim != Unstated && e.Claim < Infected; isInnocent && !d.hasInnocents {
 		// In a list without times, the family may be any word.
-		d.hasInnocents = e.Time != "" || r.has(typeNames...) || r.has(serverNames...)
+		d.hasInnocents = e.Time != "" || r.has(typeNames...) || e.Claim == Serves
 	}
 }
 

@@ -153,3 +153,43 @@ func (z zoneRemarks) resolve(sample time.Time, isUTC bool, ofFeed *time.Location
 	}
 	return zone, nil
 }
+
+// noteZoneCells notes the zones in the notes of a row. In the first row, it also looks for a cell that is a zone,
+// although its column does not say so.
+func (d *document) noteZoneCells(r Record, isFirst bool) {
+	for i := range r {
+		f := &r[i]
+		isNote := len(f.Value) >= len("CET") && strings.IndexByte(f.Value, ' ') > 0 && slices.Contains(noteNames, f.Key)
+		if !isNote && (!isFirst || slices.Contains(zoneNames, f.Key)) {
+			continue
+		}
+		if zone := mention.FindString(f.Value); zone != "" && (isNote || zone == f.Value) {
+			d.remarks.note(zone, true)
+		}
+	}
+}
+
+// settleZone puts the times that state no zone into the one of their document.
+func (d *document) settleZone() error {
+	zones := map[bool]*time.Location{} // by isUTC
+	kept := d.rows[:0]
+	for _, row := range d.rows {
+		if row.form == wallClock {
+			wall := time.Unix(int64(row.Time), 0)
+			if zones[row.isUTC] == nil {
+				zone, err := d.remarks.zones().resolve(wall, row.isUTC, d.Zone)
+				if err != nil {
+					return err
+				}
+				zones[row.isUTC] = zone
+			}
+			if !row.setTime(inZone(wall, zones[row.isUTC])) {
+				d.fault(unreadableTime)
+				continue
+			}
+		}
+		kept = append(kept, row)
+	}
+	d.rows = kept
+	return nil
+}
