@@ -1,7 +1,7 @@
 package wire
 
 import (
-	"reflect"
+	"bytes"
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -54,8 +54,13 @@ func (r Reports) ChangesSince(earlier Reports) (c ReportChanges, differ bool) {
 			c.Removed = append(c.Removed, x)
 		}
 	}
-	hasSameCounts := reflect.DeepEqual(r.Feeds, earlier.Feeds) && reflect.DeepEqual(r.Inboxes, earlier.Inboxes)
+	hasSameCounts := bytes.Equal(r.counts(), earlier.counts())
 	return c, len(c.Added)+len(c.Removed) > 0 || !hasSameCounts
+}
+
+// counts returns all but the hosts, in a form that can be compared.
+func (r Reports) counts() []byte {
+	return Reports{Feeds: r.Feeds, Inboxes: r.Inboxes}.Message().Payload
 }
 
 // With returns the reports after some changes, and leaves r as it is.

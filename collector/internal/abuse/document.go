@@ -3,6 +3,7 @@ package abuse
 import (
 	"bufio"
 	"bytes"
+	"slices"
 	"time"
 )
 
@@ -123,6 +124,9 @@ func (d *document) add(e Event, r Record) {
 		d.isAboutBots = true
 		d.hasUnreadTime = d.hasUnreadTime || e.hasUnreadTime
 		d.hasWeakClaim = d.hasWeakClaim || e.isWeak
+	}
+	if len(d.rows) == cap(d.rows) { // append would copy a large report dozens of times
+		d.rows = slices.Grow(d.rows, len(d.rows))
 	}
 	d.rows = append(d.rows, row)
 	d.rowCount++

@@ -58,7 +58,7 @@ func (r Record) index(key string) int {
 func (r Record) first(keys ...string) Field {
 	for _, key := range keys {
 		for i := range r {
-			if r[i].Key == key && r[i].Value != "" {
+			if r[i].Value != "" && r[i].Key == key {
 				return r[i]
 			}
 		}

@@ -30,19 +30,19 @@ type marker struct{ key, kind string }
 
 var (
 	// eventMarkers tell the types of the reports with src_ip.
-	eventMarkers = []marker{
+	eventMarkers = markersOf([]marker{
 		{"querytype", "sinkhole-dns"}, {"routedspoof", "ip-spoofer"}, {"avgpps", "honeypot-ddos-amp"}, {"attack", "honeypot-ddos"},
 		{"clientversion", "honeypot-brute-force"}, {"password", "honeypot-brute-force"}, {"httprequestmethod", "honeypot-http-scan"},
 		{"maxdata", "honeypot-adb-scan"}, {"slaveid", "honeypot-ics-scan"}, {"cookie", "honeypot-rdp-scan"},
 		{"serializetype", "honeypot-rocketmq-scan"}, {"supportedprotocols", "honeypot-smb-scan"}, {"vulnerabilityenum", "honeypot-ikev2-scan"},
 		{"httphost", "sinkhole-http"}, {"httpurl", "sinkhole-http"}, {"sslcipher", "sinkhole"},
-	}
+	})
 	// hostMarkers tell those of the others.
-	hostMarkers = []marker{
+	hostMarkers = markersOf([]marker{
 		{"httprefererip", "sinkhole-http-referer"}, {"malpubkeysha256", "compromised-iot"}, {"detectedsince", "compromised-website"},
 		{"leaksiteurl", "ransomware-victim"}, {"email", "compromised-account"}, {"potentialexposuretime", "special"},
 		{"sender", "spam-url"}, {"md5", "sandbox"},
-	}
+	})
 )
 
 // shadowserverClaims has the types that say more than [Harmless].
@@ -57,13 +57,29 @@ var shadowserverClaims = map[string]Claim{
 // isAboutBots reports whether the host is a bot in some rows of a type.
 func isAboutBots(kind string) bool { return shadowserverClaims[kind] >= Infected }
 
-func (r Record) marked(markers []marker) string {
-	for _, m := range markers {
-		if r.has(m.key) {
-			return m.kind
+// markers are a list of them, with the place of each key.
+type markers struct {
+	list   []marker
+	places map[string]int
+}
+
+func markersOf(list []marker) markers {
+	m := markers{list, map[string]int{}}
+	for i := range list {
+		m.places[list[i].key] = i
+	}
+	return m
+}
+
+// marked returns the type of the first marker that the record has, "" if it has none.
+func (r Record) marked(m markers) (kind string) {
+	first := len(m.list)
+	for i := range r {
+		if place, isMarker := m.places[r[i].Key]; isMarker && place < first {
+			first, kind = place, m.list[place].kind
 		}
 	}
-	return ""
+	return kind
 }
 
 // reportName finds the type in a file's name, such as 2026-01-31-event4_sinkhole_http-example-asn.csv.

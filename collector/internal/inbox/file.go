@@ -98,6 +98,9 @@ func (r Reader) failed(name string, e entry, known *file) *file {
 func (r Reader) newFile(name string, v version, report abuse.Report) *file {
 	c := &content{arrived: v.modified(), skipped: map[string]int{}, invalid: report.Invalid}
 	c.isRead = report.Problem == nil || len(report.Rows) > 0
+	if report.IsAboutBots {
+		c.rows = make([]row, 0, len(report.Rows))
+	}
 	written := uint32(max(1, min(v.modified().Unix(), r.Now.Unix())))
 	for _, x := range report.Rows {
 		if !x.Accuses {

@@ -129,6 +129,7 @@ func (r *Reports) newFeedRows(name string, folder *Folder) *feedRows {
 	f := &feedRows{fixed: wire.Rows{Feed: name, Skipped: map[string]int{}}, isPartial: folder == nil}
 	for _, file := range folder.all() {
 		f.count(file)
+		f.rows = slices.Grow(f.rows, len(file.rows))
 		for i := range file.rows {
 			if x := &file.rows[i]; r.exempt.Contains(x.Addr) {
 				f.fixed.Skipped[exemptType]++

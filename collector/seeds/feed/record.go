@@ -51,11 +51,6 @@ func (r record) only(keys map[string]bool) (some record) {
 	return some
 }
 
-// index returns the place of the first field with a key, -1 if there is none.
-func (r record) index(key string) int {
-	return slices.IndexFunc(r, func(f field) bool { return f.key == key })
-}
-
 // get returns the value of the first of the fields that has one.
 func (r record) get(keys ...string) string {
 	for _, key := range keys {
