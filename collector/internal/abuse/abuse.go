@@ -90,7 +90,7 @@ type reader struct {
 }
 
 // ErrFuture occurs for a file with a row from the future. Its clock or its zone is wrong, and so are its other rows.
-var ErrFuture = errors.New("a time in the future, so none of its times can be trusted: if they are local, set the timezone of the feed")
+var ErrFuture = errors.New("a time in the future, so none of its times can be trusted: if they are local, give its reporter a feed with a timezone")
 
 // ReadFile reads the file at path as [Read] does. It sets o.Written.
 func ReadFile(ctx context.Context, path string, o Options) (Report, error) {

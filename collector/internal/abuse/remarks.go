@@ -124,7 +124,7 @@ func (z zoneRemarks) clone() zoneRemarks {
 
 var (
 	errZones       = errors.New("it states several time zones, or one that is not known")
-	errUnclearZone = errors.New("it mentions a time zone, but not whether its times are in it: set the timezone of the feed")
+	errUnclearZone = errors.New("it mentions a time zone, but not whether its times are in it: give its reporter a feed with a timezone")
 )
 
 // resolve returns the zone of the times that state none, of which sample is one. isUTC says that their format

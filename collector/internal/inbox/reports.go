@@ -99,7 +99,7 @@ const (
 )
 
 var lackTexts = [...]string{
-	noSession:      "no session is known for that time",
+	noSession:      "no session or static line is known for that time",
 	noTime:         "the row has no time",
 	noPort:         "the address is shared, and the row has no source port or no exact time",
 	noProof:        "no accounting record proves the holder yet",
