@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -110,14 +111,20 @@ func TestLogDamaged(t *testing.T) {
 	}
 	a.restart(t)
 	a.await(t, "flowhound_log_lost_messages", 0)
-	a.await(t, "flowhound_detector_epochs_total", 0)
-	resp, err := http.Get("http://" + a.http + "/readyz")
-	if err != nil {
-		t.Fatal(err)
+	// Until its last message, /readyz tells of the replay, which may have ranked an epoch by then.
+	tellsOfTheLoss := func() []string {
+		resp, err := http.Get("http://" + a.http + "/readyz")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		if text, err := io.ReadAll(resp.Body); err != nil || !strings.Contains(string(text), "messages were lost") {
+			return []string{string(text)}
+		}
+		return nil
 	}
-	defer resp.Body.Close()
-	if text, err := io.ReadAll(resp.Body); err != nil || !strings.Contains(string(text), "messages were lost") {
-		t.Errorf("/readyz says %q, %v", text, err)
+	if said := eventually(t, 2*time.Minute, tellsOfTheLoss); said != nil {
+		t.Errorf("/readyz says %q", said)
 	}
 	s := newScrapes(t, map[string]*appliance{"damaged": a})
 	s.take(11)
