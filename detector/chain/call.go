@@ -11,7 +11,7 @@ import (
 // Call is what a [State] takes of a contact. It is the same from both ends.
 type Call struct {
 	At       uint32 // when it began, Unix seconds
-	Size     uint8  // 8·log₂ of the bytes of both directions; of an unanswered TCP call a hash of its port
+	Size     uint8  // 8·log₂ of [callBytes]; of an unanswered TCP call a hash of its port
 	Answered bool
 }
 
@@ -33,7 +33,7 @@ func CallOf(c *flow.Contact) (Call, bool) {
 	}
 	call := Call{
 		At:   uint32(min(max(c.FirstMS/1000, 0), math.MaxUint32)),
-		Size: sizeOf(c.Out.Bytes + c.In.Bytes),
+		Size: sizeOf(callBytes(c)),
 		// Of a sampled connection often one side's packets are seen. An ACK tells that
 		// the other one took part.
 		Answered: c.Bits&flow.BitAnswered != 0 || c.Proto == tcp && c.Flags&flow.TCPAck != 0,
@@ -45,6 +45,19 @@ func CallOf(c *flow.Contact) (Call, bool) {
 		call.Size = uint8(c.Port * 40_503 >> 8)
 	}
 	return call, true
+}
+
+// callBytes returns the bytes of a TCP request, since the replies of different servers differ by their certificates.
+// Of other protocols, and where only the reply is seen, it returns all bytes.
+func callBytes(c *flow.Contact) uint64 {
+	request := c.Out.Bytes
+	if c.Bits&flow.BitServes != 0 {
+		request = c.In.Bytes
+	}
+	if c.Proto == tcp && request > 0 {
+		return request
+	}
+	return c.Out.Bytes + c.In.Bytes
 }
 
 // sizeOf returns 8·log₂ of a number, with straight lines between the powers of 2: it is

@@ -175,7 +175,7 @@ func TestSavedBefore(t *testing.T) {
 func TestCallOf(t *testing.T) {
 	f := func(want bool, change func(*flow.Contact)) {
 		t.Helper()
-		c := flow.Contact{FirstMS: 1e12, LastMS: 1e12 + 40e3, Proto: 6, Flags: 2, Bits: flow.BitOut | flow.BitAnswered, Out: flow.Counters{Bytes: 1000}, In: flow.Counters{Bytes: 24}}
+		c := flow.Contact{FirstMS: 1e12, LastMS: 1e12 + 40e3, Proto: 6, Flags: 2, Bits: flow.BitOut | flow.BitAnswered, Out: flow.Counters{Bytes: 1024}, In: flow.Counters{Bytes: 3000}}
 		change(&c)
 		call, ok := CallOf(&c)
 		flipped := c.Flip()
@@ -185,6 +185,8 @@ func TestCallOf(t *testing.T) {
 	}
 	f(true, func(*flow.Contact) {})
 	f(true, func(c *flow.Contact) { c.Bits, c.Flags = flow.BitOut, flow.TCPSyn|flow.TCPAck })
+	f(true, func(c *flow.Contact) { c.Out.Bytes, c.In.Bytes = 0, 1024 }) // only the reply is exported
+	f(true, func(c *flow.Contact) { c.Proto, c.Out.Bytes, c.In.Bytes = 17, 24, 1000 })
 	f(false, func(c *flow.Contact) { c.Proto = 1 })
 	f(false, func(c *flow.Contact) { c.Flags = 0x10 })
 	f(true, func(c *flow.Contact) { c.Flags, c.LastMS = 0x10, c.FirstMS+29_999 })

@@ -122,7 +122,7 @@ const (
 func shortListOf(answered, dead []beacon) (group.List, []beacon) {
 	all := slices.Concat(answered, dead)
 	hasEnough := len(answered) >= leastAnswering && len(all) >= leastServers
-	if hasEnough && hasMixedPorts(answered) && !isMonitor(answered) {
+	if hasEnough && hasMixedPorts(all) && !isMonitor(answered) {
 		return group.PortList, all
 	}
 	isOdd := !steadiest(answered).isScheduled()

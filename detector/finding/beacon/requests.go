@@ -18,14 +18,14 @@ import (
 // same request. Only unsampled flows of both directions, with counters, show a request's size.
 
 const (
-	// smallestRequest is more bytes than a handshake with a banner has, as a port check makes.
-	smallestRequest = 700
+	// smallestRequest is more bytes than a port check sends.
+	smallestRequest = 320
+	// smallestExchange is more bytes than it has with the banner.
+	smallestExchange = 750
 	// requestSeconds is the shortest interval. Monitors and file sharers come back every minute.
 	requestSeconds = 90
 	// paceSlack is the share by which the intervals of one list differ.
 	paceSlack = .07
-	// meanRatio is the factor by which their mean sizes differ, as a bot also loads an update now and then.
-	meanRatio = 1.3
 	// swarmPorts is the number of unusual TCP ports from which a host shares files. Among that many peers,
 	// some are alike by chance.
 	swarmPorts = 30
@@ -47,14 +47,9 @@ func (b beacon) isRequest() bool {
 	isExchange := b.PeerSent() == finding.AnswerYes && b.Reply() == finding.AnswerYes && isAnswered(b.State)
 	hasOneSize := b.SameSize(b.State)
 	hasRequest := finding.ChainVolume(b.State).AtLeast(smallestRequest) == finding.AnswerYes
+	hasContent := b.mean.AtLeast(smallestExchange) == finding.AnswerYes
 	isSmall := b.mean.AtMost(largestMessage) == finding.AnswerYes
-	return isExchange && hasOneSize && hasRequest && isSmall
-}
-
-// hasSameRequest reports whether most connections of two beacons have one size. A chain has the size of
-// one direction only if the other is exported later, so the means must be close too.
-func (b beacon) hasSameRequest(o beacon) bool {
-	return b.SameSize(o.State) && b.mean.Near(o.mean, meanRatio) == finding.AnswerYes
+	return isExchange && hasOneSize && hasRequest && hasContent && isSmall
 }
 
 // shortFans returns the fans of this node's customers that are short lists.
@@ -80,7 +75,7 @@ func (s *Search) shortFansOf(paces *chain.Paces, client graph.Vertex) (found []g
 			continue
 		}
 		hasPace := func(b beacon) bool { return math.Abs(b.seconds-first.seconds) <= paceSlack*first.seconds }
-		alike := selected(requests, func(b beacon) bool { return hasPace(b) && b.hasSameRequest(first) })
+		alike := selected(requests, func(b beacon) bool { return hasPace(b) && b.SameSize(first.State) })
 		for _, b := range alike {
 			isTaken[b.Peer()] = true
 		}
