@@ -21,18 +21,14 @@ const (
 	siteLead = 16
 )
 
-// noteReply weighs the first sampled reply to a client, so that one download counts once.
+// noteReply weighs the first sampled reply to a client.
 func (s *server) noteReply(v *visit) {
 	reply := &v.In
 	if v.Bits&flow.BitServes != 0 {
 		reply = &v.Out
 	}
-	switch {
-	case reply.Packets == 0: // another router's copy
-	case reply.Bytes >= contentBytes*reply.Packets:
-		s.contentLead = min(s.contentLead, math.MaxInt8-1) + 1
-	default:
-		s.contentLead = max(s.contentLead, math.MinInt8+1) - 1
+	if isCopy := reply.Packets == 0; !isCopy { // of another router
+		s.noteContent(reply.Bytes >= contentBytes*reply.Packets)
 	}
 }
 

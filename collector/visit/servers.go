@@ -16,7 +16,7 @@ var milestones = []uint16{popular, 100, 1000}
 type server struct {
 	clients, former uint16 // in this period and in the one before; they saturate
 	returning       uint16 // clients of this period that came back, or held a connection
-	contentLead     int8   // of the sampled replies with content over the others; it saturates
+	contentLead     int8   // of the first replies with content over the others; it saturates
 	state           state
 }
 
@@ -62,8 +62,27 @@ func (s *server) mayBeC2(customers int) bool {
 	const leastLead = 7
 	cameOnce := int(s.clients - s.returning)
 	mostReturn := int(s.returning)-2*cameOnce >= leastLead
-	isRare := int(s.known()) <= min(max(fewClients, customers/customersPerClient), mostClients)
-	return mostReturn && isRare
+	return mostReturn && s.isRare(customers)
+}
+
+func (s *server) isRare(customers int) bool {
+	return int(s.known()) <= min(max(fewClients, customers/customersPerClient), mostClients)
+}
+
+// isTerse reports whether few of all customers use the server, and hardly any of them loads content. Such a C2 server
+// may have each bot only once, if the botnet changes its servers through the day.
+func (s *server) isTerse(customers int) bool {
+	const terseLead = 15 // it takes fewer clients than make a server popular
+	return s.contentLead <= -terseLead && s.known() <= siteClients && s.isRare(customers)
+}
+
+// noteContent weighs the first reply to a client, so that one download counts once.
+func (s *server) noteContent(hasContent bool) {
+	if hasContent {
+		s.contentLead = min(s.contentLead, math.MaxInt8-1) + 1
+	} else {
+		s.contentLead = max(s.contentLead, math.MinInt8+1) - 1
+	}
 }
 
 // foldClient notes that the first visit of a new client is left out, and reports whether the log must learn

@@ -207,7 +207,8 @@ func (g *Gate) take(v *visit) Result {
 
 // mustKeep reports whether all contacts of a pair must pass from now on.
 func (g *Gate) mustKeep(v *visit, srv *server, p *pair, before marks) bool {
-	if srv.mayBeC2(g.customers.used) {
+	isTerse := srv.isTerse(g.customers.used) && !v.isSampled() && v.isSmall()
+	if isTerse || srv.mayBeC2(g.customers.used) {
 		return true
 	}
 	return v.isSampled() && needsLink(v, p, before, srv.isOrdinary(g.customers.used))
@@ -222,6 +223,9 @@ func count(v *visit, client *customer, srv *server, p *pair, before marks) {
 		srv.addClient()
 		if srv.known() < popular && (v.isSmall() || client.mayCheckList()) {
 			p.mark(kept)
+		}
+		if !v.isSampled() && v.isTwoWay() {
+			srv.noteContent(!v.isSmall())
 		}
 	case !isAnswered && before == 0:
 		client.failures++

@@ -141,6 +141,7 @@ func TestReturningClientsPass(t *testing.T) {
 	f("a server of all customers", 300, 300, hour, 0)
 }
 
+// A C2 server whose address changes through the day has each bot once, and sends no content.
 func TestSmallVisitsPassWhileTheServerIsRare(t *testing.T) {
 	l := newLog(Config{})
 	links := 0
@@ -152,14 +153,33 @@ func TestSmallVisitsPassWhileTheServerIsRare(t *testing.T) {
 			links++
 		}
 	}
+	if links != fewClients {
+		t.Errorf("got %d links, want %d", links, fewClients)
+	}
+}
+
+// Of a web site, small visits pass only until it is popular.
+func TestSmallVisitsToASite(t *testing.T) {
+	l := newLog(Config{})
+	links := 0
+	for customer := range 150 {
+		l.links(page(customer, 0, 0))
+		c := page(customer, 1, 0)
+		if customer%2 == 0 {
+			c.In.Bytes = 900
+		}
+		if l.links(c) {
+			links++
+		}
+	}
 	var told []uint16
 	for _, c := range l.contacts {
 		if c.Folded.Clients > 0 {
 			told = append(told, c.Folded.Clients)
 		}
 	}
-	if links != popular-1 || !slices.Equal(told, []uint16{20, 100}) {
-		t.Errorf("got %d links and the numbers of clients %v, want %d, and 20 and 100", links, told, popular-1)
+	if links != popular/2 || !slices.Contains(told, 20) || !slices.Contains(told, 100) {
+		t.Errorf("got %d links and the numbers of clients %v, want %d, and 20 and 100", links, told, popular/2)
 	}
 }
 
