@@ -116,6 +116,8 @@ func isShowable(name string) bool { return CheckName(name) == nil && CheckRemark
 type Report struct {
 	Label
 	Sighting
+	// Destination is the other end of the connection, by a key of [Sighting.Generation]. It is zero if not stated.
+	Destination flow.Pseudonym
 }
 
 // Label is what many reports have in common. All but Feed may be "".
@@ -167,6 +169,8 @@ type ReportList []Report
 type packedReports struct {
 	Labels []Label `json:"labels"`
 	Rows   []byte  `json:"rows"` // of packedReport
+	// Destinations has a pseudonym for each row, or is empty.
+	Destinations []byte `json:"destinations,omitempty"`
 }
 
 type packedReport struct {
@@ -185,6 +189,11 @@ func (list ReportList) MarshalJSON() ([]byte, error) {
 			packed.Labels = append(packed.Labels, r.Label)
 		}
 		rows[i] = packedReport{r.Sighting, places[r.Label]}
+	}
+	if slices.ContainsFunc(list, func(r Report) bool { return r.Destination != flow.Pseudonym{} }) {
+		for _, r := range list {
+			packed.Destinations = append(packed.Destinations, r.Destination[:]...)
+		}
 	}
 	var err error
 	if packed.Rows, err = binary.Append(nil, binary.LittleEndian, rows); err != nil {
@@ -207,12 +216,18 @@ func (list *ReportList) UnmarshalJSON(text []byte) error {
 	if _, err := binary.Decode(packed.Rows, binary.LittleEndian, rows); err != nil {
 		return err
 	}
+	destinations := packed.Destinations
+	if len(destinations) != 0 && len(destinations) != len(rows)*len(flow.Pseudonym{}) {
+		return fmt.Errorf("destinations of %d bytes for %d reports", len(destinations), len(rows))
+	}
 	*list = nil
 	for _, row := range rows {
 		if row.Label >= uint32(len(packed.Labels)) {
 			return fmt.Errorf("a report has label %d of %d", row.Label, len(packed.Labels))
 		}
-		*list = append(*list, Report{packed.Labels[row.Label], row.Sighting})
+		r := Report{Label: packed.Labels[row.Label], Sighting: row.Sighting}
+		destinations = destinations[copy(r.Destination[:], destinations):]
+		*list = append(*list, r)
 	}
 	return nil
 }

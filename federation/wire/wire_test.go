@@ -119,14 +119,18 @@ func goldens() []golden {
 		}}}},
 		{name: "reports", c: Reports{
 			Collector: "pop-1", Feeds: []Rows{{Feed: "cert", Files: 2, Named: 1, Skipped: map[string]int{"scan": 3}, Issues: []uint32{1_789_990_000}}},
-			Hosts: ReportList{{Label{"cert", "mirai", "shadowserver", "sinkhole", false}, Sighting{host, flow.Pseudonym{1}, 2, 1_790_000_000, 1_789_990_000, ToTheDay, 6, 40_000, 80}}},
+			Hosts: ReportList{{Label{"cert", "mirai", "shadowserver", "sinkhole", false}, Sighting{host, flow.Pseudonym{1}, 2, 1_790_000_000, 1_789_990_000, ToTheDay, 6, 40_000, 80}, flow.Pseudonym{}}},
 		}},
 		{name: "reportchanges", c: ReportChanges{
 			Collector: "pop-1", After: 7, Inboxes: []Feed{{Name: "cert", Role: Infected, Inbox: true}},
 			Feeds:   []Rows{{Feed: "cert", BadFiles: 1, Unread: []Unread{{"a.eml", time.Unix(1_790_000_000, 0).UTC(), "an empty file"}}}},
-			Added:   ReportList{{Label{Feed: "cert", Type: "scanner", IsAttack: true}, Sighting{Host: host, Generation: 2, Time: 1_790_000_000}}},
-			Removed: ReportList{{Label{Feed: "cert", Family: "mirai"}, Sighting{Host: host, Generation: 2, Time: 1_789_990_000}}},
+			Added:   ReportList{{Label{Feed: "cert", Type: "scanner", IsAttack: true}, Sighting{Host: host, Generation: 2, Time: 1_790_000_000}, flow.Pseudonym{}}},
+			Removed: ReportList{{Label{Feed: "cert", Family: "mirai"}, Sighting{Host: host, Generation: 2, Time: 1_789_990_000}, flow.Pseudonym{}}},
 		}},
+		{name: "reports-destinations", c: Reports{Collector: "pop-1", Hosts: ReportList{
+			{Label{Feed: "cert"}, Sighting{Host: host, Generation: 2, Time: 1_790_000_000}, flow.Pseudonym{}},
+			{Label{Feed: "cert", Family: "nymaim"}, Sighting{Host: host, Generation: 2, Time: 1_790_000_000}, flow.Pseudonym{9}},
+		}}},
 		{name: "rules-none", c: Rules{Collector: "pop-1"}},
 		{name: "names", c: Names{map[Name]Name{{host.Pseudonym, 1}: {flow.Pseudonym{1}, 2}, {flow.Pseudonym{1}, 2}: {flow.Pseudonym{2}, 3}}}},
 		{name: "league", c: League{AtMS: 1_797_994_800_000, Groups: []LeagueGroup{{

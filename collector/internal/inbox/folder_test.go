@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 const settle = 10 * time.Second
@@ -222,6 +223,7 @@ func TestReportsFitIntoAMessage(t *testing.T) {
 		x := &row{}
 		x.Addr = netip.AddrFrom4([4]byte{100, 64 + byte(i>>16), byte(i >> 8), byte(i)})
 		x.Time, x.Reporter, x.Type = 1, long, long
+		x.Details = &reportfile.Details{Destination: netip.MustParseAddr("192.0.2.80")}
 		x.Family = fmt.Sprint(long, i%(wire.MaxLabels+1))
 		reports.feeds[0].rows = append(reports.feeds[0].rows, followed{row: x})
 	}

@@ -116,10 +116,14 @@ func (s *summary) add(feed string, x *followed) bool {
 	if x.outcome == named {
 		s.Subscribers[x.holder] = true
 	}
-	s.Hosts = append(s.Hosts, wire.Report{Label: label, Sighting: wire.Sighting{
+	report := wire.Report{Label: label, Sighting: wire.Sighting{
 		Host: host, Source: source.Pseudonym, Generation: s.generation,
 		Time: x.Time, First: x.Time, Precision: x.precision(), Proto: x.Proto, SrcPort: x.port(), DstPort: x.DstPort,
-	}})
+	}}
+	if x.Details != nil && x.Details.Destination.IsValid() {
+		report.Destination = s.hostOf(flow.AddrFrom(x.Details.Destination)).Pseudonym
+	}
+	s.Hosts = append(s.Hosts, report)
 	if x.Details != nil {
 		s.Private.Reported = append(s.Private.Reported, x.fileRow(feed))
 	}
