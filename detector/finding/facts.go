@@ -97,7 +97,7 @@ type Facts struct {
 	Period       float64 `json:",omitzero"` // of a star or fan: seconds from call to call
 	// Strangers are the peers of a star's server that do not call it on the clock.
 	Strangers int
-	// LoneSeeds are those of the Seeds of a star or fan that accuse only themselves.
+	// LoneSeeds are those of the Seeds that accuse only themselves: chance explains them, or their part in a star or fan.
 	LoneSeeds int `json:",omitzero"`
 	// List is what the client of a fan walks.
 	List group.List `json:",omitzero"`

@@ -6,9 +6,9 @@ import "math"
 var (
 	KnownBots = Indicator{
 		ID: "known-bots", Topic: AboutKnown, Weigh: (*Facts).botPoints, Always: "the group includes listed hosts or known bots",
-		Holds: func(f *Facts) bool { return f.accusing() > 0 },
+		Holds: func(f *Facts) bool { return f.Accusing() > 0 },
 		Text: func(f *Facts) string {
-			return English.Sprintf("listed hosts in the group: %d of %d", f.accusing(), f.Hosts)
+			return English.Sprintf("listed hosts in the group: %d of %d", f.Accusing(), f.Hosts)
 		},
 	}
 	ClientsScan = Indicator{
@@ -60,10 +60,10 @@ var (
 const leastSure = 11.56
 
 // accident reports whether chance may have made the group, and no known bot speaks against that.
-func (f *Facts) accident() bool { return f.Gain > 0 && f.Gain < leastSure && f.accusing() == 0 }
+func (f *Facts) accident() bool { return f.Gain > 0 && f.Gain < leastSure && f.Accusing() == 0 }
 
-// accusing returns the number of known bots that speak against the whole group.
-func (f *Facts) accusing() int { return max(0, f.Seeds-f.LoneSeeds) }
+// Accusing returns the number of known bots that speak against the whole group.
+func (f *Facts) Accusing() int { return max(0, f.Seeds-f.LoneSeeds) }
 
 // The points of known bots, and of those that are one in infectedOneIn of the hosts or more.
 const someBotsPoints, manyBotsPoints, infectedOneIn = 3, 5, 50
@@ -71,11 +71,11 @@ const someBotsPoints, manyBotsPoints, infectedOneIn = 3, 5, 50
 // sharingOneIn is the share of the links from which file-sharing ports count: one in so many.
 const sharingOneIn = 3
 
-// botPoints returns what known bots count. One is enough alone. In a large swarm of file
+// botPoints returns what known bots count that chance does not explain. One is enough alone. In a large swarm of file
 // sharers somebody is always infected, so that one outweighs everything else only where
 // there are few hosts.
 func (f *Facts) botPoints() int {
-	if Infected(f.accusing(), f.Hosts) {
+	if Infected(f.Accusing(), f.Hosts) {
 		return manyBotsPoints
 	}
 	return someBotsPoints

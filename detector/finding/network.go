@@ -20,12 +20,14 @@ type network struct {
 // totals are sums over the hosts of some nodes.
 type totals struct {
 	Customers, TwoWay, OneWay uint64
+	Active                    uint64 // the customers that sent
 	Heard, Unheard            uint64 // see [graph.Counts]
 	Senders, Receivers        uint64 // hosts that were seen sending, and those of them that also received
 }
 
 func (t *totals) add(o totals) {
 	t.Customers += o.Customers
+	t.Active += o.Active
 	t.TwoWay += o.TwoWay
 	t.OneWay += o.OneWay
 	t.Heard += o.Heard
@@ -43,8 +45,14 @@ const (
 	mostPeers        = oneWayBit - 1
 )
 
-// Customers returns the number of customers in the window, 0 if no prefixes are known.
-func (w *Window) Customers() int { return int(w.totals.Customers) }
+// Customers returns the number of customers that sent in the window: a scan of unused addresses adds none. It is 0
+// if no prefixes are known, and else at least 1.
+func (w *Window) Customers() int { return int(max(w.totals.Active, min(w.totals.Customers, 1))) }
+
+// Sends reports whether a customer that this node owns sent anything in the window.
+func (w *Window) Sends(x graph.Vertex) bool {
+	return slices.ContainsFunc(w.View.Of(x), func(p graph.Peer) bool { return p.Has(graph.Out) })
+}
 
 // Peers returns how many peers a host has on all nodes, up to 16,383. The clients of folded visits count.
 func (w *Window) Peers(x graph.Vertex) int { return int(w.servers[x] & mostPeers) }
@@ -124,6 +132,9 @@ func (w *Window) ownTotals() (sum totals) {
 		t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay), Heard: uint64(c.Heard), Unheard: uint64(c.Unheard)}
 		if w.View.Has(x, graph.Customer) {
 			t.Customers = 1
+			if w.Sends(x) {
+				t.Active = 1
+			}
 		}
 		if w.Activity.Has(x) {
 			out, in := w.View.Degrees(x)

@@ -19,7 +19,7 @@ func convicts(k *finding.Kind, f finding.Facts) bool {
 	if f.FlowVolume().AtMost(oneBreath) == finding.AnswerNo {
 		f.Flow = 0
 	}
-	if j := k.Judge(f); f.Seeds >= severalBots && finding.Infected(f.Seeds, f.Hosts) && j.SharesFiles != "yes" && !f.Most(f.Sharing) {
+	if j := k.Judge(f); f.Accusing() >= severalBots && finding.Infected(f.Seeds, f.Hosts) && j.SharesFiles != "yes" && !f.Most(f.Sharing) {
 		return j.Level == finding.Likely
 	}
 	// Sampling hides the links that would show a full mesh or service discovery.

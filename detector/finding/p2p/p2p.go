@@ -38,6 +38,10 @@ func (Search) Find(w *finding.Window, found *finding.Result) (err error) {
 	if w.Probing != nil {
 		v = v.ForSearch(w.Probing, w.IsWebPeer)
 	}
-	found.Result, err = group.Together(group.Input{View: v, Seeds: w.Seeds}, w.Ring)
+	share, err := w.ListedShare()
+	if err != nil {
+		return err
+	}
+	found.Result, err = group.Together(group.Input{View: v, Seeds: w.Seeds, SeedShare: share}, w.Ring)
 	return err
 }

@@ -52,7 +52,7 @@ func IsSmallPool(s finding.Sides) bool {
 
 // HasListedServer reports whether a feed lists a host of a group that only listens. A pool with such a server
 // may be a botnet's list of C2 servers.
-func HasListedServer(f *finding.Facts) bool { return f.Seeds > 0 && f.KnownServers > 0 }
+func HasListedServer(f *finding.Facts) bool { return f.Accusing() > 0 && f.KnownServers > 0 }
 
 // TestsServers reports whether the clients of a group only try out its servers: most go through nearly
 // the same list, each tries half of the servers, or their connections carry no data.

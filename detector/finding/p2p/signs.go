@@ -69,7 +69,7 @@ func knownBots() finding.Indicator {
 	const swarmOneIn = 10
 	i := finding.KnownBots
 	i.Holds = func(f *finding.Facts) bool {
-		if (f.Shares() || common(f)) && swarmOneIn*f.Seeds < f.Hosts {
+		if f.Accusing() == 0 || (f.Shares() || common(f)) && swarmOneIn*f.Seeds < f.Hosts {
 			return false
 		}
 		if IsPool(f) {
@@ -81,7 +81,7 @@ func knownBots() finding.Indicator {
 		if f.ClientServer {
 			return HasListedServer(f)
 		}
-		return f.Seeds > 0 && !isLocalDiscovery(f)
+		return !isLocalDiscovery(f)
 	}
 	return i
 }
