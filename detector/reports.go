@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
 )
@@ -32,6 +33,17 @@ func reportsAt(collectors map[string]wire.Reported, now time.Time) (reports []wi
 		}
 	}
 	return reports
+}
+
+// witnessesOf returns the destinations of some reports. Those that were renamed are there by their former names too.
+func witnessesOf(reports []wire.Report, renamed map[wire.Name]wire.Name) finding.Witnesses {
+	all := finding.WitnessesOf(reports)
+	for former, now := range renamed {
+		if part, isWitness := all[now.Pseudonym]; isWitness {
+			all[former.Pseudonym] = part
+		}
+	}
+	return all
 }
 
 // issuesOf returns the [wire.Rows.Issues] of each feed, over all collectors.

@@ -2143,7 +2143,7 @@ components:
         id:
           description: The stable name of the indicator.
           type: string
-          enum: [known-bots, clients-scan, clients-spam, little-data, unusual-port, closed-group, same-servers, most-share-files, some-share-files, file-sharing-ports, may-be-chance, common-use, local-discovery, server-pool, full-mesh, ordinary-use, bulk-transfers, known-program, most-clients-known, used-since-attack, vendor-cloud, used-before-attack, unanswered, rare-server, brute-force-target, client-scans, server-list, peer-list, same-interval, client-shares-files, scan, spam, brute-force, flood, c2, popular-server, listed] # generated: indicators
+          enum: [known-bots, clients-scan, clients-spam, little-data, unusual-port, closed-group, same-servers, most-share-files, some-share-files, file-sharing-ports, may-be-chance, common-use, local-discovery, server-pool, full-mesh, ordinary-use, bulk-transfers, known-program, most-clients-known, used-since-attack, lead, sinkhole, bots-only, vendor-cloud, unanswered, rare-server, brute-force-target, client-scans, server-list, peer-list, same-interval, client-shares-files, scan, spam, brute-force, flood, c2, popular-server, listed] # generated: indicators
         for:
           description: True if the indicator suggests a botnet.
           type: boolean
@@ -2417,7 +2417,7 @@ components:
           minimum: 0
           maximum: 255
         port:
-          description: The server's port.
+          description: The server's port, 0 if the flows do not show it.
           type: integer
           minimum: 0
           maximum: 65535
@@ -2431,6 +2431,13 @@ components:
         known_bots:
           description: The number of its clients that are among the known bots that led to the case.
           type: integer
+        class:
+          description: What its clients make of it. Omitted if it has left the case.
+          type: string
+          enum: [candidate, sinkhole, bots-only, shared]
+        proposed:
+          description: True if the verdict botnet lists it. Omitted otherwise.
+          type: boolean
         listed_by:
           description: The case whose verdict lists it as a C2 server. Omitted if none does.
           type: integer

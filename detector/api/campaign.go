@@ -23,19 +23,27 @@ type CaseServer struct {
 	// left the case, and is only here because the verdict still lists it.
 	Clients   int `json:"clients"`
 	KnownBots int `json:"known_bots"`
+	// Class says what its clients make of it: candidate, sinkhole, bots-only or shared. Proposed says that the
+	// verdict botnet lists it. Both are zero if it has left the case.
+	Class    string `json:"class,omitempty"`
+	Proposed bool   `json:"proposed,omitempty"`
 	// ListedBy is the case whose verdict makes it a C2 server, from ListedSince to ListedUntil; 0 if none does.
 	ListedBy    uint32    `json:"listed_by,omitempty"`
 	ListedSince time.Time `json:"listed_since,omitzero"`
 	ListedUntil time.Time `json:"listed_until,omitzero"`
 }
 
-// caseServers returns the servers of a campaign, those with the most known bots first.
+// caseServers returns the servers of a campaign: the proposed ones first, and then those with the most known bots.
 func caseServers(e *epoch.Epoch, known *cases.Cases, x *cases.Case) (servers []CaseServer) {
+	proposed := x.Proposed()
 	for _, own := range x.Endpoints {
-		found, _ := x.Found(own)
+		found, isFound := x.Found(own)
 		s := CaseServer{
 			Pseudonym: own.Host.Pseudonym.Text(own.Generation), Proto: own.Proto, Port: own.Port, Since: e.End(own.Joined),
-			Clients: found.Clients, KnownBots: found.Bots,
+			Clients: found.Clients, KnownBots: found.Bots, Proposed: slices.Contains(proposed, own),
+		}
+		if isFound {
+			s.Class = found.Class.String()
 		}
 		by, listed := x, own
 		if !own.IsListed() {
@@ -49,6 +57,12 @@ func caseServers(e *epoch.Epoch, known *cases.Cases, x *cases.Case) (servers []C
 		servers = append(servers, s)
 	}
 	slices.SortStableFunc(servers, func(a, b CaseServer) int {
+		switch {
+		case a.Proposed && !b.Proposed:
+			return -1
+		case b.Proposed && !a.Proposed:
+			return 1
+		}
 		return cmp.Or(cmp.Compare(b.KnownBots, a.KnownBots), cmp.Compare(b.Clients, a.Clients))
 	})
 	return servers

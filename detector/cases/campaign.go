@@ -54,6 +54,30 @@ func (x *Case) Found(e Endpoint) (hostgroup.Server, bool) {
 	return hostgroup.Server{}, false
 }
 
+// Proposed returns the endpoints that a verdict would list: the main servers, as the search saw them last. One
+// without a port is none, because its entry would match all ports.
+func (x *Case) Proposed() (proposed []Endpoint) {
+	for _, e := range x.mainEndpoints() {
+		if e.Port != 0 {
+			proposed = append(proposed, e)
+		}
+	}
+	return proposed
+}
+
+// mainEndpoints returns those of [hostgroup.Campaign.Main].
+func (x *Case) mainEndpoints() (main []Endpoint) {
+	if !x.isCampaign() {
+		return nil
+	}
+	for _, s := range x.Campaign.Main() {
+		if place, ok := slices.BinarySearchFunc(x.Endpoints, endpointOf(s), compareEndpoints); ok {
+			main = append(main, x.Endpoints[place])
+		}
+	}
+	return main
+}
+
 // followEndpoints sets the endpoints of a case that has just taken a group: those of the group, and those
 // that are listed.
 func (x *Case) followEndpoints(s flow.Slice) {
@@ -82,9 +106,9 @@ func (x *Case) setEndpoints(endpoints []Endpoint) {
 	})
 }
 
-// hasOnlyNewServers reports whether a campaign has none of the servers that it had in a slice.
+// hasOnlyNewServers reports whether a campaign has none of the main servers that it had in a slice.
 func (x *Case) hasOnlyNewServers(s flow.Slice) bool {
-	return x.isCampaign() && !slices.ContainsFunc(x.Endpoints, func(e Endpoint) bool { return e.Joined <= s })
+	return x.isCampaign() && !slices.ContainsFunc(x.mainEndpoints(), func(e Endpoint) bool { return e.Joined <= s })
 }
 
 // renameEndpoints gives the endpoints of a case their newest names. Its group must have them already.

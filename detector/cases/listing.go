@@ -17,17 +17,15 @@ import (
 // ListingDays is how long a verdict lists servers, unless it has days. An address outlives its C2 server.
 const ListingDays = 30
 
-// list lists the servers that the person saw, or extends their listing. Those that have left the case keep
+// list lists the proposed servers that the person saw, or extends their listing. Those that have left the case keep
 // theirs.
 func (c *Cases) list(x *Case, v wire.Verdict) {
 	x.Reviewed = min(cmp.Or(v.Seen, c.At), c.At)
 	until := c.At + flow.Slice(cmp.Or(v.Days, ListingDays))*c.day
 	endpoints := slices.Clone(x.Endpoints)
-	for i := range endpoints {
-		e := &endpoints[i]
-		_, isFound := x.Found(*e)
-		hasPort := e.Port != 0 // an entry without one would match all ports
-		if isFound && hasPort && e.Joined <= x.Reviewed {
+	for _, proposed := range x.Proposed() {
+		place, _ := slices.BinarySearchFunc(endpoints, proposed, compareEndpoints)
+		if e := &endpoints[place]; e.Joined <= x.Reviewed {
 			e.Listed = cmp.Or(e.Listed, c.At)
 			e.Until = until
 			e.Expired = 0
@@ -152,10 +150,15 @@ func (c *Cases) isListed(p flow.Pseudonym) bool {
 // verdict, because they joined later.
 func (x *Case) CountEndpoints() (listed, unreviewed int) {
 	for _, e := range x.Endpoints {
-		switch {
-		case e.IsListed():
+		if e.IsListed() {
 			listed++
-		case x.Verdict.Is == Botnet && x.Life != Gone && e.Joined > x.Reviewed:
+		}
+	}
+	if x.Verdict.Is != Botnet || x.Life == Gone {
+		return listed, 0
+	}
+	for _, e := range x.Proposed() {
+		if !e.IsListed() && e.Joined > x.Reviewed {
 			unreviewed++
 		}
 	}

@@ -118,6 +118,34 @@ func TestServerWithoutPortIsNotListed(t *testing.T) {
 	d.wantListed("y:443")
 }
 
+// A verdict lists neither a victim nor a shared server, and asks for no second one when these join.
+func TestVerdictListsOnlyTheMainServers(t *testing.T) {
+	f := func(want string, classes ...hostgroup.Class) {
+		t.Helper()
+		g := campaign("abcdexyz")
+		for i, class := range classes {
+			g.Campaign.Servers[i].Class = class
+		}
+		d := &desk{New(day), t}
+		d.step(1, g)
+		d.judge(wire.Verdict{Case: 1, Is: Botnet})
+		d.wantListed(want)
+	}
+	f("x:443", hostgroup.Candidate, hostgroup.BotsOnly, hostgroup.SharedServer)
+	f("x:443 y:443", hostgroup.Candidate, hostgroup.Sinkhole, hostgroup.BotsOnly)
+	f("x:443 y:443", hostgroup.BotsOnly, hostgroup.BotsOnly, hostgroup.SharedServer)
+
+	d := &desk{New(day), t}
+	d.step(1, campaign("abcdex"))
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	g := campaign("abcdexy")
+	g.Campaign.Servers[1].Class = hostgroup.SharedServer
+	d.step(1, g)
+	if listed, unreviewed := d.Find(1).CountEndpoints(); listed != 1 || unreviewed != 0 {
+		t.Errorf("got %d listed and %d unreviewed servers, want 1 and 0", listed, unreviewed)
+	}
+}
+
 func TestListingEnds(t *testing.T) {
 	confirmed := func(days int) *desk {
 		d := &desk{New(day), t}

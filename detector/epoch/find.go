@@ -26,6 +26,7 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 	e.in.View, e.in.Hosts, e.in.Seeds, e.in.Bots, e.in.League = e.View, e.Hosts, e.Seeds, e.Bots, e.League
 	e.in.Activity, e.in.End, e.in.Exempt, e.in.Feeds = e.Activity, e.End, e.Rules, e.feeds
 	e.in.Families, e.in.Verdicts, e.Families, e.Verdicts = e.Families, e.Verdicts, nil, finding.Verdicts{}
+	e.in.Witnesses, e.Witnesses = e.Witnesses, nil
 	applied, err := finding.Apply(sortedRules(), &e.in)
 	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
 	e.Subjects = applied.Subjects

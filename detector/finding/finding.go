@@ -45,6 +45,8 @@ type Window struct {
 	// Families are those that the operator confirmed, as far as this node knows.
 	Families []Family
 	Verdicts Verdicts // as far as this node knows them
+	// Witnesses are the hosts at which reporters saw bots, as far as this node knows them.
+	Witnesses Witnesses
 
 	// The nodes have agreed on these.
 	Hosts   int             // on all nodes

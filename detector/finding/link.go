@@ -36,6 +36,34 @@ func (w *Window) Recurring(x graph.Vertex) iter.Seq2[Link, chain.State] {
 	}
 }
 
+// UnsureLinks yields the pairs of a customer with some peers that are none of its [Window.Links], although it may be
+// the client: see [graph.Unsure]. They may tie it to others, and are no evidence against it. A link's port is 0 if the
+// flows do not tell the peer's. Beside it is the customer's own port if that may be the service, and else 0. A link is
+// valid until the next one.
+func (w *Window) UnsureLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) iter.Seq2[Link, uint16] {
+	return func(yield func(Link, uint16) bool) {
+		all := w.Activity.Unsure(x)
+		var turned *graph.Outbound
+		for i := range all {
+			raw, ownPort := &all[i].Outbound, uint16(0)
+			if !hasPeer(raw.Peer) {
+				continue
+			}
+			if all[i].IsReversed {
+				if turned == nil {
+					turned = new(graph.Outbound)
+				}
+				*turned = *raw
+				turned.Port = w.Activity.Flows().Between(w.View.Host(x), w.View.Host(raw.Peer)).DstPort
+				raw, ownPort = turned, raw.Port
+			}
+			if !yield(Link{raw, w, x}, ownPort) {
+				return
+			}
+		}
+	}
+}
+
 // LinkOf returns the link of one of a host's [graph.Activity.Sent].
 func (w *Window) LinkOf(x graph.Vertex, sent *graph.Sent) Link { return Link{&sent.Outbound, w, x} }
 
@@ -208,7 +236,7 @@ func ChainReply(s chain.State, seesReplies bool) Answer {
 	return AnswerUnknown
 }
 
-// ChainVolume returns the size of a typical answered connection of an access chain.
+// ChainVolume returns the size of a typical answered connection of an access chain: on TCP, of its request.
 func ChainVolume(s chain.State) Volume {
 	const uncounted = 1 // see chain.State.CallBytes
 	if s.CallBytes() <= uncounted {

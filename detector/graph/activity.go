@@ -24,6 +24,7 @@ type Activity struct {
 	hosts   placeNumbers       // of the vertices whose activity it is: most are outside hosts
 	links   byHost[Outbound]
 	chains  byHost[Recurring]
+	unsure  byHost[Unsure]
 	details map[Vertex][]Sent
 	inboxes map[Vertex][]Inbound
 	intakes map[Vertex][]intake
@@ -194,6 +195,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 		}
 	})
 	kept.links, kept.chains, kept.flows = a.links.emptied(), a.chains.emptied(), a.flows
+	kept.unsure = a.unsure.emptied()
 	kept.oldest = a.oldest
 	for x := range Vertex(v.Len()) {
 		was := a.vertexOf(v, x)
@@ -209,6 +211,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 		}
 		kept.links.push(a.Links(was), stays)
 		kept.chains.push(a.Recurring(was), func(r *Recurring) bool { return stays(&r.Outbound) })
+		kept.unsure.push(a.Unsure(was), func(u *Unsure) bool { return stays(&u.Outbound) })
 		if sent := a.renumberedSent(was, x, v); len(sent) > 0 {
 			kept.details[x] = sent
 		}

@@ -23,6 +23,9 @@ type gatherer struct {
 	chains dealer[Recurring]
 	mails  [flow.Shards][]mail   // by the shard of the pair
 	called [flow.Shards][]intake // likewise
+
+	chosenUnsure [flow.Shards][]uint32 // places of pairs
+	unsure       dealer[Unsure]
 }
 
 // mail is a link on which a host receives mail.
@@ -60,7 +63,12 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 	in.gatherIntakes()
 	in.links.makeRoom()
 	in.chains.makeRoom()
-	inParallel(flow.Shards, func(s int) { in.gatherLinks(s, &g.pairs[s]) })
+	in.unsure.makeRoom()
+	inParallel(flow.Shards, func(s int) {
+		in.gatherLinks(s, &g.pairs[s])
+		in.gatherUnsure(s, &g.pairs[s])
+	})
+	a.unsure = in.unsure.byHost(a, func(u *Unsure) *Outbound { return &u.Outbound })
 	a.links = in.links.byHost(a, func(l *Outbound) *Outbound { return l })
 	a.chains = in.chains.byHost(a, func(r *Recurring) *Outbound { return &r.Outbound })
 	for _, sent := range a.details {
@@ -87,12 +95,21 @@ func (in *gatherer) choose(s int, ps *pairs) {
 		}
 		if in.hosts.has(uint32(peer)) {
 			in.noteIntake(s, p, peer)
+			if p.mayBeReversed() {
+				in.chooseUnsure(s, i, p, server)
+			}
 		}
 		if !in.hosts.has(x) {
 			continue
 		}
 		in.counts[in.hosts.of(x)].addWays(p)
-		if !p.live(dir) || IsVisit(LayerOf(p.proto, p.port), Popular, in.visited.Has(peer)) {
+		if IsVisit(LayerOf(p.proto, p.port), Popular, in.visited.Has(peer)) {
+			continue
+		}
+		if !p.live(dir) {
+			if p.isConversation() {
+				in.chooseUnsure(s, i, p, caller)
+			}
 			continue
 		}
 		in.chosen[s][i/64] |= 1 << (i % 64)

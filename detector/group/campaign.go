@@ -1,26 +1,31 @@
 package group
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Campaign is what is known of outside servers whose clients include more known bots than chance explains.
-// The members of its group are these servers and all their clients.
+// The members of its group are these servers with all their clients, and the other servers that the clients share.
 type Campaign struct {
 	// Servers has an entry for each port of each server, in canonical order, then by port.
 	Servers []Server
 	// Source says what the known bots have in common, to be read after "are": "scanning TCP 23".
 	Source string
-	// Clients are the customers that use any of the servers. Bots of them are known bots of the source,
-	// and chance would make that number Expected.
+	// Clients are the customers that use any of the [Campaign.Main] servers. Bots of them are known bots of the
+	// source, and chance would make that number Expected.
 	Clients, Bots int
 	Expected      float64
 	// AllBots are the known bots of the source in the whole network.
 	AllBots int
-	// Before counts the known bots that used a server for an hour or more before their attack began, and
-	// Along those that began both within one hour. Of the others the flows do not tell.
-	Before, Along int
-	// RivalClients and RivalBots are those of other servers that the same known bots share, such as the
-	// cloud of the infected devices' vendor. Both are 0 if there are none.
-	RivalClients, RivalBots int
+	// Along counts the known bots that began to use a server within an hour of their first attack.
+	Along int
+	// IsLead says that chance may explain the known bots.
+	IsLead bool `json:",omitempty"`
+
+	// Deprecated: These are always 0. A rival is among the Servers, as a [SharedServer].
+	Before, RivalClients, RivalBots int `json:",omitempty"`
 }
 
 // Server is one port of an outside server.
@@ -28,9 +33,50 @@ type Server struct {
 	Host       flow.Host
 	Generation flow.Generation
 	Proto      uint8
-	Port       uint16
+	Port       uint16 // 0 if the flows do not tell
 	// Clients are the customers that use it, and Bots the known bots among them.
 	Clients, Bots int
+	Class         Class `json:",omitempty"` // the same for all ports of a host
+}
+
+// Class says what the clients of a server make of it.
+type Class uint8
+
+// The classes. A server that release 0.6.0 has stored is a candidate.
+const (
+	Candidate    Class = iota // a C2 server, or the cloud of the infected devices' vendor
+	Sinkhole                  // a reporter's own server
+	BotsOnly                  // hardly any but the known bots use it, or bots use it once: a victim or a loader
+	SharedServer              // other customers use it too
+	serverClasses
+)
+
+// String returns the name of the class in the API.
+func (c Class) String() string {
+	return [serverClasses]string{"candidate", "sinkhole", "bots-only", "shared"}[min(c, serverClasses-1)]
+}
+
+// Has reports whether one of the servers is of a class.
+func (c *Campaign) Has(class Class) bool {
+	return slices.ContainsFunc(c.Servers, func(s Server) bool { return s.Class == class })
+}
+
+// IsMain reports whether the case is about the servers of a class, so that a verdict lists them. Those that only
+// bots use are the main ones if there are no better ones.
+func (c *Campaign) IsMain(class Class) bool {
+	if class == BotsOnly {
+		return !c.Has(Candidate) && !c.Has(Sinkhole)
+	}
+	return class == Candidate || class == Sinkhole
+}
+
+// Main returns the servers that the case is about.
+func (c *Campaign) Main() []Server {
+	var isMain [serverClasses]bool
+	for class := range serverClasses {
+		isMain[class] = c.IsMain(class)
+	}
+	return slices.DeleteFunc(slices.Clone(c.Servers), func(s Server) bool { return s.Class >= serverClasses || !isMain[s.Class] })
 }
 
 // HasServer reports whether a host is one of the servers. The campaign may be nil.
@@ -46,9 +92,18 @@ func (c *Campaign) HasServer(p flow.Pseudonym) bool {
 	return false
 }
 
+// IsBystander reports whether a host is a server that the case names, and is not about. The campaign may be nil.
+func (c *Campaign) IsBystander(h flow.Host) bool {
+	if c == nil {
+		return false
+	}
+	place, isServer := slices.BinarySearchFunc(c.Servers, h, func(s Server, h flow.Host) int { return s.Host.Compare(h) })
+	return isServer && !c.IsMain(c.Servers[place].Class)
+}
+
 // numbers returns those of a campaign that are never negative.
 func (c *Campaign) numbers() []float64 {
-	counts := []int{c.Clients, c.Bots, c.AllBots, c.Before, c.Along, c.RivalClients, c.RivalBots}
+	counts := []int{c.Clients, c.Bots, c.AllBots, c.Along}
 	for _, s := range c.Servers {
 		counts = append(counts, s.Clients, s.Bots)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/visit"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -36,6 +37,7 @@ type appliance struct {
 	subscribers      *subscribers.Table // may be nil
 	observe          func([]flow.Record)
 	routers          *routers
+	witnesses        finding.Witnesses
 	ended            func() // is called at the end of each slice but the last; may be nil
 
 	pipeline *intake.Pipeline
@@ -68,6 +70,7 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 			a.hosts.held[Addr(r.Host)] = append(a.hosts.held[Addr(r.Host)], r.Seed())
 		}
 	}
+	a.witnesses = finding.WitnessesOf(cfg.Reports)
 	a.pipeline.Subscribers = cfg.Subscribers
 	a.pipeline.Customers.Store(routers.customers)
 	a.lane = a.pipeline.NewLane(intake.Config{
@@ -168,6 +171,7 @@ func (a *appliance) window() (r Result) {
 	ends := a.ends
 	r.Slice, r.End = a.slice, func(s flow.Slice) time.Time { return ends[min(int(s), len(ends)-1)] }
 	r.Holders = *a.hosts.Holders
+	r.Witnesses = a.witnesses
 	return r
 }
 

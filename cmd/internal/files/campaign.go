@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,22 +20,23 @@ type detectedServer struct {
 	Port      uint16 `json:"port"`
 	Clients   int    `json:"clients"`
 	KnownBots int    `json:"known_bots"`
+	Class     string `json:"class"`
 }
 
-// String returns "203.0.113.9 on TCP 443: 120 clients, 36 known bots".
+// String returns "203.0.113.9 on TCP 443: 120 clients, 36 known bots (candidate)".
 func (s detectedServer) String() string {
-	return fmt.Sprintf("%v on %s: %s, %s", s.Host, finding.Service{Proto: s.Proto, Port: s.Port},
-		finding.Plural(s.Clients, "client"), finding.Plural(s.KnownBots, "known bot"))
+	return fmt.Sprintf("%v on %s: %s, %s (%s)", s.Host, finding.Service{Proto: s.Proto, Port: s.Port},
+		finding.Plural(s.Clients, "client"), finding.Plural(s.KnownBots, "known bot"), s.Class)
 }
 
 // describeCampaign sets the servers of a campaign, and what each member is there.
 func (x *detectedGroup) describeCampaign(g *loadedGraph, lists *score.Lists) {
 	campaign := x.kept.Campaign
 	servers := slices.Clone(campaign.Servers)
-	slices.SortStableFunc(servers, func(a, b group.Server) int { return b.Bots - a.Bots })
+	slices.SortStableFunc(servers, func(a, b group.Server) int { return cmp.Or(cmp.Compare(a.Class, b.Class), b.Bots-a.Bots) })
 	for _, s := range servers {
 		if v, ok := g.view.Find(s.Host); ok {
-			x.Servers = append(x.Servers, detectedServer{g.name(v), s.Proto, s.Port, s.Clients, s.Bots})
+			x.Servers = append(x.Servers, detectedServer{g.name(v), s.Proto, s.Port, s.Clients, s.Bots, s.Class.String()})
 		}
 	}
 	for _, v := range x.hosts {

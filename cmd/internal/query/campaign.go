@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,16 +20,16 @@ func sayServers(b *strings.Builder, c *api.CaseDetails) {
 	}
 	b.WriteString("\nservers:\n")
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tLISTED_AS_C2")
+	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tLISTED_AS_C2\tCLASS")
 	for _, s := range c.Servers {
 		counts := finding.English.Sprintf("%d\t%d", s.Clients, s.KnownBots)
 		if s.Clients == 0 {
 			counts = "-\t-"
 		}
-		fmt.Fprintf(table, "  %s\t%s\t%s\t%s\n", s.Pseudonym, finding.Service{Proto: s.Proto, Port: s.Port}, counts, listing(c, s))
+		fmt.Fprintf(table, "  %s\t%s\t%s\t%s\t%s\n", s.Pseudonym, finding.Service{Proto: s.Proto, Port: s.Port}, counts, listing(c, s), cmp.Or(s.Class, "-"))
 	}
 	_ = table.Flush() // a Builder takes all
-	b.WriteString(nextForServers(c.Case))
+	b.WriteString(nextForServers(c.Case, c.Servers))
 }
 
 // listing says whether a server is a C2 server by a verdict.
@@ -45,14 +46,32 @@ func listing(c *api.CaseDetails, s api.CaseServer) string {
 }
 
 // nextForServers names the command that lists the servers of a campaign, if some wait for a verdict.
-func nextForServers(c api.Case) string {
+func nextForServers(c api.Case, servers []api.CaseServer) string {
 	switch {
 	case c.UnreviewedServers > 0:
 		return fmt.Sprintf("  %s joined after the verdict; to list all, repeat: %s\n", finding.Plural(c.UnreviewedServers, "server"), judgeAgain(c))
 	case c.State == cases.Open:
-		return fmt.Sprintf("  To list them as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet\n", cases.ListingDays, c.Number)
+		return fmt.Sprintf("  To list %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet\n", proposed(servers), cases.ListingDays, c.Number)
 	}
 	return ""
+}
+
+// proposed names the servers that a verdict lists.
+func proposed(servers []api.CaseServer) string {
+	var classes []string
+	leavesOut := false
+	for _, s := range servers {
+		if s.Proposed && !slices.Contains(classes, s.Class) {
+			classes = append(classes, s.Class)
+		}
+	}
+	for _, s := range servers {
+		leavesOut = leavesOut || s.Class != "" && !slices.Contains(classes, s.Class)
+	}
+	if !leavesOut || classes == nil {
+		return "them"
+	}
+	return "those of the class " + strings.Join(classes, " or ")
 }
 
 func judgeAgain(c api.Case) string {

@@ -127,7 +127,7 @@ func confirmed(l *api.Cases) (text string) {
 		}
 		text += fmt.Sprintf("case %d is a confirmed botnet: %s, ", c.Number, active) +
 			finding.English.Sprintf("%s, %d new since yesterday\n", cmp.Or(c.Breakdown(), finding.English.Sprintf("%d hosts", c.Hosts)), c.JoinedLately)
-		text += nextForServers(c.Case)
+		text += nextForServers(c.Case, nil)
 	}
 	if text != "" {
 		text += "\n"

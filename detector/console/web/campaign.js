@@ -14,21 +14,29 @@ export function part(m) {
 function listing(c, s) {
   if (s.listed_by === c.number) return ["until ", minute(s.listed_until)];
   if (s.listed_by) return ["by ", caseLink(s.listed_by)];
-  return c.state === "botnet" && c.life !== "gone" ? el("strong", { class: "hot" }, "no: joined later") : "no";
+  if (s.class && !s.proposed) return "never";
+  return s.proposed && c.state === "botnet" && c.life !== "gone" ? el("strong", { class: "hot" }, "no: joined later") : "no";
 }
 
-const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Listed as C2", "wide"]];
+const classes = {
+  "candidate": "C2 candidate",
+  "sinkhole": "a reporter's sinkhole",
+  "bots-only": "used only by bots, like a victim or a loader",
+  "shared": "shared with other customers",
+};
+
+const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Listed as C2", "wide"], ["Class", "wide"]];
 
 function row(c, s) {
   const counts = s.clients ? [count(s.clients), count(s.known_bots)] : ["left the case", ""];
-  return [host(s.pseudonym, null), service(s.proto, s.port), ...counts, listing(c, s)];
+  return [host(s.pseudonym, null), service(s.proto, s.port), ...counts, listing(c, s), classes[s.class] ?? s.class ?? ""];
 }
 
 // servers lists those of a campaign. Any that wait for a repeated verdict come first.
 export function servers(c) {
   if (!c.servers) return null;
-  const isListed = (s) => Number(Boolean(s.listed_by));
-  const rows = c.servers.toSorted((a, b) => isListed(a) - isListed(b)).map((s) => row(c, s));
+  const waits = (s) => Number(Boolean(s.proposed && !s.listed_by));
+  const rows = c.servers.toSorted((a, b) => waits(b) - waits(a)).map((s) => row(c, s));
   const more = rows.slice(shown);
   return el("section", { id: "servers" },
     el("h2", {}, `Servers (${count(rows.length)})`),

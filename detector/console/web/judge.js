@@ -98,7 +98,7 @@ const effects = {
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "Its servers are listed as C2 servers for 30 days. From the next epoch, their clients count as infected, and its present members get notices.";
+const listingEffect = "Its servers are listed as C2 servers for 30 days, except those that the table marks \"never\". From the next epoch, their clients count as infected, and its present members get notices.";
 
 // choose says what a verdict does. It asks for days only where a case is put off, and for the family of a botnet only.
 function choose() {

@@ -16,19 +16,20 @@ func (h *neighbourhood) group(c *campaign.Campaign, o origin) group.Group {
 	g.Campaign = &group.Campaign{
 		Servers: h.serversOf(c), Source: o.Text,
 		Clients: len(c.Clients), Bots: len(c.Bots), Expected: c.Expected, AllBots: c.AllBots,
-		RivalClients: c.RivalClients, RivalBots: c.RivalBots,
+		Along: h.countWithAttack(c), IsLead: c.IsLead(),
 	}
-	g.Campaign.Before, g.Campaign.Along = h.timings(c)
 	for _, client := range c.Clients {
 		g.Members = append(g.Members, h.users[client].Member)
 	}
-	for _, server := range c.Servers {
-		g.Members = append(g.Members, h.sockets[server].Member)
+	for server := range c.Classes {
+		g.Members = append(g.Members, h.servers[server].Member)
 	}
 	setMembers(&g)
 	for _, client := range c.Clients {
-		for _, l := range h.linksIn(c, client) {
-			addPair(&g, h.users[client].Host, h.sockets[l.Socket].Host, l.Service)
+		for _, l := range h.users[client].Links {
+			if class, isNamed := c.Classes[l.Server]; isNamed && class != group.SharedServer {
+				addPair(&g, h.users[client].Host, h.servers[l.Server].Host, l.Service)
+			}
 		}
 	}
 	setPairs(&g)
@@ -38,28 +39,33 @@ func (h *neighbourhood) group(c *campaign.Campaign, o origin) group.Group {
 
 // linksIn returns the links of a user to the servers of a campaign.
 func (h *neighbourhood) linksIn(c *campaign.Campaign, client int32) []userLink {
-	return slices.DeleteFunc(slices.Clone(h.users[client].Links), func(l userLink) bool { return !has(c.Servers, l.Socket) })
+	return slices.DeleteFunc(slices.Clone(h.users[client].Links), func(l userLink) bool { return !has(c.Servers, l.Server) })
 }
 
-// serversOf returns the ports on which the servers of a campaign have clients.
+// serversOf returns the ports on which the servers that a campaign names have clients.
 func (h *neighbourhood) serversOf(c *campaign.Campaign) []group.Server {
 	type port struct {
-		socket  int32
+		server  int32
 		service finding.Service
 	}
 	servers := map[port]group.Server{}
-	for _, client := range c.Clients {
-		for _, l := range h.linksIn(c, client) {
-			s := servers[port{l.Socket, l.Service}]
-			s.Host = h.sockets[l.Socket].Host
-			s.Generation = h.sockets[l.Socket].Generation
+	for client, u := range h.users {
+		for _, l := range u.Links {
+			class, isNamed := c.Classes[l.Server]
+			if !isNamed {
+				continue
+			}
+			s := servers[port{l.Server, l.Service}]
+			s.Host = h.servers[l.Server].Host
+			s.Generation = h.servers[l.Server].Generation
 			s.Proto = l.Service.Proto
 			s.Port = l.Service.Port
+			s.Class = class
 			s.Clients++
-			if has(c.Bots, client) {
+			if has(c.Bots, int32(client)) {
 				s.Bots++
 			}
-			servers[port{l.Socket, l.Service}] = s
+			servers[port{l.Server, l.Service}] = s
 		}
 	}
 	return slices.SortedFunc(maps.Values(servers), func(a, b group.Server) int {
@@ -67,17 +73,12 @@ func (h *neighbourhood) serversOf(c *campaign.Campaign) []group.Server {
 	})
 }
 
-// timings counts the known bots that used a server of a campaign before their attack, and those of the
-// others that began along with it.
-func (h *neighbourhood) timings(c *campaign.Campaign) (earlier, together int) {
+// countWithAttack counts the known bots that began to use the servers of a campaign when they began to attack.
+func (h *neighbourhood) countWithAttack(c *campaign.Campaign) (n int) {
 	for _, bot := range c.Bots {
-		links := h.linksIn(c, bot)
-		switch {
-		case slices.ContainsFunc(links, func(l userLink) bool { return l.Timing == before }):
-			earlier++
-		case slices.ContainsFunc(links, func(l userLink) bool { return l.Timing == along }):
-			together++
+		if !slices.ContainsFunc(h.linksIn(c, bot), func(l userLink) bool { return !l.IsWithAttack }) {
+			n++
 		}
 	}
-	return earlier, together
+	return n
 }

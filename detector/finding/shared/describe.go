@@ -2,12 +2,13 @@ package shared
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/bipartite"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/chance"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -169,7 +170,9 @@ func (n *network) seedsOf(c *candidate, peers map[int32]bool) (seeds int, what s
 		return seeds, what
 	}
 	// Feeds list households, so every P2P network has some listed peers.
-	if listedPeers >= severalSeeds && finding.Infected(listedPeers, len(peers)) {
+	const oneIn = 100 // groups has so many by chance
+	isBeyondChance := chance.Surprise(listedPeers, len(peers), n.listedShare) >= math.Log(oneIn)
+	if listedPeers >= severalSeeds && finding.Infected(listedPeers, len(peers)) && isBeyondChance {
 		return listedPeers, "peers listed in a threat feed"
 	}
 	return 0, ""
@@ -187,7 +190,8 @@ func (n *network) seedsAmong(members []int32, peers map[flow.Pseudonym]bool) (se
 				found++
 			}
 		}
-		if found > seeds && campaign.Enrichment(found, all.Seeds[x], float64(len(members))/float64(all.Customers)) >= bipartite.Bar {
+		share := float64(len(members)) / float64(all.Customers)
+		if found > seeds && found >= leastSeeds && chance.Bound(found, all.Seeds[x], share) >= bipartite.Bar {
 			seeds, what = found, known[x]
 		}
 	}

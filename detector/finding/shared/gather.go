@@ -19,7 +19,8 @@ type network struct {
 	graphs  [layers]*bipartite.Graph
 	census
 	seeded           seeded
-	lacksReturnPaths bool // see [finding.Window.LacksReturnPaths]
+	listedShare      float64 // of all hosts
+	lacksReturnPaths bool    // see [finding.Window.LacksReturnPaths]
 }
 
 // census counts all customers, searched or not.
@@ -68,6 +69,7 @@ func gather(c *collection) (*network, error) {
 	if err != nil || len(n.clients) == 0 {
 		return n, err
 	}
+	n.listedShare = float64(len(c.Bots)) / float64(max(1, c.Hosts))
 	n.lacksReturnPaths = c.knowsCustomers() && c.LacksReturnPaths()
 	for layer := range layers {
 		if n.graphs[layer], err = n.graph(layer, rests); err != nil {

@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// neighbourhood is what the leader sees of the graph around the known bots. Users and sockets are in
+// neighbourhood is what the leader sees of the graph around the known bots. Users, servers and ports are in
 // canonical order, so that it is the same in a ring of any size.
 type neighbourhood struct {
 	asked request
@@ -18,28 +18,33 @@ type neighbourhood struct {
 	customers int
 
 	users   []user
-	sockets []socket
+	servers []server
+	// ports and twins may tie servers together. In the graph, they have the numbers after the servers.
+	ports []finding.Service
+	twins [][]int32
 }
 
-// join makes one list of the users of all sights, and one of their sockets.
+func compareServers(a, b server) int { return a.Compare(b.Host) }
+
+// join makes one list of the users of all sights, and one of their servers.
 func (h *neighbourhood) join(sights []sight) error {
 	for _, s := range sights {
-		h.sockets = append(h.sockets, s.Sockets...)
+		h.servers = append(h.servers, s.Servers...)
 	}
-	slices.SortFunc(h.sockets, func(a, b socket) int {
-		// A node may not know of a verdict yet.
-		return cmp.Or(compareSockets(a, b), compareBools(b.Confirmed, a.Confirmed), compareBools(b.HasCase, a.HasCase))
+	slices.SortFunc(h.servers, func(a, b server) int {
+		// A node may not know of a verdict or a report yet.
+		return cmp.Or(compareServers(a, b), compareBools(b.Confirmed, a.Confirmed), compareBools(b.HasCase, a.HasCase), cmp.Compare(b.Witness, a.Witness))
 	})
-	h.sockets = slices.CompactFunc(h.sockets, func(a, b socket) bool { return compareSockets(a, b) == 0 })
+	h.servers = slices.CompactFunc(h.servers, func(a, b server) bool { return a.Host == b.Host })
 	for _, s := range sights {
-		indexes := make([]int32, len(s.Sockets))
-		for i, socket := range s.Sockets {
-			index, _ := slices.BinarySearchFunc(h.sockets, socket, compareSockets)
+		indexes := make([]int32, len(s.Servers))
+		for i, own := range s.Servers {
+			index, _ := slices.BinarySearchFunc(h.servers, own, compareServers)
 			indexes[i] = int32(index)
 		}
 		for _, u := range s.Users {
 			for i := range u.Links {
-				u.Links[i].Socket = indexes[u.Links[i].Socket]
+				u.Links[i].Server = indexes[u.Links[i].Server]
 			}
 			u.Links = distinctLinks(u.Links)
 			h.users = append(h.users, u)
@@ -51,76 +56,69 @@ func (h *neighbourhood) join(sights []sight) error {
 			return errors.New("a customer has two owners")
 		}
 	}
+	h.dropServed()
+	h.ports = h.portsOfBots()
+	h.twins = h.twinServers()
 	return nil
 }
 
-// distinctLinks orders links by their socket, and keeps the first to each. A link to a listed web server
+// distinctLinks orders links by their server, and keeps the first to each. A link to a listed web server
 // comes twice: from the activity, and from the view.
 func distinctLinks(links []userLink) []userLink {
-	slices.SortStableFunc(links, func(a, b userLink) int { return cmp.Compare(a.Socket, b.Socket) })
-	return slices.CompactFunc(links, func(a, b userLink) bool { return a.Socket == b.Socket })
+	slices.SortStableFunc(links, func(a, b userLink) int { return cmp.Compare(a.Server, b.Server) })
+	return slices.CompactFunc(links, func(a, b userLink) bool { return a.Server == b.Server })
 }
 
-// graph returns the graph of the users and sockets. With onlyAsked, no campaign can have a socket of which
-// some clients may be missing.
-func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
-	of := make([][]int32, len(h.users))
-	seen := make([]int, len(h.sockets))
-	for c, u := range h.users {
-		of[c] = make([]int32, len(u.Links))
-		for i, l := range u.Links {
-			of[c][i] = l.Socket
-			seen[l.Socket]++
+// dropServed drops the links on which users are the servers after all. Clients choose their ports at random, so a
+// host that reaches the same port of several users is their client, as an ACS or a scanner is.
+func (h *neighbourhood) dropServed() {
+	type visit struct {
+		by   int32
+		port uint16
+	}
+	users := map[visit]int{}
+	for _, u := range h.users {
+		for _, l := range u.Links {
+			if l.OwnPort != 0 {
+				users[visit{l.Server, l.OwnPort}]++
+			}
 		}
 	}
-	servers := make([]campaign.Server, len(h.sockets))
-	for i := range h.sockets {
-		s := &h.sockets[i]
-		isAsked := h.asked.covers(s)
-		servers[i] = campaign.Server{Hidden: s.Folded, Port: slices.Index(h.asked.Ports, s.Service) + 1}
-		if !isAsked {
-			servers[i].Hidden = max(0, s.Peers-seen[i])
-		}
-		servers[i].IsBarred = s.Customer || s.HasCase || onlyAsked && !isAsked
+	isServed := func(l userLink) bool { return l.OwnPort != 0 && users[visit{l.Server, l.OwnPort}] > 1 }
+	for i := range h.users {
+		h.users[i].Links = slices.DeleteFunc(h.users[i].Links, isServed)
 	}
-	return campaign.New(of, servers, campaign.Census{Customers: h.customers, Servers: h.Servers, Links: h.Links})
 }
 
-// sources returns the origins with their known bots. Bots that are known without their C2 server come
-// first, so that they keep explaining it once it is confirmed. Of these the most come first.
-func (h *neighbourhood) sources() ([]origin, []campaign.Source) {
+// anyOrigin is that of all known bots together. Those of one botnet may be known in different ways.
+var anyOrigin = origin{Text: "known bots", IsList: true}
+
+// sources returns the origins with their known bots, if these are enough. Bots that are known without their C2
+// server come first, so that they keep explaining it once it is confirmed. Of these the most come first.
+func (h *neighbourhood) sources() (origins []origin, sources []campaign.Source) {
 	bots := map[origin][]int32{}
+	var all []int32
 	for c, u := range h.users {
 		for _, o := range u.Origins {
 			bots[o] = append(bots[o], int32(c))
 		}
-	}
-	var confirmed []int32
-	for i, s := range h.sockets {
-		if s.Confirmed {
-			confirmed = append(confirmed, int32(i))
+		if slices.ContainsFunc(u.Origins, func(o origin) bool { return !o.ByServer }) {
+			all = append(all, int32(c))
 		}
 	}
-	origins := slices.SortedFunc(maps.Keys(bots), func(a, b origin) int {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(bots)), func(some []int32) bool { return slices.Equal(some, all) }) {
+		bots[anyOrigin] = all
+	}
+	maps.DeleteFunc(bots, func(_ origin, some []int32) bool { return len(some) < campaign.LeastBots })
+	origins = slices.SortedFunc(maps.Keys(bots), func(a, b origin) int {
 		return cmp.Or(
 			compareBools(a.ByServer, b.ByServer),
+			compareBools(a == anyOrigin, b == anyOrigin),
 			cmp.Compare(len(bots[b]), len(bots[a])),
 			a.compare(b))
 	})
-	sources := make([]campaign.Source, len(origins))
-	for i, o := range origins {
-		sources[i].Bots = slices.Compact(bots[o])
-		if o.ByServer {
-			sources[i].Through = confirmed
-		}
+	for _, o := range origins {
+		sources = append(sources, campaign.Source{Bots: slices.Compact(bots[o]), IsList: o.IsList, IsByServer: o.ByServer})
 	}
 	return origins, sources
-}
-
-func (h *neighbourhood) hostsOf(sockets []int32) []flow.Host {
-	hosts := make([]flow.Host, len(sockets))
-	for i, s := range sockets {
-		hosts[i] = h.sockets[s].Host
-	}
-	return hosts
 }

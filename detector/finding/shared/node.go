@@ -17,6 +17,13 @@ type node struct {
 	bots      knownBots
 	peers     peerSets
 	confirmed map[flow.Host]bool // the hosts of confirmed cases
+	portUses  []portUse          // set by usage
+}
+
+// portUse says that a customer uses a port other than the web's.
+type portUse struct {
+	customer graph.Vertex
+	port     finding.Service
 }
 
 func newNode(w *finding.Window, subjects []finding.Subject) *node {
@@ -32,26 +39,21 @@ func newNode(w *finding.Window, subjects []finding.Subject) *node {
 	return n
 }
 
-// eachCustomer calls f for the own customers, with their uses. These are valid during the call.
-func (n *node) eachCustomer(f func(x graph.Vertex, uses []serverUse)) {
-	var uses []serverUse
-	for x := range n.View.OwnedVertices() {
-		if judged(n.Window, x) {
-			uses = n.usesOf(x, uses[:0])
-			f(x, uses)
-		}
-	}
-}
-
+// usage counts the links of the own customers, and notes who uses which port.
 func (n *node) usage() usage {
 	u := usage{OnPort: map[finding.Service]int{}}
 	for x := range n.peers.shared.All {
-		if n.Owns(x) && !n.View.Has(x, graph.Customer) {
-			u.Servers++
+		if n.Owns(x) && !n.View.Has(x, graph.Customer) && !n.peers.webSites.Has(x) {
+			u.Servers.Add(n.Peers(x))
 		}
 	}
+	var uses []serverUse
 	var ports []finding.Service
-	n.eachCustomer(func(_ graph.Vertex, uses []serverUse) {
+	for x := range n.View.OwnedVertices() {
+		if !n.View.Has(x, graph.Customer) {
+			continue
+		}
+		uses = n.usesOf(x, uses)
 		u.Links += len(uses)
 		ports = ports[:0]
 		for _, use := range uses {
@@ -62,67 +64,70 @@ func (n *node) usage() usage {
 		slices.SortFunc(ports, finding.Service.Compare)
 		for _, port := range slices.Compact(ports) {
 			u.OnPort[port]++
+			n.portUses = append(n.portUses, portUse{x, port})
 		}
-	})
-	maps.DeleteFunc(u.OnPort, func(port finding.Service, _ int) bool { return !port.Unusual() || port.Swarm() })
+	}
+	maps.DeleteFunc(u.OnPort, func(port finding.Service, _ int) bool { return !isTelling(port) })
 	return u
 }
 
-// clientsOf returns the own customers that a request asks for, and the known bots.
+// clientsOf returns the known bots, and the own customers that a request may ask for.
 func (n *node) clientsOf(r request) bitset.Set[graph.Vertex] {
 	clients := bitset.New[graph.Vertex](n.View.Len())
-	for x, bot := range n.bots {
-		if len(bot.origins) > 0 {
-			clients.Add(x)
-		}
+	for x := range n.bots {
+		clients.Add(x)
 	}
 	for _, h := range r.Hosts {
 		server, ok := n.View.Find(h)
 		if !ok {
 			continue
 		}
-		for x := range n.View.In(server) {
-			if n.Owns(x) && judged(n.Window, x) {
+		for _, p := range n.View.Of(server) {
+			if x := p.Vertex(); n.Owns(x) && n.View.Has(x, graph.Customer) {
 				clients.Add(x)
 			}
 		}
 	}
-	if len(r.Ports) == 0 {
-		return clients
-	}
-	isOnPort := func(use serverUse) bool { return slices.Contains(r.Ports, use.service) }
-	n.eachCustomer(func(x graph.Vertex, uses []serverUse) {
-		if slices.ContainsFunc(uses, isOnPort) {
-			clients.Add(x)
+	for _, use := range n.portUses {
+		if r.hasPort(use.port) {
+			clients.Add(use.customer)
 		}
-	})
+	}
 	return clients
+}
+
+// originsOf returns those of a customer that may lead to a C2 server. Blocklists have mail servers for the spam of
+// their users, and these share the servers of their trade.
+func (n *node) originsOf(x graph.Vertex) []origin {
+	bot := n.bots[x]
+	if bot == nil {
+		return nil
+	}
+	isMailServer := n.Activity.Counts(x).MailClients > 0
+	return slices.DeleteFunc(slices.Clone(bot.origins), func(o origin) bool { return o.IsList && isMailServer })
 }
 
 // sight returns what the leader gets for a request.
 func (n *node) sight(r request) (s sight) {
-	indexes := map[serverUse]int32{}
-	var isAsked []bool // by socket
+	indexes := map[graph.Vertex]int32{}
+	var isAsked []bool // by server
 	var uses []serverUse
 	for x := range n.clientsOf(r).All {
-		u := user{Member: n.Member(x)}
+		u := user{Member: n.Member(x), Origins: n.originsOf(x)}
 		u.Seed = n.IsSeed(x)
 		u.Customer = true
-		if bot := n.bots[x]; bot != nil {
-			u.Origins = bot.origins
-		}
 		history := n.historyOf(x)
-		uses = n.usesOf(x, uses[:0])
+		uses = n.usesOf(x, uses)
 		for _, use := range uses {
-			key := serverUse{host: use.host, service: use.service}
-			index, isKnown := indexes[key]
+			index, isKnown := indexes[use.host]
 			if !isKnown {
-				index = int32(len(s.Sockets))
-				indexes[key] = index
-				s.Sockets = append(s.Sockets, n.socket(use))
+				index = int32(len(s.Servers))
+				indexes[use.host] = index
+				s.Servers = append(s.Servers, n.server(use.host))
 				isAsked = append(isAsked, r.hasHost(n.View.Host(use.host)))
 			}
-			l := userLink{Socket: index, Service: use.service, Timing: n.timingOf(history, use)}
+			l := userLink{Server: index, Service: use.service, Pace: use.pace, OwnPort: use.ownPort}
+			l.IsWithAttack = n.beganWithAttack(history, use)
 			if use.service == anyWeb && isAsked[index] {
 				l.Service = n.webService(x, use.host)
 			}
@@ -141,19 +146,12 @@ func (n *node) webService(x, server graph.Vertex) finding.Service {
 	return anyWeb
 }
 
-func (n *node) socket(use serverUse) socket {
-	s := socket{Member: n.Member(use.host), Service: use.service, Peers: n.Peers(use.host)}
-	s.Seed = n.IsSeed(use.host)
-	s.Customer = n.View.Has(use.host, graph.Customer)
-	if use.service == anyWeb {
-		s.Folded = n.Activity.FoldedClients(n.View, use.host)
-	}
-	entries := n.Listed(s.Host)
-	isInFeed := slices.ContainsFunc(entries, func(e wire.Seed) bool {
-		isOnPort := e.Port == 0 || e.Port == use.service.Port || use.service == anyWeb && flow.IsWeb(finding.TCP, e.Port)
-		return e.Role == wire.C2 && e.Doubt == "" && isOnPort && !e.IsVerdict()
-	})
-	s.Confirmed = slices.ContainsFunc(entries, wire.Seed.IsVerdict)
-	s.HasCase = !s.Confirmed && (isInFeed || n.confirmed[s.Host])
+func (n *node) server(x graph.Vertex) server {
+	s := server{Member: n.Member(x), Peers: n.Peers(x), Folded: n.Activity.FoldedClients(n.View, x)}
+	s.Seed = n.IsSeed(x)
+	s.Customer = n.View.Has(x, graph.Customer)
+	s.Witness = n.Witnesses[s.Pseudonym]
+	s.Confirmed = n.IsListed(x) && slices.ContainsFunc(n.Listed(s.Host), wire.Seed.IsVerdict)
+	s.HasCase = !s.Confirmed && n.confirmed[s.Host]
 	return s
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // withCampaigns returns some groups with those of campaigns, so that one botnet is one group. A campaign
-// replaces a group that is no more than its servers and their clients. It gives way to a P2P network, whose
+// that is no lead replaces a group that is no more than its servers and their clients. It gives way to a P2P network, whose
 // known bots share their peers too. confirmed are the bots of confirmed cases.
 func withCampaigns(groups, campaigns []group.Group, confirmed []flow.Host) []group.Group {
 	var kept []group.Group
@@ -20,7 +20,13 @@ func withCampaigns(groups, campaigns []group.Group, confirmed []flow.Host) []gro
 		if slices.ContainsFunc(groups, func(g group.Group) bool { return isPartOfP2P(c, &g, confirmed) }) {
 			continue
 		}
-		groups = slices.DeleteFunc(groups, func(g group.Group) bool { return standsFor(c, &g) })
+		isWithinCase := func(g group.Group) bool { return covered(&g, c) > 0.5 && !standsFor(c, &g) }
+		switch {
+		case !c.Campaign.IsLead:
+			groups = slices.DeleteFunc(groups, func(g group.Group) bool { return standsFor(c, &g) })
+		case slices.ContainsFunc(groups, isWithinCase): // any of its servers would do as well
+			continue
+		}
 		kept = append(kept, *c)
 	}
 	return append(groups, kept...)
@@ -41,7 +47,8 @@ func isPartOfP2P(c, g *group.Group, confirmed []flow.Host) bool {
 		_, found := placeOf(g.Members, h)
 		return found
 	}
-	hasServers := most(c.Campaign.Servers, func(s group.Server) bool { return isInGroup(s.Host) })
+	servers := c.Campaign.Main()
+	hasServers := most(servers, func(s group.Server) bool { return isInGroup(s.Host) })
 	if !hasServers {
 		return false
 	}
@@ -56,10 +63,10 @@ func isPartOfP2P(c, g *group.Group, confirmed []flow.Host) bool {
 		return true
 	}
 	ports := map[uint16]bool{}
-	for _, s := range c.Campaign.Servers {
+	for _, s := range servers {
 		ports[s.Port] = true
 	}
-	f := finding.Facts{Shared: cmp.Or(g.Shared, sides), FixedPorts: 2*len(ports) <= len(c.Campaign.Servers)}
+	f := finding.Facts{Shared: cmp.Or(g.Shared, sides), FixedPorts: 2*len(ports) <= len(servers)}
 	return !p2p.IsPool(&f)
 }
 
@@ -84,6 +91,6 @@ func peersIn(g, c *group.Group) (map[flow.Host]bool, *group.Shared) {
 		}
 	}
 	clients := c.Campaign.Clients
-	servers := len(c.Members) - clients
+	servers := countHosts(c.Campaign.Main())
 	return peers, &group.Shared{Customers: clients, Peers: max(servers, len(peers)), Partners: max(c.Links, links) / clients}
 }

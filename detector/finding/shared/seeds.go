@@ -27,7 +27,7 @@ type sourceSet uint8
 
 func (s sourceSet) has(x source) bool { return s>>x&1 != 0 }
 
-// origin says exactly why a customer is a known bot. The bots of one origin start one PageRank.
+// origin says exactly why a customer is a known bot. The bots of one origin start one search for C2 servers.
 type origin struct {
 	// Text is to be read after "are": "scanning TCP 23".
 	Text string
@@ -35,6 +35,7 @@ type origin struct {
 	Target flow.Pseudonym
 	// ByServer says that they may be known only as the clients of a known C2 server.
 	ByServer bool
+	IsList   bool // a feed or a report names them
 }
 
 func (o origin) compare(p origin) int {
@@ -52,7 +53,7 @@ func compareBools(a, b bool) int {
 	return -1
 }
 
-// knownBot is what is known of a customer that starts a PageRank, as a host in BotCloud's honeypot does.
+// knownBot is what is known of a customer from which the searches start, as from a host in BotCloud's honeypot.
 type knownBot struct {
 	sources sourceSet
 	origins []origin
@@ -121,12 +122,12 @@ func (bots knownBots) addListed(w *finding.Window, x graph.Vertex) {
 	}
 	entries := w.Listed(h)
 	if len(entries) == 0 { // as in an edge list
-		bots.of(x).add(listed, origin{Text: "listed"})
+		bots.of(x).add(listed, origin{Text: "listed", IsList: true})
 	}
 	for _, e := range entries {
 		if e.Doubt == "" {
 			source := finding.Entry{Feeds: []string{e.Feed}, Family: e.Family}
-			bots.of(x).add(listed, origin{Text: "listed by " + source.Source()})
+			bots.of(x).add(listed, origin{Text: "listed by " + source.Source(), IsList: true})
 		}
 	}
 }
@@ -166,9 +167,9 @@ func (bots knownBots) addConvicted(x graph.Vertex, findings []finding.Finding, c
 	}
 }
 
-// judged reports whether a host that this node owns is a customer, or may be one.
+// judged reports whether a host that this node owns is a customer that sends, or may be one.
 func judged(w *finding.Window, x graph.Vertex) bool {
-	return w.Customers() == 0 || w.View.Has(x, graph.Customer)
+	return w.Customers() == 0 || w.View.Has(x, graph.Customer) && w.Sends(x)
 }
 
 // leastSeeds is the least number of known bots that say something of a group: one may run a benign

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
 )
 
@@ -23,6 +24,7 @@ var serversKind = finding.Kind{
 	Signs:    serverSigns,
 	Evidence: serverEvidence,
 	BotDoes:  serverClientDoes,
+	Watches:  isProven,
 }
 
 // campaignOf returns what is known of a group's servers. A case that another kind left has nothing.
@@ -33,19 +35,26 @@ func campaignOf(f *finding.Facts) *group.Campaign {
 	return f.Campaign
 }
 
+// isProven reports whether chance does not explain the known bots of a case. Else it is a lead.
+func isProven(f *finding.Facts) bool { return !campaignOf(f).IsLead }
+
+// hasCandidate reports whether a case that is no lead has a server that may be a C2 server. A sinkhole or a victim
+// has mostly known bots by its nature.
+func hasCandidate(f *finding.Facts) bool { return isProven(f) && campaignOf(f).Has(group.Candidate) }
+
 // The first indicator makes a case alert, and each of the next two makes it likely a botnet. The others
 // have no points: they are figures for the person who decides.
 var serverSigns = []finding.Indicator{
 	{
 		ID: "known-bots", Topic: finding.AboutKnown, Points: 1, Always: finding.KnownBots.Always,
-		Text: func(f *finding.Facts) string {
-			c := campaignOf(f)
-			return finding.English.Sprintf("%d of all %d customers that are %s use %s", c.Bots, c.AllBots, c.Source, theseServers(c))
-		},
+		Holds: isProven, Text: sayKnownBots,
 	},
 	{
 		ID: "most-clients-known", Topic: finding.AboutCompany, Points: 1, Always: "most clients of the servers are known bots",
-		Holds: func(f *finding.Facts) bool { return areMostKnown(campaignOf(f)) },
+		Holds: func(f *finding.Facts) bool {
+			c := campaignOf(f)
+			return hasCandidate(f) && !c.Has(group.Sinkhole) && 2*c.Bots > c.Clients
+		},
 		Text: func(f *finding.Facts) string {
 			c := campaignOf(f)
 			return finding.Part(c.Bots, c.Clients) + " of the clients are known bots, while malware seldom infects most devices of a vendor"
@@ -55,7 +64,7 @@ var serverSigns = []finding.Indicator{
 		ID: "used-since-attack", Topic: finding.AboutPace, Points: 1, Always: "the known bots began to use the servers when they began to attack",
 		Holds: func(f *finding.Facts) bool {
 			c := campaignOf(f)
-			return 2*c.Along > c.Bots
+			return hasCandidate(f) && 2*c.Along > c.Bots
 		},
 		Text: func(f *finding.Facts) string {
 			c := campaignOf(f)
@@ -63,64 +72,86 @@ var serverSigns = []finding.Indicator{
 		},
 	},
 	{
-		ID: "vendor-cloud", Topic: finding.AboutCompany, Always: "a vendor's cloud looks the same if malware infects the vendor's devices",
-		Text: sayRival,
+		ID: "lead", Topic: finding.AboutKnown, Hint: true, Always: "a lead: too few known bots use the servers to rule out chance",
+		Holds: func(f *finding.Facts) bool { return !isProven(f) },
+		Text:  func(f *finding.Facts) string { return "a lead, which chance may explain: " + sayKnownBots(f) },
 	},
 	{
-		ID: "used-before-attack", Topic: finding.AboutPace, Always: "the known bots used the servers before they began to attack",
-		Holds: func(f *finding.Facts) bool {
-			c := campaignOf(f)
-			return 2*c.Before > c.Bots
-		},
-		Text: func(f *finding.Facts) string {
-			c := campaignOf(f)
-			return finding.English.Sprintf("%d of the %d known bots used %s an hour or more before their first attack, as a device uses its vendor's cloud", c.Before, c.Bots, theseServers(c))
-		},
+		ID: "sinkhole", Topic: finding.AboutService, Always: "a server is a reporter's sinkhole, and no C2 server",
+		Holds: func(f *finding.Facts) bool { return campaignOf(f).Has(group.Sinkhole) },
+	},
+	{
+		ID: "bots-only", Topic: finding.AboutCompany, Always: "hardly any other customer uses the servers, as with a victim, a loader or a sinkhole",
+		Holds: func(f *finding.Facts) bool { return f.Campaign != nil && f.Campaign.IsMain(group.BotsOnly) },
+	},
+	{
+		ID: "vendor-cloud", Topic: finding.AboutCompany, Always: "a vendor's cloud looks the same if malware infects the vendor's devices",
+		Holds: func(f *finding.Facts) bool { return campaignOf(f).Has(group.Candidate) },
+		Text:  sayCloud,
 	},
 }
 
-func areMostKnown(c *group.Campaign) bool { return 2*c.Bots > c.Clients }
+func sayKnownBots(f *finding.Facts) string {
+	c := campaignOf(f)
+	return finding.English.Sprintf("%d of all %d customers that are %s use %s", c.Bots, c.AllBots, c.Source, theseServers(c))
+}
 
-// sayRival names the rival explanation, with the figures that bear on it.
-func sayRival(f *finding.Facts) string {
+// sayCloud names the rival explanation, with the figures that bear on it.
+func sayCloud(f *finding.Facts) string {
 	c := campaignOf(f)
 	quiet := c.Clients - c.Bots
 	text := finding.English.Sprintf("a vendor's cloud looks the same if malware infects the vendor's devices: %d of the %d clients (%s) are quiet",
 		quiet, c.Clients, finding.Part(quiet, c.Clients))
-	if c.RivalClients == 0 {
-		return text + ", and the known bots share no other servers that could be that cloud"
+	var rival group.Server
+	for _, s := range c.Servers {
+		if s.Class == group.SharedServer && s.Bots > rival.Bots {
+			rival = s
+		}
 	}
-	return text + finding.English.Sprintf(", but %d of the known bots share other servers with %d clients, which are more likely that cloud",
-		c.RivalBots, c.RivalClients)
+	if rival.Bots < campaign.LeastBots {
+		return text + ", and the known bots share no other server that could be that cloud"
+	}
+	return text + finding.English.Sprintf(", but %d of the known bots use a shared server with %d clients, which is more likely that cloud",
+		rival.Bots, rival.Clients)
 }
 
-// countServers returns the number of different hosts among the servers.
-func countServers(c *group.Campaign) (n int) {
-	for i, s := range c.Servers {
-		if i == 0 || s.Host != c.Servers[i-1].Host {
+// countHosts returns the number of different hosts among some servers in canonical order.
+func countHosts(servers []group.Server) (n int) {
+	for i, s := range servers {
+		if i == 0 || s.Host != servers[i-1].Host {
 			n++
 		}
 	}
 	return n
 }
 
-func theseServers(c *group.Campaign) string {
-	if n := countServers(c); n != 1 {
-		return finding.English.Sprintf("these %d servers", n)
+// serverNoun returns what the main servers are called.
+func serverNoun(c *group.Campaign) string {
+	if c.Has(group.Sinkhole) && !c.Has(group.Candidate) {
+		return "sinkhole"
 	}
-	return "this server"
+	return "server"
 }
 
-// onPort names the port of the servers, if they have only one.
+func theseServers(c *group.Campaign) string {
+	if n := countHosts(c.Main()); n != 1 {
+		return "these " + finding.Plural(n, serverNoun(c))
+	}
+	return "this " + serverNoun(c)
+}
+
+// onPort names the port of the main servers, if the flows show only one.
 func onPort(c *group.Campaign) string {
-	if len(c.Servers) == 0 {
+	var ports []finding.Service
+	for _, s := range c.Main() {
+		if s.Port != 0 {
+			ports = append(ports, finding.Service{Proto: s.Proto, Port: s.Port})
+		}
+	}
+	if ports = slices.Compact(ports); len(ports) != 1 {
 		return ""
 	}
-	first := c.Servers[0]
-	if slices.ContainsFunc(c.Servers, func(s group.Server) bool { return s.Proto != first.Proto || s.Port != first.Port }) {
-		return ""
-	}
-	return " on " + finding.Service{Proto: first.Proto, Port: first.Port}.String()
+	return " on " + ports[0].String()
 }
 
 // byChance prints the number of known bots that chance gives.
@@ -140,9 +171,9 @@ func sayServers(f *finding.Facts) (does, always string) {
 
 func serverClientDoes(f *finding.Facts) string {
 	c := campaignOf(f)
-	what := "a server"
-	if n := countServers(c); n > 1 {
-		what = finding.English.Sprintf("one of %d servers", n)
+	what := "a " + serverNoun(c)
+	if n := countHosts(c.Main()); n > 1 {
+		what = "one of " + finding.Plural(n, serverNoun(c))
 	}
 	return finding.English.Sprintf("uses %s%s, of whose %d clients %d are %s", what, onPort(c), c.Clients, c.Bots, c.Source)
 }

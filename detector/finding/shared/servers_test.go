@@ -8,6 +8,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/finding/shared"
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -58,6 +59,50 @@ func TestKnownBotsLeadToTheirServer(t *testing.T) {
 		}
 		e.list(1000, 600, wire.Infected)
 	}, "5 of the 40 customers that use this server on TCP 5976 are listed by honeypot for mirai; by chance, none would be")
+}
+
+// Three known bots of a large botnet are a lead: no alert, and nobody on the watch list.
+func TestLead(t *testing.T) {
+	e := newEdge(1000, false)
+	e.run(with(oneServer, func(p *program) { p.users = 120 }))
+	e.list(0, 3, wire.Infected)
+	if lists := e.want(t, 0, "shared-servers of 120: unclear"); len(lists.Watch) > 0 {
+		t.Errorf("got %d on the watch list, want none", len(lists.Watch))
+	}
+}
+
+// The target of a reported attack has other users, who are no quiet bots.
+func TestTargetOfReportedAttack(t *testing.T) {
+	e := newEdge(1000, false)
+	server := host(e.run(oneServer))
+	e.list(0, 8, wire.Infected)
+	e.reports = []wire.Report{{Destination: server.Pseudonym}}
+	if found := e.campaigns(); len(found) != 1 || !found[0].Campaign.Has(group.Sinkhole) {
+		t.Errorf("got %+v, want the case of a sinkhole", found)
+	}
+	e.reports[0].IsAttack = true
+	e.want(t, 0)
+}
+
+// What a bot sends to its vendor's cloud does not show that the botnet is active.
+func TestEvidenceIsOfTheMainServers(t *testing.T) {
+	e := newEdge(1000, false)
+	first := len(e.contacts)
+	e.run(oneServer)
+	for i := first; i < len(e.contacts); i++ {
+		e.contacts[i].Slice -= 10
+	}
+	e.run(program{users: 190, pool: 1, peers: 1, port: 8883, tcp: true})
+	e.scan(0, 8)
+	found := e.campaigns()
+	if len(found) != 1 || !found[0].Campaign.Has(group.SharedServer) {
+		t.Fatalf("got %+v, want one case with a shared server", found)
+	}
+	for _, m := range found[0].Members {
+		if m.Customer && m.LastSent != 990 {
+			t.Fatalf("got a last contact in slice %d, want that with the C2 server", m.LastSent)
+		}
+	}
 }
 
 // A pool of servers fills no list, unless known bots say otherwise. The campaign is then its only case.
@@ -235,8 +280,8 @@ func TestBeginningOfTheLink(t *testing.T) {
 		}
 	}
 	f(5*hour, 1, "used-since-attack", finding.Likely)
-	f(5*hour, 3*hour, "used-before-attack", finding.Maybe)
-	f(1, 1, "known-bots", finding.Maybe) // all links of a new address begin together
+	f(5*hour, 3*hour, "known-bots", finding.Maybe) // every bot connects before it attacks
+	f(1, 1, "known-bots", finding.Maybe)           // all links of a new address begin together
 }
 
 // Rings of 1 and 3 give the same bits, also where the leader must ask for more clients.
@@ -245,12 +290,21 @@ func TestCampaignsInARing(t *testing.T) {
 		t.Skip("a long computation")
 	}
 	e := newEdge(1000, false)
+	first := len(e.contacts)
 	e.run(oneServer)
+	for i := range oneServer.users / 3 {
+		reply, reversed := &e.contacts[first+3*i], &e.contacts[first+3*i+1]
+		reply.Bits, reply.Opened = flow.BitIn, false
+		reply.In, reply.Out = reply.Out, flow.Counters{}
+		reversed.Bits, reversed.Opened = flow.BitOut|flow.BitServes, false
+		reversed.Port = uint16(2000 + i)
+	}
 	e.scan(0, 8)
 	e.run(program{first: 100, users: 150, pool: 30, peers: 3, port: 443, tcp: true})
 	e.list(100, 10, wire.Infected)
 	e.run(program{first: 300, users: 150, pool: 50, peers: 1, port: 2023, tcp: true})
 	e.confirm(300, 12)
+	e.reports = []wire.Report{{Destination: host(e.run(program{users: 10, pool: 1, peers: 1, port: 80, tcp: true})).Pseudonym}}
 	var clients []int
 	for _, g := range e.campaigns() {
 		clients = append(clients, g.Campaign.Clients)

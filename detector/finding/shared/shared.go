@@ -1,8 +1,8 @@
 // Package shared finds customers who share outside hosts: the C2 servers that known bots lead to, and the
 // peers or the unusual port of a P2P botnet as an ISP's edge shows it, sampled or in one direction.
 //
-// It reads only what customers send. For servers, PageRank from the known bots proposes some (walk.go), and
-// package campaign tests them against chance. For peers it takes three steps:
+// For servers, the leader asks for the clients of those with the most known bots (walk.go), and package campaign
+// tests them against chance. For peers it reads only what customers send, and takes three steps:
 //
 //  1. PageRank from the known bots, computed across the ring, finds the customers near them (near.go).
 //  2. The nodes send their leader the links of those customers, and of all whose links are sampled or one-way

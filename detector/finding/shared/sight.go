@@ -1,12 +1,12 @@
 package shared
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"unicode/utf8"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -26,23 +26,26 @@ func (r *request) hasHost(h flow.Host) bool {
 	return found
 }
 
-// covers reports whether all clients of a socket are asked for.
-func (r *request) covers(s *socket) bool {
-	return r.hasHost(s.Host) || slices.Contains(r.Ports, s.Service)
+func (r *request) hasPort(s finding.Service) bool {
+	_, found := slices.BinarySearchFunc(r.Ports, s, finding.Service.Compare)
+	return found
 }
 
-// with returns a request for more hosts.
-func (r request) with(hosts []flow.Host) request {
-	r.Hosts = slices.Concat(r.Hosts, hosts)
+// with returns a request for what either asks for. The other one may be in any order.
+func (r request) with(more request) request {
+	r.Hosts = slices.Concat(r.Hosts, more.Hosts)
 	slices.SortFunc(r.Hosts, flow.Host.Compare)
 	r.Hosts = slices.Compact(r.Hosts)
+	r.Ports = slices.Concat(r.Ports, more.Ports)
+	slices.SortFunc(r.Ports, finding.Service.Compare)
+	r.Ports = slices.Compact(r.Ports)
 	return r
 }
 
 // sight is what a node tells the leader: its known bots and the clients that were asked for, with their links.
 type sight struct {
 	Users   []user
-	Sockets []socket
+	Servers []server
 }
 
 // user is a customer in a [sight].
@@ -53,42 +56,43 @@ type user struct {
 }
 
 type userLink struct {
-	Socket int32 // its index
-	// Service differs from the socket's on a web port, if the host was asked for.
-	Service finding.Service
-	Timing  timing
+	Server int32 // its index
+	// Service is [anyWeb] for any web port, unless the host was asked for.
+	Service      finding.Service
+	Pace         campaign.Pace
+	OwnPort      uint16 // the user's, if it may be the server
+	IsWithAttack bool   // see [node.beganWithAttack]
 }
 
-// socket is one port of a host that several customers use.
-type socket struct {
+// server is a host that users have links to.
+type server struct {
 	group.Member
-	Service finding.Service
-	// Peers are those of the host on all nodes. Folded of them are web clients without a link.
+	// Peers are those on all nodes. Folded of them are web clients without a link.
 	Peers, Folded int
-	// HasCase says that a feed lists it as C2, or that it is in a confirmed case of another kind. A new case
-	// would replace that one, and lose its verdict.
+	// HasCase says that it is in a confirmed case of another kind. A new case would replace that one, and lose its
+	// verdict.
 	HasCase bool
-	// Confirmed says that the verdict on a campaign lists the host.
+	// Confirmed says that the verdict on a campaign lists it.
 	Confirmed bool
+	Witness   finding.Witness
 }
-
-func compareSockets(a, b socket) int { return cmp.Or(a.Compare(b.Host), a.Service.Compare(b.Service)) }
 
 // usage counts the links of all customers of a node, as [node.usesOf] has them.
 type usage struct {
-	Links, Servers int
-	OnPort         map[finding.Service]int // customers, for the unusual ports
+	Links   int
+	Servers campaign.Sizes
+	OnPort  map[finding.Service]int // customers, for the ports that are [isTelling]
 }
 
 func (s sight) check() error {
-	for _, socket := range s.Sockets {
-		if !counts(socket.Peers, socket.Folded) {
+	for _, server := range s.Servers {
+		if !counts(server.Peers, server.Folded) {
 			return errBounds
 		}
 	}
 	for _, u := range s.Users {
 		for _, l := range u.Links {
-			if l.Socket < 0 || int(l.Socket) >= len(s.Sockets) {
+			if l.Server < 0 || int(l.Server) >= len(s.Servers) || l.Pace >= campaign.Paces {
 				return errBounds
 			}
 		}
@@ -105,7 +109,7 @@ func (s sight) check() error {
 const mostText = 256
 
 func (u usage) check() error {
-	if !counts(u.Links, u.Servers) || !counts(slices.Collect(maps.Values(u.OnPort))...) {
+	if !counts(u.Links) || !counts(u.Servers[:]...) || !counts(slices.Collect(maps.Values(u.OnPort))...) {
 		return errBounds
 	}
 	return nil

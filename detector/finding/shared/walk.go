@@ -4,24 +4,23 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/flowhound/flowhound/detector/bipartite"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/round"
 )
 
-// The walk is a PageRank from the known bots of each origin, across the ring. A C2 server is one link from
-// its bots, so two supersteps do. Few hosts get any rank in these, and the nodes send only them:
+// The walk goes from the known bots to their servers, and on to the other clients of these. That reaches few
+// hosts, and the nodes send only them:
 //
-//	superstep 1   nodes → leader   the known bots with their links; the leader ranks their servers
-//	superstep 2   leader → nodes   the best servers
-//	              nodes → leader   the clients of these, with their links; the leader looks for campaigns
+//	step 1   nodes → leader   the known bots with their links; the leader counts them at each server
+//	step 2   leader → nodes   the best servers and ports
+//	         nodes → leader   the clients of these, with their links; the leader looks for campaigns
 //
 // If a campaign has grown into servers that were not asked for, the leader asks for their clients too.
 
 const (
-	// reachedClients bounds the customers that the second superstep reaches, on all nodes.
+	// reachedClients bounds the customers that the second step reaches, on all nodes.
 	reachedClients = 1 << 14
 	// mostRequests bounds how often the leader asks for clients.
 	mostRequests = 4
@@ -77,7 +76,9 @@ func (n *node) collectUsage() (usage, error) {
 	}
 	for _, own := range all {
 		sum.Links += own.Links
-		sum.Servers += own.Servers
+		for size, servers := range own.Servers {
+			sum.Servers[size] += servers
+		}
 		for port, customers := range own.OnPort {
 			sum.OnPort[port] += customers
 		}
@@ -99,36 +100,10 @@ func (n *node) look(asked request, all usage) (*neighbourhood, error) {
 	return h, h.join(sights)
 }
 
-// propose returns a request for the servers with the best rank, and for the ports that known bots have in common.
+// propose returns a request for the servers and ports with the most surprising numbers of known bots.
 func (h *neighbourhood) propose() request {
 	_, sources := h.sources()
-	r := request{}.with(h.hostsOf(h.graph(false).Propose(sources, reachedClients)))
-	for _, source := range sources {
-		r.Ports = append(r.Ports, h.commonPorts(source)...)
-	}
-	slices.SortFunc(r.Ports, finding.Service.Compare)
-	r.Ports = slices.Compact(r.Ports)
-	return r
-}
-
-// commonPorts returns the unusual ports that more known bots of a source use than chance explains.
-func (h *neighbourhood) commonPorts(source campaign.Source) []finding.Service {
-	bots := map[finding.Service]int{}
-	for _, c := range source.Bots {
-		ports := map[finding.Service]bool{}
-		for _, l := range h.users[c].Links {
-			ports[l.Service] = true
-		}
-		for port := range ports {
-			bots[port]++
-		}
-	}
-	return slices.DeleteFunc(slices.Collect(maps.Keys(bots)), func(port finding.Service) bool {
-		customers := h.OnPort[port]
-		isRare := customers > 0 && customers <= mostClients
-		share := float64(customers) / float64(h.customers)
-		return !isRare || campaign.Enrichment(bots[port], len(source.Bots), share) < bipartite.Bar
-	})
+	return request{}.with(h.requestFor(h.graph(false).Propose(sources, reachedClients)))
 }
 
 // search returns a group for each campaign. If these have servers that were not asked for, it returns the
@@ -138,14 +113,10 @@ func (h *neighbourhood) search(isLast bool) (groups []group.Group, next request)
 	found := h.graph(isLast).Find(sources)
 	var missing []int32
 	for _, c := range found {
-		for _, s := range c.Servers {
-			if !h.asked.covers(&h.sockets[s]) {
-				missing = append(missing, s)
-			}
-		}
+		missing = slices.AppendSeq(append(missing, c.Ports...), maps.Keys(c.Classes))
 	}
-	if len(missing) > 0 {
-		return nil, h.asked.with(h.hostsOf(missing))
+	if missing = slices.DeleteFunc(missing, h.isAsked); len(missing) > 0 {
+		return nil, h.asked.with(h.requestFor(missing))
 	}
 	for i := range found {
 		groups = append(groups, h.group(&found[i], origins[found[i].Source]))

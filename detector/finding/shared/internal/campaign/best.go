@@ -1,32 +1,44 @@
 package campaign
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // best returns the candidate that explains the known bots best. That is the one with the highest gain, with
 // two exceptions.
-func best(candidates []Campaign) Campaign {
-	slices.SortStableFunc(candidates, func(a, b Campaign) int { return cmp.Compare(b.Gain, a.Gain) })
+func (g *Graph) best(candidates []Campaign) Campaign {
+	slices.SortStableFunc(candidates, byGain)
 	winner := candidates[0]
+	candidates = slices.DeleteFunc(candidates, func(c Campaign) bool { return c.IsLead() && !winner.IsLead() })
 	// A vendor's cloud can have the known bots of several botnets, among many more clients.
 	for _, c := range candidates {
 		if c.outshines(&winner) {
 			winner = c
 		}
 	}
-	// A fallback server adds a few clients, of whom none need be known.
+	// A fallback server adds a few clients, of whom none need be known. One on the same rare port may add many.
 	const fewClientsCost = 2
 	leastGain := winner.Gain - fewClientsCost
 	for _, c := range candidates {
-		hasAllServers := common(winner.Servers, c.Servers) == len(winner.Servers)
-		if hasAllServers && c.Gain >= leastGain && !winner.outshines(&c) {
+		if hasAllServers := common(winner.Servers, c.Servers) == len(winner.Servers); !hasAllServers {
+			continue
+		}
+		added := g.strangersTo(winner.Servers, c.Servers)
+		isWorthIt := len(added) == 0 || c.Gain >= leastGain && g.areUsedBy(added, winner.Clients)
+		if isWorthIt && !winner.outshines(&c) {
 			winner = c
 		}
 	}
-	winner.setRival(candidates)
 	return winner
+}
+
+// areUsedBy reports whether some clients are a good part of those of some servers. A vendor's cloud with a few of the
+// bots has servers that only hold each other.
+func (g *Graph) areUsedBy(servers, clients []int32) bool {
+	var links, shared int
+	for _, server := range servers {
+		links += g.clients(server)
+		shared += common(g.with[server], clients)
+	}
+	return float64(shared) >= loose*float64(links)
 }
 
 // outshines reports whether known bots are far more common among the clients than among the other clients of
@@ -36,18 +48,6 @@ func (c *Campaign) outshines(other *Campaign) bool {
 	rest := tally{other.Size, len(other.Bots)}.without(both)
 	isMostlyShared := 2*both.bots > len(c.Bots)
 	return isMostlyShared && tally{c.Size, len(c.Bots)}.isDenser(rest)
-}
-
-// setRival notes the larger candidate with other servers that has the most of the known bots.
-func (c *Campaign) setRival(candidates []Campaign) {
-	for _, rival := range candidates {
-		hasOtherServers := common(c.Servers, rival.Servers) == 0
-		bots := common(c.Bots, rival.Bots)
-		if hasOtherServers && rival.Size > c.Size && bots >= LeastBots && bots > c.RivalBots {
-			c.RivalClients = rival.Size
-			c.RivalBots = bots
-		}
-	}
 }
 
 // common counts the numbers that two ascending lists both have.

@@ -1,9 +1,6 @@
 package campaign
 
-import (
-	"maps"
-	"slices"
-)
+import "slices"
 
 // mostStarts bounds the sets that are grown for one campaign, and mostGuesses the guesses in each.
 const mostStarts, mostGuesses = 12, 32
@@ -15,7 +12,7 @@ func (f *finder) grown(starts []int32) (candidates []Campaign) {
 		if tried == mostStarts {
 			break
 		}
-		hasStart := func(c Campaign) bool { return slices.Contains(c.Servers, start) }
+		hasStart := func(c Campaign) bool { return !c.IsLead() && slices.Contains(c.Servers, start) }
 		isKnown := slices.ContainsFunc(candidates, hasStart)
 		f.reset()
 		f.add(start)
@@ -35,12 +32,12 @@ func (f *finder) grow() (candidates []Campaign) {
 		if hasDoubled := guesses&(guesses-1) == 0; hasDoubled {
 			settled, isEndless := f.settle()
 			candidates = append(candidates, settled...)
-			hasSeveralServers := func(c Campaign) bool { return len(c.Servers) > 1 }
+			hasSeveralServers := func(c Campaign) bool { return !c.IsLead() && len(c.Servers) > 1 }
 			if isEndless || slices.ContainsFunc(settled, hasSeveralServers) {
 				break
 			}
 		}
-		server, ok := f.guess(f.isUsable, f.isRanked)
+		server, ok := f.guess(f.isUsable, f.isProposed)
 		if !ok || f.size() > f.mostClients() {
 			break
 		}
@@ -53,12 +50,19 @@ func (f *finder) grow() (candidates []Campaign) {
 // more than [MostServers] belong with it.
 func (f *finder) settle() (candidates []Campaign, isEndless bool) {
 	defer f.become(slices.Clone(f.servers))
-	if !f.fill(loose, f.isUsable) {
-		return nil, true
+	// A web site that the bots visit may be loosely tied to them, so the set is tested before it takes in more.
+	for _, leastShare := range []float64{tight, (tight + loose) / 2, loose} {
+		before := len(f.servers)
+		if !f.fill(leastShare, f.isUsable) {
+			return candidates, true
+		}
+		if leastShare > loose && len(f.servers) > before {
+			candidates = f.appendPeeled(candidates, leastShare)
+		}
 	}
 	f.peel(loose)
 	if f.bots < LeastBots {
-		return nil, false
+		return candidates, false
 	}
 	// A botnet and a vendor's cloud can grow together, for each holds itself. So each part grows anew.
 	const mostParts = 4
@@ -67,48 +71,38 @@ func (f *finder) settle() (candidates []Campaign, isEndless bool) {
 		for _, leastShare := range []float64{tight, loose} {
 			f.become(part)
 			if f.fill(leastShare, f.isUsable) {
-				f.peel(leastShare)
-				candidates = f.appendTested(candidates)
+				candidates = f.appendPeeled(candidates, leastShare)
 			}
 		}
 	}
 	return candidates, false
 }
 
-// onPorts returns the campaigns of all servers on the port of a start. If each bot uses one of a hundred
-// servers, only their port ties these together.
-func (f *finder) onPorts(starts []int32) (candidates []Campaign) {
-	onPort := map[int][]int32{}
-	for _, start := range starts {
-		if port := f.Graph.servers[start].Port; port > 0 {
-			onPort[port] = nil
-		}
-	}
-	for i, server := range f.Graph.servers {
-		if others, isWanted := onPort[server.Port]; isWanted && f.isUsable(int32(i)) {
-			onPort[server.Port] = append(others, int32(i))
-		}
-	}
-	for _, port := range slices.Sorted(maps.Keys(onPort)) {
-		if len(onPort[port]) > MostServers {
-			continue
-		}
-		f.reset()
-		f.become(onPort[port])
-		for _, server := range onPort[port] {
-			if f.tieOf(server).dilutes {
-				f.remove(server)
-			}
-		}
-		candidates = f.appendTested(candidates)
-	}
-	return candidates
+// appendPeeled is [finder.appendTested] for the servers of the set that belong with the others.
+func (f *finder) appendPeeled(candidates []Campaign, leastShare float64) []Campaign {
+	defer f.become(slices.Clone(f.servers))
+	f.peel(leastShare)
+	return f.appendTested(candidates)
 }
 
-// appendTested appends the set to some candidates, if it is a campaign.
+// appendTested appends the set to some candidates, if it is a campaign or a lead. It leaves the set as it is.
 func (f *finder) appendTested(candidates []Campaign) []Campaign {
-	if c, ok := f.test(); ok {
-		return append(candidates, c)
+	if f.bots < LeastBots {
+		return candidates
 	}
-	return candidates
+	defer f.become(slices.Clone(f.servers))
+	largest := 0
+	for _, server := range f.servers {
+		largest = max(largest, f.clients(server))
+	}
+	ports, ok := f.replacePorts()
+	if !ok {
+		return candidates
+	}
+	c, ok := f.test(largest)
+	if !ok {
+		return candidates
+	}
+	c.Ports = ports
+	return append(candidates, c)
 }

@@ -1,15 +1,22 @@
 package campaign
 
 import (
+	"cmp"
 	"math"
 	"slices"
+
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
 // Campaign is a set of servers whose clients include more known bots of one source than chance explains.
 type Campaign struct {
 	Source  int     // its index
-	Servers []int32 // ascending
+	Servers []int32 // hosts, ascending
+	Ports   []int32 // that have led to some of them
 	Clients []int32 // ascending, without the hidden ones
+	// Classes has those of the servers, and of the other hosts that the clients share beyond chance.
+	Classes map[int32]group.Class
 	// Bots are the known bots among the clients, ascending, that no earlier campaign has. The source has AllBots.
 	Bots     []int32
 	AllBots  int
@@ -18,38 +25,35 @@ type Campaign struct {
 	// Gain says how unlikely it is: chance alone makes such a campaign anywhere with a probability of at
 	// most e^−Gain.
 	Gain float64
-	// RivalClients is the size of a larger set of other servers that RivalBots of the known bots use too.
-	RivalClients, RivalBots int
 }
+
+// IsLead reports whether the campaign is worth a look, and no alert.
+func (c *Campaign) IsLead() bool { return c.Gain < leastGain }
 
 const (
 	// LeastBots is the least number of known bots in a campaign. Two may own the same device.
 	LeastBots = 3
-	// leastGain lets one in 1,000 networks have a campaign by chance.
-	leastGain = 7
-	// leastLift is the lift from which a server is worth a start.
-	leastLift = 2
-	// mostCampaigns bounds those of one source.
-	mostCampaigns = 32
+	// leastGain lets one in 1,000 networks have a campaign by chance, and a lead needs only more than leadGain.
+	leastGain, leadGain = 7, 0
+	// mostCampaigns bounds those of one source, and mostLeads those of all.
+	mostCampaigns, mostLeads = 32, 3
 )
 
-// Find returns the campaigns of each source. A server is in one campaign at most. A known bot counts for
-// one too: once its C2 server is found, it says nothing of its vendor's cloud.
-func (g *Graph) Find(sources []Source) (found []Campaign) {
-	f := finder{set: newSet(g), isTaken: make([]bool, len(g.servers)), isExplained: make([]bool, len(g.of))}
-	f.tests = math.Log(float64(g.Servers) * float64(max(1, len(sources))))
-	for i, source := range sources {
-		for range mostCampaigns {
-			c, ok := f.next(source)
-			if !ok {
-				break
-			}
-			c.Source = i
-			c.AllBots = len(source.Bots)
-			c.Expected = float64(c.AllBots) * float64(c.Size) / float64(g.Customers)
-			found = append(found, c)
-			f.take(&c)
-		}
+// Find returns the campaigns of each source, and then the best leads. A server is in one campaign at most. A known
+// bot counts for one too: once its C2 server is found, it says nothing of its vendor's cloud.
+//
+// Victims, loaders and sinkholes have more known bots than any C2 server. So they come last, for the known bots
+// that no candidate explains.
+func (g *Graph) Find(sources []Source) []Campaign {
+	f := newFinder(g, sources)
+	found, leads := f.findAll()
+	isExplained := slices.Clone(f.isExplained)
+	f.takesAll = true
+	others, _ := f.findAll()
+	f.isExplained = isExplained
+	found = slices.Concat(found, others, f.bestLeads(leads))
+	for i := range found {
+		f.classify(&found[i])
 	}
 	return found
 }
@@ -57,15 +61,68 @@ func (g *Graph) Find(sources []Source) (found []Campaign) {
 // finder finds campaigns, one after the other.
 type finder struct {
 	*set
-	tests       float64 // ln of the number of sets that might be tested
-	isTaken     []bool  // by server
-	isExplained []bool  // by client
+	sources     []Source
+	isKnown     []bool // by client: it is a known bot of any source, and not by its server
+	isTaken     []bool // by server
+	isExplained []bool // by client
+	takesAll    bool   // servers need not be candidates
 
 	// Of the search for one campaign:
-	known   []int32 // the bots that are not explained
-	through []int32
-	lifts   map[int32]float64 // by server
+	source     *Source
+	known      []int32 // the bots that are not explained
+	isProposed map[int32]bool
+	usable     map[int32]bool // a cache
 }
+
+func newFinder(g *Graph, sources []Source) *finder {
+	f := &finder{set: newSet(g), sources: sources}
+	f.isKnown = make([]bool, len(g.of))
+	f.isTaken = make([]bool, len(g.servers))
+	f.isExplained = make([]bool, len(g.of))
+	for _, source := range sources {
+		for _, c := range source.Bots {
+			f.isKnown[c] = f.isKnown[c] || !source.IsByServer
+		}
+	}
+	return f
+}
+
+// findAll returns the campaigns of each source, and its best lead.
+func (f *finder) findAll() (found, leads []Campaign) {
+	for i := range f.sources {
+		for range mostCampaigns {
+			c, ok := f.next(&f.sources[i])
+			if !ok {
+				break
+			}
+			c.Source = i
+			if c.IsLead() {
+				leads = append(leads, c)
+				break
+			}
+			found = append(found, c)
+			f.take(&c)
+		}
+	}
+	return found, leads
+}
+
+// bestLeads returns those that have their servers and known bots to themselves.
+func (f *finder) bestLeads(leads []Campaign) (kept []Campaign) {
+	slices.SortStableFunc(leads, byGain)
+	for _, c := range leads {
+		hasLostServer := slices.ContainsFunc(c.Servers, func(server int32) bool { return f.isTaken[server] })
+		hasLostBot := slices.ContainsFunc(c.Bots, func(bot int32) bool { return f.isExplained[bot] })
+		if !hasLostServer && !hasLostBot && len(kept) < mostLeads {
+			kept = append(kept, c)
+			f.take(&c)
+		}
+	}
+	return kept
+}
+
+// byGain puts the highest gain first.
+func byGain(a, b Campaign) int { return cmp.Compare(b.Gain, a.Gain) }
 
 func (f *finder) take(c *Campaign) {
 	for _, server := range c.Servers {
@@ -76,73 +133,101 @@ func (f *finder) take(c *Campaign) {
 	}
 }
 
-func (f *finder) isUsable(server int32) bool {
-	isRare := f.clients(server) <= f.mostClients()
-	return isRare && !f.Graph.servers[server].IsBarred && !f.isTaken[server] && !slices.Contains(f.through, server)
-}
-
-func (f *finder) isRanked(server int32) bool { return f.lifts[server] >= leastLift }
-
-// next returns the best explanation of the known bots of a source that no campaign has yet.
-func (f *finder) next(source Source) (Campaign, bool) {
-	f.known = slices.DeleteFunc(slices.Clone(source.Bots), func(c int32) bool { return f.isExplained[c] })
-	f.through = source.Through
-	if len(f.known) < LeastBots {
-		return Campaign{}, false
-	}
+// begin empties the set for a search from some bots of a source.
+func (f *finder) begin(source *Source, bots []int32) {
 	f.reset()
+	f.source = source
+	f.known = bots
+	f.isProposed = map[int32]bool{}
+	f.usable = map[int32]bool{}
 	clear(f.isBot)
-	for _, c := range f.known {
+	for _, c := range bots {
 		f.isBot[c] = true
 	}
-	starts := f.starts()
-	candidates := f.grown(starts)
-	if len(candidates) == 0 {
-		candidates = f.onPorts(starts)
+}
+
+// isFree reports whether a campaign of the source may name a server. The one by which its bots are known proves
+// nothing.
+func (f *finder) isFree(server int32) bool {
+	s := &f.Graph.servers[server]
+	madeThemKnown := s.IsConfirmed && f.source.IsByServer
+	return !s.IsBarred && !f.isTaken[server] && !madeThemKnown
+}
+
+// isUsable reports whether a server may be in the set.
+func (f *finder) isUsable(server int32) bool {
+	isUsable, isCached := f.usable[server]
+	if !isCached {
+		isRare := f.clients(server) <= f.mostClients()
+		isUsable = isRare && f.isFree(server) && f.hasUsableClass(server) && !f.isPortOfOneHost(server)
+		f.usable[server] = isUsable
 	}
+	return isUsable
+}
+
+// next returns the best explanation of the known bots of a source that no campaign has yet.
+func (f *finder) next(source *Source) (Campaign, bool) {
+	bots := slices.DeleteFunc(slices.Clone(source.Bots), func(c int32) bool { return f.isExplained[c] })
+	if len(bots) < LeastBots {
+		return Campaign{}, false
+	}
+	f.begin(source, bots)
+	candidates := f.grown(f.starts())
 	if len(candidates) == 0 {
 		return Campaign{}, false
 	}
-	return best(candidates), true
+	return f.best(candidates), true
 }
 
-// starts returns the servers that the rank proposes, the best first.
+// starts returns the proposed servers that no earlier search has started from, the best first.
 func (f *finder) starts() (starts []int32) {
-	f.lifts = map[int32]float64{}
-	for _, r := range f.rank(f.known) {
-		f.lifts[r.server] = r.lift
-		if r.lift >= leastLift && f.isUsable(r.server) {
-			starts = append(starts, r.server)
+	for _, p := range f.proposals(f.known) {
+		f.isProposed[p.server] = true
+		wasTried := f.takesAll && f.classOf(p.server) == group.Candidate
+		if !wasTried && f.isUsable(p.server) {
+			starts = append(starts, p.server)
 		}
 	}
 	return starts
 }
 
-// test returns the set as a campaign, unless chance explains its known bots.
-func (f *finder) test() (Campaign, bool) {
+// test returns a set of hosts as a campaign, unless chance explains its known bots. It has grown from a server with
+// so many clients. The shared servers leave it only after the test, which they would flatter.
+func (f *finder) test(largest int) (Campaign, bool) {
 	if f.bots < LeastBots || f.size() > f.mostClients() {
 		return Campaign{}, false
 	}
-	gain := Enrichment(f.bots, len(f.known), f.chance()) - f.tests
-	if gain < leastGain {
+	tests := f.Servers.tests(largest) + math.Log(float64(len(f.sources)))
+	gain := chance.Surprise(f.bots, len(f.known), f.chance()) - tests
+	if gain <= leadGain {
 		return Campaign{}, false
 	}
-	c := Campaign{Size: f.size(), Gain: gain}
-	c.Servers = slices.Sorted(slices.Values(f.servers))
-	c.Clients = f.clientList()
-	c.Bots = slices.DeleteFunc(slices.Clone(c.Clients), func(client int32) bool { return !f.isBot[client] })
+	c := Campaign{Gain: gain}
+	f.dropShared()
+	f.describe(&c)
 	return c, true
 }
 
-// chance returns the mean probability that a known bot is among the set's clients by chance. One that uses
-// many servers, as the address of a CGNAT or a proxy does, is the more likely to use these too.
+// describe gives a campaign the servers and clients of the set.
+func (f *finder) describe(c *Campaign) {
+	c.Servers = slices.Sorted(slices.Values(f.servers))
+	c.Clients = f.clientList()
+	c.Bots = slices.DeleteFunc(slices.Clone(c.Clients), func(client int32) bool { return !f.isBot[client] })
+	c.AllBots = len(f.source.Bots)
+	c.Size = f.size()
+	c.Expected = float64(c.AllBots) * float64(c.Size) / float64(f.Customers)
+}
+
+// chance returns the mean probability that a known bot is among the set's clients by chance. That is their share
+// of all customers if the servers are a program's. If they are like web sites, a customer with many servers, such as
+// the address of a CGNAT or a proxy, is the more likely to use these too. The greater of both counts.
 func (f *finder) chance() float64 {
 	sum := 0.
 	share := float64(f.size()) / float64(f.Customers)
 	meanDegree := max(1, float64(f.Links)/float64(f.Customers))
 	for _, c := range f.known {
-		otherServers := len(f.of[c]) - int(f.uses[c])
-		sum += min(1, share*max(1, float64(otherServers)/meanDegree))
+		otherServers := f.degrees[c] - int(f.uses[c])
+		sum += min(1, share*float64(otherServers)/meanDegree)
 	}
-	return sum / float64(len(f.known))
+	return max(share, sum/float64(len(f.known)))
 }

@@ -3,6 +3,8 @@ package campaign
 import (
 	"slices"
 	"testing"
+
+	"github.com/flowhound/flowhound/detector/group"
 )
 
 const customers, seeds = 2000, 3
@@ -24,9 +26,11 @@ func source(bots ...[]int32) Source {
 	return Source{Bots: slices.Compact(slices.Sorted(slices.Values(slices.Concat(bots...))))}
 }
 
-// wantServers checks that there is one campaign for each list, with four fifths of its servers and no other.
+// wantServers checks that there is one campaign for each list, with four fifths of its servers and no other. Leads
+// do not count.
 func wantServers(t *testing.T, found []Campaign, lists ...[]int32) {
 	t.Helper()
+	found = slices.DeleteFunc(slices.Clone(found), func(c Campaign) bool { return c.IsLead() })
 	for _, list := range lists {
 		matches := func(c Campaign) bool {
 			n := common(c.Servers, list)
@@ -39,6 +43,19 @@ func wantServers(t *testing.T, found []Campaign, lists ...[]int32) {
 	if t.Failed() || len(found) != len(lists) {
 		for _, c := range found {
 			t.Errorf("got %d known bots among the %d clients of %v", len(c.Bots), c.Size, c.Servers)
+		}
+	}
+}
+
+// wantClass checks the class of some servers in the first campaign.
+func wantClass(t *testing.T, found []Campaign, want group.Class, servers ...int32) {
+	t.Helper()
+	if len(found) == 0 {
+		t.Fatal("got no campaign")
+	}
+	for _, server := range servers {
+		if got, isNamed := found[0].Classes[server]; !isNamed || got != want {
+			t.Errorf("server %d: got the class %s (named: %t), want %s", server, got, isNamed, want)
 		}
 	}
 }
@@ -61,11 +78,11 @@ func TestShapesOfCampaigns(t *testing.T) {
 }
 
 func TestSeveralBotnetsOfOneSource(t *testing.T) {
-	each(t, "on one port", func(t *testing.T, w *world) {
+	each(t, "each on its port", func(t *testing.T, w *world) {
 		infected := w.draw(180)
 		first := w.infect(infected[:60], 1, 1, 1)
-		second := w.infect(infected[60:120], 1, 1, 1)
-		third := w.infect(infected[120:], 5, 2, 1)
+		second := w.infect(infected[60:120], 1, 1, 2)
+		third := w.infect(infected[120:], 5, 2, 3)
 		known := source(infected[:20], infected[60:80], infected[120:140], w.draw(20))
 		wantServers(t, w.graph().Find([]Source{known}), first, second, third)
 	})
@@ -82,15 +99,14 @@ func TestFallbackServer(t *testing.T) {
 
 // The cloud of the infected devices' vendor has the known bots too. It is no campaign, nor a part of one.
 func TestVendorsCloud(t *testing.T) {
-	each(t, "it is the rival", func(t *testing.T, w *world) {
+	each(t, "it is shared", func(t *testing.T, w *world) {
 		owners := w.draw(200)
-		w.connect(owners, w.newServers(2, 0), 2)
+		cloud := w.newServers(2, 0)
+		w.connect(owners, cloud, 2)
 		c2 := w.infect(owners[:100], 1, 1, 0)
 		found := w.graph().Find([]Source{source(owners[:30])})
 		wantServers(t, found, c2)
-		if len(found) > 0 && (found[0].RivalClients != 200 || found[0].RivalBots != 30) {
-			t.Errorf("got a rival with %d known bots among %d clients, want 30 among 200", found[0].RivalBots, found[0].RivalClients)
-		}
+		wantClass(t, found, group.SharedServer, cloud...)
 	})
 	each(t, "it has the known bots of four botnets", func(t *testing.T, w *world) {
 		owners := w.draw(240)
@@ -143,7 +159,8 @@ func TestNoCampaign(t *testing.T) {
 	each(t, "the server by which they are known", func(t *testing.T, w *world) {
 		infected := w.draw(30)
 		known := source(infected)
-		known.Through = w.infect(infected, 1, 1, 0)
+		known.IsByServer = true
+		w.servers[w.infect(infected, 1, 1, 0)[0]].IsConfirmed = true
 		wantServers(t, w.graph().Find([]Source{known}))
 	})
 	each(t, "most clients are hidden", func(t *testing.T, w *world) {
@@ -153,7 +170,7 @@ func TestNoCampaign(t *testing.T) {
 	})
 }
 
-// The rank puts a C2 server before the thousands of others, whatever the other sources have.
+// The count puts a C2 server before the thousands of others, whatever the other sources have.
 func TestProposalFitsItsBudget(t *testing.T) {
 	each(t, "a small source beside a large one", func(t *testing.T, w *world) {
 		infected := w.draw(30)

@@ -1,37 +1,83 @@
 // Package campaign finds the C2 servers of a botnet, and so its quiet bots, from a few known bots.
 //
-//  1. PageRank from the known bots of one source proposes servers (rank.go).
+//  1. A count of the known bots of one source proposes servers (propose.go).
 //  2. Each of the best servers grows into the set of servers that share its clients (grow.go).
 //  3. A set is a campaign if chance does not explain the known bots among its clients (find.go).
+//  4. Its servers, and the others that its clients share, get a class (classes.go).
 //
 // Which servers belong together follows from their clients, whoever is known. The sets that can be tested
 // are therefore about as many as the servers, and the test allows for that number.
+//
+// A rare port is a server too, whose clients are all customers that use it. If each bot uses one of a hundred
+// hosts, only their port ties these together. Before a test, its hosts take its place (ports.go).
 package campaign
 
-import "math"
+import (
+	"math"
+	"math/bits"
+)
 
 // Census counts the whole network, of which a [Graph] has a part.
 type Census struct {
 	Customers int
-	Servers   int // hosts with several clients
-	Links     int // from all customers to these
+	Servers   Sizes // those with several clients
+	Links     int   // from all customers to hosts
 }
 
-// Server is what a [Graph] knows of a server beside its clients.
+// Sizes counts servers by the bit length of their number of clients.
+type Sizes [16]int
+
+// Add counts a server with so many clients.
+func (s *Sizes) Add(clients int) { s[s.place(clients)]++ }
+
+func (s *Sizes) place(clients int) int { return min(bits.Len(uint(clients)), len(s)-1) }
+
+// from returns how many servers have about so many clients or more, at least 1.
+func (s *Sizes) from(clients int) (n int) {
+	for _, count := range s[s.place(clients):] {
+		n += count
+	}
+	return max(1, n)
+}
+
+// tests returns ln of the number of tests that one of a server with so many clients stands for. The nth largest
+// server gets a share of the error that falls with n, because a large one needs more known bots to stand out.
+func (s *Sizes) tests(clients int) float64 {
+	harmonic := 1 + math.Log(float64(s.from(0)))
+	return math.Log(float64(s.from(clients)) * harmonic)
+}
+
+// Server is what a [Graph] knows of a host or a port beside its clients.
 type Server struct {
 	// Hidden is the number of its clients that the graph lacks. No known bot is among them.
 	Hidden int
-	// Port is above 0 if the graph has all servers on its port, and is the same for these.
-	Port int
+	// Hosts are the servers on a port, or on the same several ports. They are nil for a host.
+	Hosts []int32
 	// IsBarred says that it cannot be a part of a campaign.
 	IsBarred bool
+	// IsSinkhole says that a reporter saw bots there, and IsConfirmed that a verdict lists it.
+	IsSinkhole, IsConfirmed bool
+	Pace                    Pace // the median of its links
 }
+
+// Pace says how a client uses a server.
+type Pace uint8
+
+// The paces, in the order of their evidence for a C2 server.
+const (
+	Once Pace = iota
+	UnknownPace
+	Repeated
+	Steady // the client holds a connection, or beacons
+	Paces  // the number of paces
+)
 
 // Source is a set of customers that are known to be bots for the same reason.
 type Source struct {
 	Bots []int32 // clients of the graph
-	// Through are the servers whose use made them known. They prove nothing of these.
-	Through []int32
+	// IsList says that a feed or a report names them, and IsByServer that they may be known only as the clients
+	// of a known C2 server.
+	IsList, IsByServer bool
 }
 
 // Graph has customers and the servers that they use, each numbered from 0. It is immutable.
@@ -39,14 +85,18 @@ type Graph struct {
 	Census
 	servers  []Server
 	of, with [][]int32 // servers by client, clients by server
+	degrees  []int     // by client, its hosts
+	ports    []int32   // the servers that are one
+	rareTie  float64   // the surprise from which a server belongs with others
 }
 
 // New returns the graph in which each client uses some servers, none of them twice. It keeps its arguments.
 func New(of [][]int32, servers []Server, all Census) *Graph {
 	g := &Graph{Census: all, servers: servers, of: of, with: make([][]int32, len(servers))}
-	g.Customers = max(g.Customers, len(of), 1)
-	g.Servers = max(g.Servers, 1)
+	g.Customers = max(g.Customers, 1)
 	g.Links = max(g.Links, 1)
+	const oneIn = 20 // sets has a server by chance
+	g.rareTie = math.Log(oneIn * float64(g.Servers.from(0)))
 	counts := make([]int, len(servers))
 	links := 0
 	for _, row := range of {
@@ -59,10 +109,17 @@ func New(of [][]int32, servers []Server, all Census) *Graph {
 	for s, n := range counts {
 		g.with[s] = room[:0:n]
 		room = room[n:]
+		if g.isPort(int32(s)) {
+			g.ports = append(g.ports, int32(s))
+		}
 	}
+	g.degrees = make([]int, len(of))
 	for c, row := range of {
 		for _, s := range row {
 			g.with[s] = append(g.with[s], int32(c))
+			if !g.isPort(s) {
+				g.degrees[c]++
+			}
 		}
 	}
 	return g
@@ -75,26 +132,4 @@ func (g *Graph) clients(s int32) int { return len(g.with[s]) + g.servers[s].Hidd
 func (g *Graph) mostClients() int {
 	const smallCampaign, customersPerClient = 200, 5
 	return max(smallCampaign, g.Customers/customersPerClient)
-}
-
-// Enrichment returns −ln of a bound for the probability that found of all items, or more, fall into a share
-// of the whole by chance (Chernoff, with the relative entropy). It is 0 for a single item.
-func Enrichment(found, all int, share float64) float64 {
-	if found < 2 {
-		return 0
-	}
-	return excess(found, all, share)
-}
-
-// excess is [Enrichment] for any number of items.
-func excess(found, all int, share float64) float64 {
-	part := float64(found) / float64(max(1, all))
-	if part <= share || share <= 0 {
-		return 0
-	}
-	gain := float64(found) * math.Log(part/share)
-	if found < all {
-		gain += float64(all-found) * math.Log((1-part)/(1-share))
-	}
-	return gain
 }

@@ -3,6 +3,8 @@ package campaign
 import (
 	"math"
 	"slices"
+
+	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
 // MostServers bounds those of a campaign. Customers who share more hosts than that are the peers of a P2P
@@ -34,7 +36,7 @@ func (s *set) tieOf(server int32) tie {
 	shared := clients - own.clients
 	return tie{
 		share:    float64(shared) / float64(clients),
-		surprise: excess(shared, clients, s.coverage(others.clients)),
+		surprise: chance.Bound(shared, clients, s.coverage(others.clients)),
 		dilutes:  others.isDenser(own),
 	}
 }
@@ -47,20 +49,8 @@ func (s *set) coverage(clients int) float64 {
 	return max(byNumber, byLinks)
 }
 
-// sharesPort reports whether a server has the unusual port of another one in the set.
-func (s *set) sharesPort(server int32) bool {
-	port := s.Graph.servers[server].Port
-	isOnPort := func(other int32) bool { return other != server && s.Graph.servers[other].Port == port }
-	return port > 0 && slices.ContainsFunc(s.servers, isOnPort)
-}
-
-// isBeyondChance reports whether a tie is one that hardly any of all servers has by chance. On the set's
-// unusual port there are few to choose from.
-func (s *set) isBeyondChance(server int32, t tie) bool {
-	const oneIn = 20 // sets has a server by chance
-	isRareTie := t.surprise >= math.Log(oneIn*float64(s.Servers))
-	return isRareTie || t.surprise > 0 && s.sharesPort(server)
-}
+// isBeyondChance reports whether a tie is one that hardly any of all servers has by chance.
+func (s *set) isBeyondChance(t tie) bool { return t.surprise >= s.rareTie }
 
 // fill adds the servers that belong with the set, until there is none. It reports false if they are too many.
 func (s *set) fill(leastShare float64, isUsable func(server int32) bool) bool {
@@ -71,7 +61,7 @@ func (s *set) fill(leastShare float64, isUsable func(server int32) bool) bool {
 			if !hasShare || s.has[server] || !isUsable(server) {
 				continue
 			}
-			if t := s.tieOf(server); s.isBeyondChance(server, t) && !t.dilutes {
+			if t := s.tieOf(server); s.isBeyondChance(t) && !t.dilutes {
 				joining = append(joining, server)
 			}
 		}
@@ -96,7 +86,7 @@ func (s *set) peel(leastShare float64) {
 			t := s.tieOf(server)
 			isMain := 3*s.clients(server) > 2*s.size() // few of its clients may need a fallback
 			hasShare := t.share >= leastShare || isMain
-			belongs := hasShare && s.isBeyondChance(server, t) && !t.dilutes
+			belongs := hasShare && s.isBeyondChance(t) && !t.dilutes
 			if t.dilutes {
 				t.surprise = -1
 			}
@@ -113,25 +103,24 @@ func (s *set) peel(leastShare float64) {
 
 // guess returns the server outside the set that most likely belongs with it. If each bot uses two of forty
 // servers, hardly any two servers share enough clients to prove it, while a dozen together do.
-func (s *set) guess(isUsable, isRanked func(server int32) bool) (best int32, ok bool) {
-	// Both are log odds that a server is of the campaign.
-	const onPort, withKnownBot = 5, 3
+func (s *set) guess(isUsable func(server int32) bool, isProposed map[int32]bool) (best int32, ok bool) {
+	const withKnownBot = 3 // log odds that a server is of the campaign
 	coverage := s.coverage(s.size())
-	most := 0.
+	most, mostForEach := 0., -math.Log(coverage)
 	for _, server := range s.touched {
-		// Bots choose evenly from their list, so a far larger server is more likely their vendor's.
-		isFarLarger := s.clients(server) > 4*s.clients(s.servers[0])
-		if s.has[server] || s.shared[server] == 0 || isFarLarger || !isUsable(server) {
+		if mayWin := float64(s.shared[server])*mostForEach+withKnownBot >= most; !mayWin {
 			continue
 		}
-		odds := excess(int(s.shared[server]), s.clients(server), coverage)
+		// Bots choose evenly from their list, so a far larger server is more likely their vendor's.
+		isFarLarger := s.clients(server) > 4*s.clients(s.servers[0])
+		if s.has[server] || s.shared[server] == 0 || isFarLarger && !s.isPort(server) || !isUsable(server) {
+			continue
+		}
+		odds := chance.Bound(int(s.shared[server]), s.clients(server), coverage)
 		if odds == 0 {
 			continue
 		}
-		if s.sharesPort(server) {
-			odds += onPort
-		}
-		if isRanked(server) {
+		if isProposed[server] {
 			odds += withKnownBot
 		}
 		if odds > most || odds == most && server < best {

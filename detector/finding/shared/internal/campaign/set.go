@@ -1,6 +1,10 @@
 package campaign
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/internal/chance"
+)
 
 // set is a set of servers, with counts of their clients that follow each change.
 type set struct {
@@ -115,13 +119,13 @@ func (t tally) without(o tally) tally { return tally{t.clients - o.clients, t.bo
 // isDenser reports whether known bots are far more common among some clients than among others: twice as
 // common, and by chance in less than 1 of 100 cases.
 func (t tally) isDenser(others tally) bool {
-	const beyondChance = 5
+	const beyondChance = 4.6
 	if others.clients <= 0 {
 		return false
 	}
 	isTwice := t.bots*others.clients >= 2*others.bots*t.clients
 	share := float64(t.clients) / float64(t.clients+others.clients)
-	return isTwice && Enrichment(t.bots, t.bots+others.bots, share) >= beyondChance
+	return isTwice && t.bots > 1 && chance.Surprise(t.bots, t.bots+others.bots, share) >= beyondChance
 }
 
 // own counts the clients of a server that use no other server of the set.

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -11,10 +12,11 @@ type world struct {
 	*rand.Rand
 	of      [][]int32
 	servers []Server
+	ports   map[int]int32 // their servers
 }
 
 func newWorld(seed uint64, customers int) *world {
-	w := &world{Rand: rand.New(rand.NewPCG(seed, 1)), of: make([][]int32, customers)}
+	w := &world{Rand: rand.New(rand.NewPCG(seed, 1)), of: make([][]int32, customers), ports: map[int]int32{}}
 	sites := w.newServers(customers, 0)
 	for c := range w.of {
 		for range 4 {
@@ -32,18 +34,41 @@ func newWorld(seed uint64, customers int) *world {
 	return w
 }
 
+// newServers adds hosts, on a rare port unless it is 0.
 func (w *world) newServers(n, port int) (servers []int32) {
 	for range n {
 		servers = append(servers, int32(len(w.servers)))
-		w.servers = append(w.servers, Server{Port: port})
+		w.servers = append(w.servers, Server{Pace: Steady})
 	}
+	if port == 0 {
+		return servers
+	}
+	if _, isKnown := w.ports[port]; !isKnown {
+		w.ports[port] = w.newServers(1, 0)[0]
+	}
+	onPort := &w.servers[w.ports[port]]
+	onPort.Hosts = append(onPort.Hosts, servers...)
 	return servers
 }
 
+// link lets a customer use a server, and its port.
 func (w *world) link(c, server int32) {
-	if !slices.Contains(w.of[c], server) {
-		w.of[c] = append(w.of[c], server)
+	if slices.Contains(w.of[c], server) {
+		return
 	}
+	w.of[c] = append(w.of[c], server)
+	for _, port := range slices.Sorted(maps.Values(w.ports)) {
+		if slices.Contains(w.servers[port].Hosts, server) {
+			w.link(c, port)
+		}
+	}
+}
+
+// visit lets some customers use a new server once, and returns it.
+func (w *world) visit(clients []int32) int32 {
+	server := w.infect(clients, 1, 1, 0)[0]
+	w.servers[server].Pace = Once
+	return server
 }
 
 // draw returns different customers.
@@ -90,7 +115,7 @@ func (w *world) graph() *Graph {
 	all := Census{Customers: len(w.of)}
 	for _, n := range clients {
 		if n > 1 {
-			all.Servers++
+			all.Servers.Add(n)
 			all.Links += n
 		}
 	}

@@ -1,0 +1,134 @@
+package shared
+
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+)
+
+// graph returns the graph of the users and of the servers, ports and twins, which it numbers in this order. With
+// onlyAsked, no campaign can have one of which some clients may be missing.
+func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
+	firstTwins := len(h.servers) + len(h.ports)
+	all := make([]campaign.Server, firstTwins+len(h.twins))
+	twinsOf := map[int32]int32{}
+	for i, hosts := range h.twins {
+		all[firstTwins+i].Hosts = hosts
+		for _, host := range hosts {
+			twinsOf[host] = int32(firstTwins + i)
+		}
+	}
+	links := make([]paces, len(all))
+	of := make([][]int32, len(h.users))
+	for c, u := range h.users {
+		tie := func(number int32, l userLink) {
+			if !slices.Contains(of[c], number) {
+				of[c] = append(of[c], number)
+				links[number][l.Pace]++
+			}
+		}
+		of[c] = make([]int32, 0, len(u.Links))
+		for _, l := range u.Links {
+			of[c] = append(of[c], l.Server)
+			links[l.Server][l.Pace]++
+			if place, isPort := slices.BinarySearchFunc(h.ports, l.Service, finding.Service.Compare); isPort {
+				port := int32(len(h.servers) + place)
+				all[port].Hosts = append(all[port].Hosts, l.Server)
+				tie(port, l)
+			}
+			if twins, hasTwin := twinsOf[l.Server]; hasTwin {
+				tie(twins, l)
+			}
+		}
+	}
+	for i := range all {
+		s := &all[i]
+		switch {
+		case i < len(h.servers):
+			h.describeHost(s, int32(i), links[i].sum())
+		case i < firstTwins:
+			slices.Sort(s.Hosts)
+			s.Hosts = slices.Compact(s.Hosts)
+			s.Hidden = max(0, h.OnPort[h.ports[i-len(h.servers)]]-links[i].sum())
+		default:
+			for _, host := range s.Hosts {
+				s.Hidden += all[host].Hidden
+			}
+		}
+		s.Pace = links[i].median()
+		s.IsBarred = s.IsBarred || onlyAsked && !h.isAsked(int32(i))
+	}
+	return campaign.New(of, all, h.census())
+}
+
+// describeHost completes the server with a number, of whose clients so many are users.
+func (h *neighbourhood) describeHost(s *campaign.Server, number int32, users int) {
+	host := &h.servers[number]
+	s.Hidden = host.Folded
+	if !h.isAsked(number) {
+		s.Hidden = max(0, host.Peers-users)
+	}
+	s.IsBarred = host.Customer || host.HasCase || host.Witness == finding.Attacked
+	s.IsSinkhole = host.Witness == finding.Sinkhole
+	s.IsConfirmed = host.Confirmed
+}
+
+// paces counts links by their pace.
+type paces [campaign.Paces]int
+
+func (p *paces) sum() (n int) {
+	for _, links := range p {
+		n += links
+	}
+	return n
+}
+
+// median returns the lesser one of two.
+func (p *paces) median() campaign.Pace {
+	all, seen := p.sum(), 0
+	for pace, links := range p {
+		if seen += links; 2*seen >= all {
+			return campaign.Pace(pace)
+		}
+	}
+	return campaign.UnknownPace
+}
+
+func (h *neighbourhood) census() campaign.Census {
+	all := campaign.Census{Customers: h.customers, Servers: h.Servers, Links: h.Links}
+	for _, customers := range h.OnPort {
+		if customers >= campaign.LeastBots {
+			all.Servers.Add(customers)
+		}
+	}
+	return all
+}
+
+// isAsked reports whether all clients of a number of the graph are users. Those of a host with one peer always are.
+func (h *neighbourhood) isAsked(number int32) bool {
+	place := int(number) - len(h.servers)
+	switch {
+	case place < 0:
+		host := &h.servers[number]
+		return host.Peers == 1 || h.asked.hasHost(host.Host)
+	case place < len(h.ports):
+		return h.asked.hasPort(h.ports[place])
+	}
+	return !slices.ContainsFunc(h.twins[place-len(h.ports)], func(host int32) bool { return !h.isAsked(host) })
+}
+
+// requestFor returns the request for some numbers of the graph.
+func (h *neighbourhood) requestFor(numbers []int32) (r request) {
+	for _, number := range numbers {
+		switch place := int(number) - len(h.servers); {
+		case place < 0:
+			r.Hosts = append(r.Hosts, h.servers[number].Host)
+		case place < len(h.ports):
+			r.Ports = append(r.Ports, h.ports[place])
+		default:
+			r.Hosts = append(r.Hosts, h.requestFor(h.twins[place-len(h.ports)]).Hosts...)
+		}
+	}
+	return r
+}

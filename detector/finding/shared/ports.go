@@ -1,0 +1,88 @@
+package shared
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+)
+
+// Ports tie the servers of a botnet together in two ways. Many servers have one rare port, or a few servers have
+// the same many ports, each with too few clients to stand out.
+
+// portsOfBots returns the rare ports on which known bots use several hosts.
+func (h *neighbourhood) portsOfBots() []finding.Service {
+	firstHost := map[finding.Service]int32{}
+	hasSeveral := map[finding.Service]bool{}
+	for _, u := range h.users {
+		for _, l := range u.Links {
+			customers := h.OnPort[l.Service]
+			if len(u.Origins) == 0 || customers < campaign.LeastBots || customers > mostClients {
+				continue
+			}
+			if first, isUsed := firstHost[l.Service]; !isUsed {
+				firstHost[l.Service] = l.Server
+			} else if first != l.Server {
+				hasSeveral[l.Service] = true
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Keys(hasSeveral), finding.Service.Compare)
+}
+
+// twinServers returns the sets of servers that have several rare ports in common, each ascending.
+func (h *neighbourhood) twinServers() (sets [][]int32) {
+	const leastPorts = 2
+	common := map[[2]int32]int{}
+	twins := map[int32][]int32{}
+	for _, hosts := range h.hostsOfManyPorts() {
+		for i, a := range hosts {
+			for _, b := range hosts[:i] {
+				if common[[2]int32{a, b}]++; common[[2]int32{a, b}] == leastPorts {
+					twins[a] = append(twins[a], b)
+					twins[b] = append(twins[b], a)
+				}
+			}
+		}
+	}
+	isPlaced := map[int32]bool{}
+	for _, first := range slices.Sorted(maps.Keys(twins)) {
+		var set []int32
+		for queue := []int32{first}; len(queue) > 0; queue = queue[1:] {
+			if host := queue[0]; !isPlaced[host] {
+				isPlaced[host] = true
+				set = append(set, host)
+				queue = append(queue, twins[host]...)
+			}
+		}
+		if set != nil {
+			slices.Sort(set)
+			sets = append(sets, set)
+		}
+	}
+	return sets
+}
+
+// hostsOfManyPorts returns, for each rare port, its servers that have another one too, ascending.
+func (h *neighbourhood) hostsOfManyPorts() map[finding.Service][]int32 {
+	portsOf := make([][]finding.Service, len(h.servers))
+	for _, u := range h.users {
+		for _, l := range u.Links {
+			if h.OnPort[l.Service] > 1 && !slices.Contains(portsOf[l.Server], l.Service) {
+				portsOf[l.Server] = append(portsOf[l.Server], l.Service)
+			}
+		}
+	}
+	hosts := map[finding.Service][]int32{}
+	for host, ports := range portsOf {
+		if len(ports) < 2 {
+			continue
+		}
+		for _, port := range ports {
+			hosts[port] = append(hosts[port], int32(host))
+		}
+	}
+	maps.DeleteFunc(hosts, func(_ finding.Service, on []int32) bool { return len(on) > campaign.MostServers })
+	return hosts
+}
