@@ -2,9 +2,11 @@ package lists
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/detector/epoch"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -13,11 +15,16 @@ import (
 )
 
 // ListAtRandom lists customers that are drawn at random as infected, so many times: from 3 to a fifth of
-// those that send. It returns the sentences of the cases that take a server for their C2 server.
+// those that send. It returns the sentences of the searches' cases that a list makes critical, and of those that
+// alert for a C2 server.
 func (n *Perfect) ListAtRandom(draws int, seed uint64) (cases []string, err error) {
 	r, err := replay.Run(replay.Config{Customers: n.customers}, func(add func([]flow.Record) error) error {
 		return add(append([]flow.Record(nil), n.records...))
 	})
+	if err != nil {
+		return nil, err
+	}
+	unlisted, err := truth.Analyse(r.Window, truth.Replayed)
 	if err != nil {
 		return nil, err
 	}
@@ -40,10 +47,14 @@ func (n *Perfect) ListAtRandom(draws int, seed uint64) (cases []string, err erro
 			return nil, err
 		}
 		for _, c := range said.Cases {
-			if c.Summary.Kind == shared.Servers {
+			isSame := func(before truth.Case) bool { return isCritical(before) && slices.Equal(before.Hosts, c.Hosts) }
+			isRaised := isCritical(c) && !slices.ContainsFunc(unlisted.Cases, isSame)
+			if isRaised || c.Summary.Kind == shared.Servers && c.Alerts() {
 				cases = append(cases, c.Summary.Says)
 			}
 		}
 	}
 	return cases, nil
 }
+
+func isCritical(c truth.Case) bool { return !c.Summary.IsRule() && c.Summary.Alarm() == finding.Likely }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/testbench/internal/campaigns"
 )
 
@@ -20,8 +21,8 @@ var realCampus = network{
 
 // campaignRow has the sums of some networks.
 type campaignRow struct {
-	found                           []int // by campaign
-	convicted, watched, falseAlerts int
+	found                                       []int // by campaign
+	convicted, watched, falseAlerts, falseLeads int
 }
 
 func measureCampaigns(ctx context.Context, s Setup) (result, error) {
@@ -29,11 +30,19 @@ func measureCampaigns(ctx context.Context, s Setup) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
+	captured, err := measureRealCampaigns(s)
+	if err != nil {
+		return result{}, err
+	}
+	needed, err := measureNeeded()
+	if err != nil {
+		return result{}, err
+	}
 	head := []string{"sampling"}
 	for _, c := range campaigns.Standard {
 		head = append(head, c.Name)
 	}
-	table := grid{append(head, "others convicted; clean customers watched; false alerts")}
+	table := grid{append(head, "others convicted; clean customers watched; false alerts; false leads")}
 	found, convicted, falseAlerts := 0, 0, 0
 	for _, row := range campaigns.Rows {
 		sum, err := measureCampaignRow(ctx, row)
@@ -45,15 +54,15 @@ func measureCampaigns(ctx context.Context, s Setup) (result, error) {
 			cells = append(cells, outOf(n, campaignSeeds))
 			found += n
 		}
-		table.add(append(cells, fmt.Sprintf("%d; %d; %d", sum.convicted, sum.watched, sum.falseAlerts))...)
+		table.add(append(cells, fmt.Sprintf("%d; %d; %d; %d", sum.convicted, sum.watched, sum.falseAlerts, sum.falseLeads))...)
 		convicted += sum.convicted
 		falseAlerts += sum.falseAlerts
 	}
 	networks := len(campaigns.Rows) * campaignSeeds
-	chance := fmt.Sprintf("With known bots drawn at random in the real ISP, LAN and campus, %d times each, the search made **%d cases**.", randomDraws, byChance)
+	chance := fmt.Sprintf("With known bots drawn at random in the real ISP, LAN and campus, %d times each, **%d cases** became critical or alerted for a C2 server.", randomDraws, byChance)
 	headline := fmt.Sprintf("%s botnets found with their servers and quiet bots, also at 1:1000. %d false alerts in %d networks, and %d quiet or clean customers reported without a verdict.",
 		outOf(found, networks*len(campaigns.Standard)), falseAlerts, networks, convicted)
-	return result{blocks: []string{table.String(), chance}, headline: headline}, nil
+	return result{blocks: []string{table.String(), captured, needed, chance}, headline: headline}, nil
 }
 
 func measureCampaignRow(ctx context.Context, row campaigns.Row) (campaignRow, error) {
@@ -71,11 +80,57 @@ func measureCampaignRow(ctx context.Context, row campaigns.Row) (campaignRow, er
 		sum.convicted += r.Convicted
 		sum.watched += r.Watched
 		sum.falseAlerts += len(r.FalseAlerts)
+		sum.falseLeads += r.FalseLeads
 	}
 	return sum, nil
 }
 
-// listAtRandom returns the number of cases that random known bots make in the real networks.
+// measureRealCampaigns returns the table of the real campaigns.
+func measureRealCampaigns(s Setup) (string, error) {
+	dir, err := s.capture("campaigns")
+	if err != nil {
+		return "", err
+	}
+	campus, err := realCampus.read(s)
+	if err != nil {
+		return "", err
+	}
+	table := grid{{"real campaign", "known bots", "C2 server found", "quiet bots found", "benign customers", "other servers that are no candidate"}}
+	for _, c := range []struct{ name, file string }{{"Mirai", "mirai-lab-2"}, {"NetSupport RAT", "netsupport"}, {"Hancitor", "hancitor"}} {
+		allAttack := c.name == "Mirai"
+		r, err := campus.WithCampaign(dir, c.file, allAttack)
+		if err != nil {
+			return "", err
+		}
+		hasC2 := "no"
+		if r.HasC2 {
+			hasC2 = "yes"
+		}
+		table.add(c.name, fmt.Sprint(r.Known), hasC2, outOf(r.Found, r.Quiet), fmt.Sprint(r.Benign), outOf(r.Others-r.OtherCandidates, r.Others))
+	}
+	return table.String(), nil
+}
+
+// measureNeeded returns the table of the known bots that a botnet needs.
+func measureNeeded() (string, error) {
+	table := grid{{"known bots for a lead; for an alert", "30 bots", "30 bots, list has 1 % of all", "150 bots", "150 bots, list has 1 % of all"}}
+	for _, customers := range []int{1000, 4000, 20_000} {
+		cells := []string{finding.Plural(customers, "customer")}
+		for _, bots := range []int{30, 150} {
+			all, err := campaigns.MeasureNeeded(customers, bots, 0, customers/100)
+			if err != nil {
+				return "", err
+			}
+			for _, needed := range all {
+				cells = append(cells, fmt.Sprintf("%d; %d", needed.Lead, needed.Alert))
+			}
+		}
+		table.add(cells...)
+	}
+	return table.String(), nil
+}
+
+// listAtRandom returns the number of false cases that random known bots make in the real networks.
 func listAtRandom(s Setup) (cases int, err error) {
 	for _, n := range []network{realISP, realLAN, realCampus} {
 		flows, err := n.read(s)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -39,6 +40,8 @@ type Result struct {
 	Convicted, Watched int
 	// FalseAlerts are the sentences of the searches' cases that alert, and have mainly benign servers.
 	FalseAlerts []string
+	// FalseLeads counts the leads to benign servers.
+	FalseLeads int
 }
 
 // Measure runs the traffic of some time through collector and detector.
@@ -78,6 +81,8 @@ func (n *Network) judge(said *truth.Report, clients map[netip.Addr][]netip.Addr)
 	var trueCases []truth.Case
 	for _, c := range said.Cases {
 		switch {
+		case c.Servers != nil && !c.Alerts() && !hasMainlyC2(c, clients):
+			r.FalseLeads++
 		case c.Summary.IsRule() || !c.Alerts():
 		case hasMainlyC2(c, clients):
 			trueCases = append(trueCases, c)
@@ -101,13 +106,14 @@ func (n *Network) judge(said *truth.Report, clients map[netip.Addr][]netip.Addr)
 	return r
 }
 
-// hasMainlyC2 reports whether most outside hosts of a case are C2 servers.
+// hasMainlyC2 reports whether most outside hosts of a case are C2 servers. Of a campaign, the candidates count.
 func hasMainlyC2(c truth.Case, clients map[netip.Addr][]netip.Addr) bool {
 	outside, c2 := 0, 0
 	for _, a := range c.Hosts {
-		if !subscriber.Network.Contains(a) {
-			outside++
+		if subscriber.Network.Contains(a) || c.Servers[a] != group.Candidate {
+			continue
 		}
+		outside++
 		if _, isC2 := clients[a]; isC2 {
 			c2++
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/league"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -29,6 +30,8 @@ type Report struct {
 type Case struct {
 	Summary finding.Summary
 	Hosts   []netip.Addr
+	// Servers has the class of each server of a campaign.
+	Servers map[netip.Addr]group.Class
 	Beacon  bool // the case is a shared beacon or a fan-out beacon
 }
 
@@ -72,6 +75,12 @@ func FromEpoch(e *epoch.Epoch, lists *score.Lists, addressOf func(flow.Host) net
 		c := Case{Summary: e.Group(i + 1).Summary, Beacon: g.Period > 0}
 		for _, m := range g.Members {
 			c.Hosts = append(c.Hosts, addressOf(m.Host))
+		}
+		if g.Campaign != nil {
+			c.Servers = map[netip.Addr]group.Class{}
+			for _, s := range g.Campaign.Servers {
+				c.Servers[addressOf(s.Host)] = s.Class
+			}
 		}
 		r.Cases = append(r.Cases, c)
 	}
