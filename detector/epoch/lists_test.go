@@ -133,7 +133,7 @@ func TestListsNeedKnownFacts(t *testing.T) {
 		}
 	}
 	f("servers", tcp, servers, replyOf(2000), true)
-	f("servers with different certificates", tcp, servers, func(c *flow.Contact) { c.In.Bytes = 1000 + uint64(c.Port) }, true)
+	f("servers with different certificates", tcp, servers, func(c *flow.Contact) { c.In.Bytes = 1600 + uint64(c.Port)/3 }, true)
 	f("different requests", tcp, servers, func(c *flow.Contact) { c.Out.Bytes = 400 + uint64(c.Port) }, false)
 	f("sampled servers", tcp, servers, sampled, false)
 	if testing.Short() {

@@ -26,6 +26,10 @@ const (
 	requestSeconds = 90
 	// paceSlack is the share by which the intervals of one list differ.
 	paceSlack = .07
+	// certificateBytes is by how much the replies to one request differ, as the servers' certificates do.
+	certificateBytes = 2000
+	// meanRatio is the factor by which larger ones differ, as a bot also loads an update now and then.
+	meanRatio = 1.3
 	// swarmPorts is the number of unusual TCP ports from which a host shares files. Among that many peers,
 	// some are alike by chance.
 	swarmPorts = 30
@@ -52,6 +56,15 @@ func (b beacon) isRequest() bool {
 	return isExchange && hasOneSize && hasRequest && hasContent && isSmall
 }
 
+// hasSameRequest reports whether most requests of two beacons have one size, and get about the same reply. The
+// services that a dashboard asks each have another amount to say.
+func (b beacon) hasSameRequest(o beacon) bool {
+	certificate := finding.VolumeOf(certificateBytes)
+	isWithin := func(a, b finding.Volume) bool { return a.Exceeds(b.Plus(certificate), 1) == finding.AnswerNo }
+	differByCertificate := isWithin(b.mean, o.mean) && isWithin(o.mean, b.mean)
+	return b.SameSize(o.State) && (differByCertificate || b.mean.Near(o.mean, meanRatio) == finding.AnswerYes)
+}
+
 // shortFans returns the fans of this node's customers that are short lists.
 func (s *Search) shortFans(paces *chain.Paces) (found []group.Group) {
 	if s.Activity == nil || s.Activity.Empty() {
@@ -75,7 +88,7 @@ func (s *Search) shortFansOf(paces *chain.Paces, client graph.Vertex) (found []g
 			continue
 		}
 		hasPace := func(b beacon) bool { return math.Abs(b.seconds-first.seconds) <= paceSlack*first.seconds }
-		alike := selected(requests, func(b beacon) bool { return hasPace(b) && b.SameSize(first.State) })
+		alike := selected(requests, func(b beacon) bool { return hasPace(b) && b.hasSameRequest(first) })
 		for _, b := range alike {
 			isTaken[b.Peer()] = true
 		}

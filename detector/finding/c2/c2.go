@@ -130,7 +130,7 @@ func match(entries []wire.Seed, s finding.Service, isClient bool) (matching []wi
 	var convicting, hinting []wire.Seed
 	for _, e := range entries {
 		otherPort := e.Port != 0 && e.Port != s.Port
-		unchosen := e.Port == 0 && s.Incidental()
+		unchosen := e.Port == 0 && incidental(s)
 		switch {
 		case e.Role == wire.Infected || otherPort:
 		case e.Role == wire.C2 && e.Doubt == "" && isClient && !unchosen:
@@ -225,6 +225,13 @@ func madeConnection(l finding.Link) finding.Answer {
 // failed reports whether a host's TCP connections are known to have got no reply.
 func failed(l finding.Link) bool {
 	return l.Service().Proto == finding.TCP && l.Reply() == finding.AnswerNo
+}
+
+// incidental reports whether a service's clients do not choose their servers: resolvers, NTP clients, mail
+// relays and file sharers go where they are sent.
+func incidental(s finding.Service) bool {
+	layer := graph.LayerOf(s.Proto, s.Port)
+	return layer == graph.Names || layer == graph.Time || s.Port == 25 || s.Swarm()
 }
 
 func say(l finding.Link, entry wire.Seed, flows uint64) string {
