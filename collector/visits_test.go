@@ -10,9 +10,9 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Of 40 customers of one server, the first 19 are logged while it is rare, and one contact says that it no longer is.
+// None of the 40 visitors of a site is logged, and one contact says that it is no longer rare.
 func TestKeepVisits(t *testing.T) {
-	const data = flow.TCPSyn | flow.TCPAck | flow.TCPPsh
+	const page, data = 100_000, flow.TCPSyn | flow.TCPAck | flow.TCPPsh
 	f := func(keep bool, wantContacts int, wantFolded float64) {
 		synctest.Test(t, func(t *testing.T) {
 			r := startRig(t, setup{config: func(c *Config) {
@@ -24,7 +24,7 @@ func TestKeepVisits(t *testing.T) {
 					customer := flowAddr(100, 64, 0, i+1)
 					r.sources[0].feed(r.v5("192.0.2.1",
 						record{src: customer, dst: server, sport: 40000, dport: 443, flags: data},
-						record{src: server, dst: customer, sport: 443, dport: 40000, flags: data}))
+						record{src: server, dst: customer, sport: 443, dport: 40000, flags: data, bytes: page}))
 				}
 				time.Sleep(r.cfg.Flush + time.Second)
 				synctest.Wait()
@@ -39,7 +39,7 @@ func TestKeepVisits(t *testing.T) {
 	}
 	const firstVisits = 40 // these always pass
 	f(true, firstVisits+40, 0)
-	f(false, firstVisits+19+1, 2*21)
+	f(false, firstVisits+1, 2*40)
 }
 
 // A customer's first visit in a period passes, so that the customer stays in the detector's window.

@@ -258,7 +258,7 @@ func TestCampaignInConsole(t *testing.T) {
 	number := x.findCampaigns()[0]
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
 	page := "case?number=" + number
-	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (1)", "TCP 48101", "known bot", "quiet client")
+	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (1)", "TCP 48101", "C2 candidate", "known bot", "quiet client")
 	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "vendor's cloud", "TCP 48101  30       12", "known bot", "quiet client")
 	confirm := func() {
 		v.Eval(fmt.Sprintf("document.getElementById('judge-%s').click()", number))

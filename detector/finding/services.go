@@ -76,10 +76,9 @@ func (s Service) Swarm() bool { return s.sharing() || slices.Contains(swarmPorts
 // IsProgram reports whether the port is that of a widely used program, but not of a service that everybody uses.
 func (s Service) IsProgram() bool { return !s.Ordinary() && s.Port != 0 && (!s.Unusual() || s.Swarm()) }
 
-// Incidental reports whether the service's clients do not choose their servers: resolvers, NTP clients, mail
-// relays and file sharers go where they are sent.
-func (s Service) Incidental() bool {
-	return s.Layer() == graph.Names || s.Layer() == graph.Time || s.Port == 25 || s.Swarm()
+// IsRelayed reports whether servers of the service are clients of each other, as those of mail, DNS and NTP are.
+func (s Service) IsRelayed() bool {
+	return graph.IsSMTP(s.Port) || s.Layer() == graph.Names || s.Layer() == graph.Time
 }
 
 // Layer returns what the service is for.

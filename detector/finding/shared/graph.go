@@ -74,27 +74,6 @@ func (h *neighbourhood) describeHost(s *campaign.Server, number int32, users int
 	s.IsConfirmed = host.Confirmed
 }
 
-// paces counts links by their pace.
-type paces [campaign.Paces]int
-
-func (p *paces) sum() (n int) {
-	for _, links := range p {
-		n += links
-	}
-	return n
-}
-
-// median returns the lesser one of two.
-func (p *paces) median() campaign.Pace {
-	all, seen := p.sum(), 0
-	for pace, links := range p {
-		if seen += links; 2*seen >= all {
-			return campaign.Pace(pace)
-		}
-	}
-	return campaign.UnknownPace
-}
-
 func (h *neighbourhood) census() campaign.Census {
 	all := campaign.Census{Customers: h.customers, Servers: h.Servers, Links: h.Links}
 	for _, customers := range h.OnPort {

@@ -1,6 +1,7 @@
 package shared_test
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/flowhound/flowhound/detector/finding"
@@ -12,7 +13,7 @@ import (
 
 // Listed members speak against an overlay only if chance does not explain them.
 func TestListedMembersOfAnOverlay(t *testing.T) {
-	f := func(name string, members, others int, family string, want bool) {
+	f := func(name string, members, others int, family string, port uint16, want bool) {
 		t.Run(name, func(t *testing.T) {
 			const users = 30
 			e := newEdge(1, true)
@@ -20,7 +21,7 @@ func TestListedMembersOfAnOverlay(t *testing.T) {
 				peer := (i/4 + 1 + e.IntN(users-1)) % users
 				sent := flow.Counters{Flows: 1, Packets: 20, Bytes: 4000}
 				e.add(flow.Contact{
-					Local: host(i / 4), Remote: host(peer), Proto: finding.UDP, Port: uint16(20_000 + 731*peer),
+					Local: host(i / 4), Remote: host(peer), Proto: finding.UDP, Port: cmp.Or(port, uint16(20_000+731*peer)),
 					Out: sent, In: sent, Bits: flow.BitIn | flow.BitAnswered | flow.BitRemoteCustomer,
 				})
 			}
@@ -46,8 +47,9 @@ func TestListedMembersOfAnOverlay(t *testing.T) {
 			}
 		})
 	}
-	f("one, of a tenth of all customers", 1, 300, "", false)
-	f("as many as anywhere", 4, 300, "", false)
-	f("three, of hardly any other", 3, 5, "", true)
-	f("three of one family, beside a long list", 3, 300, "mirai", true)
+	f("one, of a tenth of all customers", 1, 300, "", 0, false)
+	f("as many as anywhere", 4, 300, "", 0, false)
+	f("three, of hardly any other", 3, 5, "", 0, true)
+	f("three of one family, beside a long list", 3, 300, "mirai", 0, true)
+	f("half of the mail servers", 15, 0, "", 25, false)
 }

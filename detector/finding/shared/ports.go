@@ -11,6 +11,15 @@ import (
 // Ports tie the servers of a botnet together in two ways. Many servers have one rare port, or a few servers have
 // the same many ports, each with too few clients to stand out.
 
+// isTelling reports whether few programs use a port, so that it ties its hosts together.
+func isTelling(s finding.Service) bool {
+	const firstUserPort = 1024
+	if s.Port < firstUserPort {
+		return s.Port != 0 && s.Proto == finding.TCP && s.Uncommon() && !s.Login()
+	}
+	return s.Unusual() && !s.Swarm()
+}
+
 // portsOfBots returns the rare ports on which known bots use several hosts.
 func (h *neighbourhood) portsOfBots() []finding.Service {
 	firstHost := map[finding.Service]int32{}
@@ -39,7 +48,9 @@ func (h *neighbourhood) twinServers() (sets [][]int32) {
 	for _, hosts := range h.hostsOfManyPorts() {
 		for i, a := range hosts {
 			for _, b := range hosts[:i] {
-				if common[[2]int32{a, b}]++; common[[2]int32{a, b}] == leastPorts {
+				pair := [2]int32{a, b}
+				common[pair]++
+				if common[pair] == leastPorts {
 					twins[a] = append(twins[a], b)
 					twins[b] = append(twins[b], a)
 				}

@@ -104,12 +104,12 @@ func sayCloud(f *finding.Facts) string {
 		quiet, c.Clients, finding.Part(quiet, c.Clients))
 	var rival group.Server
 	for _, s := range c.Servers {
-		if s.Class == group.SharedServer && s.Bots > rival.Bots {
+		if s.Class == group.SharedServer && s.Clients > c.Clients && s.Bots > rival.Bots {
 			rival = s
 		}
 	}
 	if rival.Bots < campaign.LeastBots {
-		return text + ", and the known bots share no other server that could be that cloud"
+		return text + ", and the known bots share no larger server that could be that cloud"
 	}
 	return text + finding.English.Sprintf(", but %d of the known bots use a shared server with %d clients, which is more likely that cloud",
 		rival.Bots, rival.Clients)

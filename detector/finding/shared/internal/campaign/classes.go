@@ -65,9 +65,11 @@ func (f *finder) classify(c *Campaign) {
 	shared := 0
 	for _, server := range f.tiedHosts() {
 		class := f.classOf(server)
+		// A report may name a CDN that the C2 server hides behind.
+		hasOtherUsers := class == group.Sinkhole && f.tieOf(server).dilutes
 		switch {
 		case len(c.Classes) >= MostServers:
-		case class != group.Candidate:
+		case class != group.Candidate && !hasOtherUsers:
 			c.Classes[server] = class
 			f.isTaken[server] = true
 		case shared < mostShared:

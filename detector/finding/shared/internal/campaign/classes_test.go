@@ -82,6 +82,14 @@ func TestSinkhole(t *testing.T) {
 		sinkhole(w, infected)
 		wantServers(t, w.graph().Find([]Source{source(infected)}))
 	})
+	each(t, "a destination with many other users is shared", func(t *testing.T, w *world) {
+		users := w.draw(300)
+		server := sinkhole(w, users)
+		c2 := w.infect(users[:40], 1, 1, 0)
+		found := w.graph().Find([]Source{source(users[:10])})
+		wantServers(t, found, c2)
+		wantClass(t, found, group.SharedServer, server)
+	})
 	each(t, "it hides no C2 server", func(t *testing.T, w *world) {
 		infected := w.draw(65)
 		server := sinkhole(w, infected[:20])

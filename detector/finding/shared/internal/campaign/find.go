@@ -113,7 +113,9 @@ func (f *finder) bestLeads(leads []Campaign) (kept []Campaign) {
 	for _, c := range leads {
 		hasLostServer := slices.ContainsFunc(c.Servers, func(server int32) bool { return f.isTaken[server] })
 		hasLostBot := slices.ContainsFunc(c.Bots, func(bot int32) bool { return f.isExplained[bot] })
-		if !hasLostServer && !hasLostBot && len(kept) < mostLeads {
+		// The few bots that other campaigns have left can stand out at a server that has no more than its share.
+		isUsual := float64(len(c.Bots)) < leastLift*c.Expected
+		if !hasLostServer && !hasLostBot && !isUsual && len(kept) < mostLeads {
 			kept = append(kept, c)
 			f.take(&c)
 		}

@@ -7,6 +7,9 @@ import (
 	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
+// leastLift is how many times as many known bots as by chance make a server worth a look.
+const leastLift = 2
+
 // proposal is a server with more known bots than its size lets expect.
 type proposal struct {
 	server int32
@@ -14,9 +17,8 @@ type proposal struct {
 	surprise float64
 }
 
-// proposals returns the servers with twice as many of some known bots as chance gives, the best first.
+// proposals returns the servers at which some known bots are more common than elsewhere, the best first.
 func (g *Graph) proposals(bots []int32) (all []proposal) {
-	const leastLift = 2
 	counts := map[int32]int{}
 	for _, c := range bots {
 		for _, s := range g.of[c] {
