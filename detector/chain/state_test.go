@@ -248,6 +248,7 @@ func TestSameSize(t *testing.T) {
 		}
 	}
 	f("a step apart, with one download", of(80, 80, 80, 80), of(81, 81, 120, 81), true)
-	f("two steps apart", of(80, 80, 80, 80), of(82, 82, 82, 82), false)
+	f("as the requests of Trickbot vary", of(78, 76, 79, 78), of(76, 78, 77, 76), true)
+	f("three steps apart", of(80, 80, 80, 80), of(83, 83, 83, 83), false)
 	f("no usual size", of(80, 80, 80, 80), of(60, 100, 80, 90), false)
 }
