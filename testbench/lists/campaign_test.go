@@ -22,7 +22,16 @@ func TestRealCampaigns(t *testing.T) {
 			t.Errorf("%s: got %+v, want the C2 server with all quiet bots, and no benign customer or victim", name, r)
 		}
 	}
-	if cases, err := campus.ListAtRandom(20, 1); err != nil || len(cases) > 0 {
-		t.Errorf("known bots drawn at random: got %q, %v, want no case", cases, err)
+}
+
+// The devices of a real LAN form groups, and a list that is drawn at random has some of them.
+func TestKnownBotsAtRandom(t *testing.T) {
+	private := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("192.168.0.0/16")}
+	lan, err := ReadFlows(peer.Data(t, "data", "networks", "residence-lan-2009-12-11.csv.xz"), private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if cases, err := lan.ListAtRandom(20, 1); err != nil || len(cases) > 0 {
+		t.Errorf("got %q, %v, want no case", cases, err)
 	}
 }
