@@ -41,7 +41,8 @@ func (w *world) triage(c *call) error {
 	return w.release()
 }
 
-// judge confirms a case if most of its servers are malware's. In one without servers, most hosts must be bots.
+// judge confirms a case if most of its servers are malware's, without those that it does not propose. In one without
+// servers, most hosts must be bots.
 func (w *world) judge(x api.CaseDetails) error {
 	r, now := w.register(), time.Now()
 	var servers, hosts []string // the family of each, "" for a benign one
@@ -49,7 +50,10 @@ func (w *world) judge(x api.CaseDetails) error {
 	for _, m := range x.Members {
 		switch m.ActsAs {
 		case finding.Server:
-			servers = append(servers, w.malwareAt(r.address(m.Pseudonym)))
+			isProposed := func(s api.CaseServer) bool { return s.Pseudonym == m.Pseudonym && s.Proposed }
+			if !x.IsCampaign() || slices.ContainsFunc(x.Servers, isProposed) {
+				servers = append(servers, w.malwareAt(r.address(m.Pseudonym)))
+			}
 		case finding.Victim:
 		default:
 			hosts = append(hosts, infections[w.network.lines[r.name(m.Pseudonym)]].familyAt(now))
