@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"sort"
@@ -22,7 +23,7 @@ import (
 // An ISP's network may have thousands of routers, each with a name.
 func TestManyExporters(t *testing.T) {
 	if testing.Short() {
-		t.Skip("builds and runs the appliance and Prometheus, about 5 s")
+		t.Skip("builds and runs the appliance and Prometheus, about 20 s")
 	}
 	peer.Need(t, "prometheus")
 	config := strings.Builder{}
@@ -31,7 +32,12 @@ func TestManyExporters(t *testing.T) {
 		fmt.Fprintf(&config, "    - {name: r%d, from: [10.0.%d.%d]}\n", i, i>>8, i&255)
 	}
 	a := startAppliance(t, "run", config.String())
-	prom := startPrometheus(t, a.http)
+	rules, err := filepath.Abs("alerts.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A scrape times out after its interval, and this one has 64,000 series.
+	prom := runPrometheus(t, map[string]string{"15s": "10s", "alerts.yml": rules, "127.0.0.1:8470": a.http})
 	for _, missing := range eventually(t, 2*time.Minute, func() []string {
 		return unanswered(t, prom, map[string]string{"samples": `count(flowhound_collector_exporter_records_total) == 4000`})
 	}) {
