@@ -3891,6 +3891,9 @@ components:
           description: The hosts that the key file can reveal.
           type: array
           items: {$ref: "#/components/schemas/RevealedHost"}
+        warning:
+          description: Why `asn_database` could not be read. Hosts may then lack `asn` and `owner`.
+          type: string
 
     RevealedHost:
       description: A host with its address.
@@ -3905,6 +3908,16 @@ components:
           type: string
         subscriber:
           description: The name, if the pseudonym is a subscriber's.
+          type: string
+        outside:
+          description: True if the address is public and no customer's. Absent if no customers are known.
+          type: boolean
+        asn:
+          description: The number of the address's autonomous system, from `asn_database`. Absent for a customer.
+          type: integer
+          format: int64
+        owner:
+          description: The organisation that owns the autonomous system, from `asn_database`. Absent for a customer.
           type: string
         flows:
           description: The evidence flows of the host's findings.

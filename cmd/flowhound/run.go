@@ -119,6 +119,7 @@ func newCheckCommand() *cobra.Command {
 		Short: "validate a configuration and print what differs from the defaults",
 		Long: `Validates a configuration, merges in the environment variables, and prints the settings that
 differ from the defaults. An unknown or invalid key is reported with its file, line and column.
+A missing or damaged asn_database is an error too.
 
 With --all, it prints every key with its meaning. So it does without FILE, which gives you a
 template. JSON always has every key.`,
@@ -143,6 +144,12 @@ template. JSON always has every key.`,
 		}
 		for _, w := range cfg.Warnings {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
+		}
+		if err := cfg.CheckASNDatabase(); err != nil {
+			if !*reload {
+				return err
+			}
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err) // a reload succeeds without it
 		}
 		if *reload {
 			for _, w := range cfg.Collector.Subscribers.LineWarnings() {

@@ -47,6 +47,10 @@ type Config struct {
 	// Window is how far back the detector looks. It must be a whole number of slices. Default:
 	// 24h.
 	Window time.Duration `yaml:"window"`
+	// ASNDatabase is the path of a MaxMind DB file of autonomous systems, such as GeoLite2-ASN.mmdb or
+	// the ASN database of DB-IP or IPinfo. With it, the revealed address of an outside host comes with
+	// its AS number and owner. An updated file applies immediately. Default: empty.
+	ASNDatabase string `yaml:"asn_database"`
 	// HTTP configures the server for the metrics, the API and the console.
 	HTTP HTTPConfig `yaml:"http"`
 	// Logging configures the program log.

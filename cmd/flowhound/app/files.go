@@ -2,9 +2,12 @@ package app
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"strings"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/asn"
 )
 
 // credentialsDir is where systemd puts the files of LoadCredential=, in a folder for each unit.
@@ -14,6 +17,18 @@ const credentialsDir = "/run/credentials/"
 func (c Config) CheckFiles() error {
 	_, err := os.ReadDir(credentialsDir)
 	return c.checkFiles(errors.Is(err, fs.ErrPermission))
+}
+
+// CheckASNDatabase reads the database of autonomous systems, if there is one, and says what is wrong. The
+// appliance runs without it.
+func (c Config) CheckASNDatabase() error {
+	if c.ASNDatabase == "" {
+		return nil
+	}
+	if err := asn.Check(c.ASNDatabase); err != nil {
+		return fmt.Errorf("asn_database: %w", err)
+	}
+	return nil
 }
 
 // checkFiles passes over credentials if they are hidden, as systemd 257 hides them from the

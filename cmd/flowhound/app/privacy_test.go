@@ -61,6 +61,7 @@ func startDeskWith(t *testing.T, webConfig string, roles RolesConfig) *desk {
 	cfg, dir := testConfig(t), t.TempDir()
 	cfg.Slice, cfg.Window = time.Second, time.Hour
 	cfg.HTTP.WebConfig, cfg.HTTP.Roles = webConfig, roles
+	cfg.ASNDatabase = deskSystems(t)
 	c := &cfg.Collector
 	c.Flush, c.Grace = 200*time.Millisecond, 100*time.Millisecond
 	for _, p := range []string{"100.64.0.0/24", "198.51.100.0/24", "2001:db8:10::/48"} {

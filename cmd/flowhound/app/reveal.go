@@ -14,7 +14,7 @@ func (a *App) newRevealHandler() *reveal.Handler {
 	keys := a.cfg.Collector.Keys.File
 	deps := reveal.Deps{
 		KeyFile: keys, AuditFile: filepath.Join(filepath.Dir(keys), "audit.jsonl"), SubscribersFile: a.cfg.Collector.Subscribers.File,
-		Now: a.deps.Now, Desk: a.desk,
+		ASNDatabase: a.cfg.ASNDatabase, Now: a.deps.Now, Desk: a.desk,
 		Collector: func() reveal.Collector {
 			if c := a.collector.Load(); c != nil {
 				return c

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/asn/asntest"
 	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -129,6 +130,36 @@ func TestReveal(t *testing.T) {
 		refused("lookup", fmt.Sprintf(`{"search": %q, "reason": "x"}`, search), 500, "audit file")
 	}
 	refused("reveal", fmt.Sprintf(`{"case": %d, "reason": "x"}`, d.c2), 500, "audit file")
+}
+
+// An outside server is revealed with its AS and owner, and a customer is not. A damaged database costs
+// only the owner.
+func TestRevealOwner(t *testing.T) {
+	d := startDesk(t)
+	if got := d.reveal(reveal.Request{Case: d.c2})[0]; !got.Outside || got.ASN != 64500 || got.Owner != "Example Hosting" {
+		t.Errorf("the server: got %+v, want an outside host of AS64500 Example Hosting", got)
+	}
+	for _, search := range []string{"natalie", "100.64.0.2", "2001:db8:10:7::1"} {
+		name := d.lookUp(search, time.Time{}).Hosts[0].Pseudonym
+		if got := d.reveal(reveal.Request{Pseudonym: name})[0]; got.Outside || got.ASN != 0 || got.Owner != "" {
+			t.Errorf("%s: got %+v, want a customer without an AS", search, got)
+		}
+	}
+
+	if err := os.WriteFile(d.cfg.ASNDatabase, []byte("no database"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var answer reveal.Revealed
+	d.post("/api/v1/reveal", reveal.Request{Case: d.c2, Reason: "ticket 7"}, &answer)
+	if got := answer.Hosts[0]; got.Address != listedServer || !got.Outside || got.ASN != 0 || !strings.Contains(answer.Warning, "damaged") {
+		t.Errorf("with a damaged database: got %+v, want the address and a warning", answer)
+	}
+}
+
+// deskSystems writes a database that has the listed server and the customers.
+func deskSystems(t *testing.T) string {
+	isp := asntest.GeoLite(64501, "Example ISP")
+	return asntest.Write(t, 6, asntest.Records{listedServer + "/32": asntest.GeoLite(64500, "Example Hosting"), "100.64.0.0/24": isp, "2001:db8:10::/48": isp})
 }
 
 // The right changes no role, follows a reload, and needs a collector and its key.

@@ -47,6 +47,8 @@ func (r Request) check() error {
 // Revealed is the answer of /api/v1/reveal.
 type Revealed struct {
 	Hosts []Host `json:"hosts"`
+	// Warning says why the database of autonomous systems could not be read.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Host is a host with its address.
@@ -55,6 +57,12 @@ type Host struct {
 	Address    string `json:"address,omitempty"`    // of a subscriber: one that it holds now, if any
 	Subscriber string `json:"subscriber,omitempty"` // its name, if the pseudonym is a subscriber's
 	Flows      []Flow `json:"flows,omitempty"`
+	// Outside says that the address is public and no customer's, so that a third party may be asked about
+	// it. It is false if no customers are known.
+	Outside bool `json:"outside,omitempty"`
+	// ASN and Owner are those of the address's autonomous system. A customer has neither.
+	ASN   uint32 `json:"asn,omitempty"`
+	Owner string `json:"owner,omitempty"`
 	// Listings are the entries of this collector's feeds that have the address. A listed host also has
 	// the Services on which others connect to it.
 	Listings []Listing         `json:"listings,omitempty"`
@@ -191,6 +199,8 @@ func (h *Handler) identify(ctx context.Context, c *call, hosts []api.Host) (Reve
 	}
 	identities = identities[len(attacks):]
 	answer := Revealed{Hosts: []Host{}}
+	owners := &owners{path: h.deps.ASNDatabase}
+	defer owners.close()
 	var refused error
 	for _, host := range hosts {
 		own := identities[:1+len(host.Findings)]
@@ -199,8 +209,11 @@ func (h *Handler) identify(ctx context.Context, c *call, hosts []api.Host) (Reve
 			refused = own[0].Err
 			continue
 		}
-		answer.Hosts = append(answer.Hosts, c.describe(host, own[0], own[1:], attacked))
+		described := c.describe(host, own[0], own[1:], attacked)
+		c.addOwner(&described, host, own[0], owners)
+		answer.Hosts = append(answer.Hosts, described)
 	}
+	answer.Warning = owners.warning()
 	if len(answer.Hosts) == 0 && refused != nil {
 		return answer, refuse(http.StatusNotFound, "the key file of this node cannot reveal the host: "+refused.Error())
 	}

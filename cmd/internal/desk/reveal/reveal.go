@@ -40,6 +40,8 @@ type Collector interface {
 // Deps are what the routes work with.
 type Deps struct {
 	KeyFile, AuditFile, SubscribersFile string
+	// ASNDatabase is the path of the database of autonomous systems, "" for none.
+	ASNDatabase string
 	// Collector returns the running collector, nil before its start.
 	Collector func() Collector
 	// Detector serves /api/v1/. It is nil in a process without a detector.
