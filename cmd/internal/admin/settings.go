@@ -60,8 +60,9 @@ func environmentOfCommands(name string) (string, bool) {
 // settingsOf returns the settings of a configuration. Where one is missing, the flag's default holds.
 func settingsOf(cfg app.Config) map[cli.Setting]string {
 	values := map[cli.Setting]string{
-		cli.Server:  cmp.Or(os.Getenv(defaults.HTTPVariable), reachable(cfg.HTTP.Listen)),
-		cli.KeyFile: cfg.Collector.Keys.File,
+		cli.Server:      cmp.Or(os.Getenv(defaults.HTTPVariable), reachable(cfg.HTTP.Listen)),
+		cli.KeyFile:     cfg.Collector.Keys.File,
+		cli.ASNDatabase: cfg.ASNDatabase,
 	}
 	if cfg.StateDir != "" {
 		values[cli.StateDir] = cfg.StateDir

@@ -16,6 +16,7 @@ const (
 	SubscribersFile Setting = "subscribers" // the table of subscribers
 	LeagueDir       Setting = "league"      // the directory of a league's member
 	StateDir        Setting = "state"       // the state directory, which no flag follows
+	ASNDatabase     Setting = "asn"         // the database of autonomous systems, likewise
 )
 
 // Bind says that a flag of cmd has the value of a setting, if the command is given --config and not the flag.

@@ -1,48 +1,78 @@
 package keyholder
 
 import (
-	"cmp"
 	"fmt"
-	"strings"
+	"slices"
 
-	"github.com/oschwald/maxminddb-golang/v2"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/desk/asn"
 )
 
-// networks knows whose network an address is in: a database of autonomous systems or
-// providers in MaxMind's format. The zero value knows nothing.
-type networks struct{ *maxminddb.Reader }
+// networks knows whose network an address is in. The zero value knows nothing.
+type networks struct{ database *asn.Database }
 
-// openNetworks opens the database at a path, none if it is empty.
-func openNetworks(path string) (n networks, err error) {
-	if path != "" {
-		if n.Reader, err = maxminddb.Open(path); err != nil {
-			err = fmt.Errorf("--networks %s: %w", path, err)
-		}
+// openNetworks opens the database of --networks, none if its path is empty.
+func openNetworks(path string) (networks, error) {
+	if path == "" {
+		return networks{}, nil
 	}
-	return n, err
+	database, err := asn.Open(path)
+	if err != nil {
+		return networks{}, fmt.Errorf("--networks: %w", err)
+	}
+	return networks{database}, nil
 }
 
 // name fills in the hosts' networks.
 func (n networks) name(hosts []revealedHost) error {
-	if n.Reader == nil {
+	if n.database == nil {
 		return nil
 	}
 	for i := range hosts {
-		if !hosts[i].Address.IsValid() { // a subscriber that is offline
-			continue
-		}
-		var r struct {
-			Provider     string `maxminddb:"isp"`
-			Organisation string `maxminddb:"autonomous_system_organization"`
-			Number       uint32 `maxminddb:"autonomous_system_number"`
-		}
-		if err := n.Lookup(hosts[i].Address).Decode(&r); err != nil {
+		system, err := n.database.Lookup(hosts[i].Address)
+		if err != nil {
 			return fmt.Errorf("--networks: %w", err)
 		}
-		hosts[i].Network = cmp.Or(r.Provider, r.Organisation)
-		if r.Number > 0 {
-			hosts[i].Network = strings.TrimSpace(fmt.Sprintf("AS%d %s", r.Number, hosts[i].Network))
-		}
+		hosts[i].Network = system.String()
 	}
 	return nil
+}
+
+// nameOutsideHosts fills in the networks of outside hosts from the configuration's database, unless
+// --networks names one. CSV gets none, because scripts count its columns. A bad file is only a warning.
+func (r *revealCall) nameOutsideHosts(hosts []revealedHost) {
+	path := cli.Configured(r.cmd, cli.ASNDatabase)
+	showsNetworks := r.output == cli.Table || r.output == cli.JSON
+	if path == "" || r.database != "" || !showsNetworks {
+		return
+	}
+	if err := nameOutsideHosts(path, hosts); err != nil {
+		r.warnings = append(r.warnings, "asn_database: "+err.Error())
+	}
+}
+
+func nameOutsideHosts(path string, hosts []revealedHost) error {
+	database, err := asn.Open(path)
+	if err != nil {
+		return err
+	}
+	defer database.Close()
+	for i := range hosts {
+		h := &hosts[i]
+		if h.Customer || !h.subscriber.IsZero() {
+			continue
+		}
+		system, err := database.Lookup(h.Address)
+		if err != nil {
+			return err
+		}
+		h.Network = system.String()
+	}
+	return nil
+}
+
+// hasNetworks reports whether the list of some hosts has a column for their networks.
+func (r *revealCall) hasNetworks(hosts []revealedHost) bool {
+	isNamed := func(h revealedHost) bool { return h.Network != "" }
+	return r.database != "" || slices.ContainsFunc(hosts, isNamed)
 }

@@ -1,46 +1,24 @@
 package keyholder
 
 import (
-	"bytes"
 	"io"
-	"net"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/maxmind/mmdbwriter"
 	"github.com/maxmind/mmdbwriter/mmdbtype"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/asn/asntest"
 )
 
 // Whose address it is stands in databases of autonomous systems and of providers, which
 // MaxMind's own writer makes here.
 func TestNetworks(t *testing.T) {
-	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: "GeoIP2-ISP", IncludeReservedNetworks: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for prefix, value := range map[string]mmdbtype.Map{
-		"192.0.2.0/24":    {"autonomous_system_number": mmdbtype.Uint32(64500), "autonomous_system_organization": mmdbtype.String("EXAMPLE-AS")},
+	path := asntest.Write(t, 6, asntest.Records{
+		"192.0.2.0/24":    asntest.GeoLite(64500, "EXAMPLE-AS"),
 		"198.51.100.0/24": {"autonomous_system_number": mmdbtype.Uint32(64501), "autonomous_system_organization": mmdbtype.String("OTHER-AS"), "isp": mmdbtype.String("Example ISP")},
 		"2001:db8::/32":   {"isp": mmdbtype.String("Example IPv6")},
-	} {
-		_, network, err := net.ParseCIDR(prefix)
-		if err == nil {
-			err = tree.Insert(network, value)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	var b bytes.Buffer
-	if _, err := tree.WriteTo(&b); err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(t.TempDir(), "isp.mmdb")
-	if err := os.WriteFile(path, b.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	})
 	keyFile, name := newKeys(t)
 	reveal := func(address string) (string, error) {
 		cmd, out := NewRevealCommand(), new(strings.Builder)

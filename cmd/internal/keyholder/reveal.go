@@ -58,7 +58,8 @@ a flow is shown with the address that it holds now.
 
 ` + query.ContactsText + `
 UNTIL is when a former member was last in the case. OWN_PORT is the host's own port that
-other hosts of the case connect to.
+other hosts of the case connect to. NETWORK is the AS and its owner: of every host with
+--networks, or else of outside hosts if --config has asn_database (not in CSV).
 
 --output xarf prints one abuse report per host and line (XARF 4, xarf.org), with the time
 and ports of its flow. A C2 server gets no report, but is named in the reports of its bots.
@@ -220,6 +221,7 @@ func (r *revealCall) run() error {
 	if err := networks.name(hosts); err != nil || len(hosts) == 0 {
 		return cmp.Or(err, refused)
 	}
+	r.nameOutsideHosts(hosts)
 	progress.Done()
 	err = r.print(r.cmd.OutOrStdout(), hosts)
 	if len(r.named) == 0 {
@@ -245,7 +247,7 @@ func (r *revealCall) print(w io.Writer, hosts []revealedHost) error {
 		_, err := fmt.Fprintln(w, escape.Line(strings.TrimSpace(line)))
 		return err
 	}
-	return listRevealed(hosts, r.database != "").Print(w, r.output)
+	return listRevealed(hosts, r.hasNetworks(hosts)).Print(w, r.output)
 }
 
 func getCase(ctx context.Context, c *query.Client, number string) (*api.CaseDetails, error) {
