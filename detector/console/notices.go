@@ -37,36 +37,51 @@ func isSetUp(s api.ReportService) bool { return s.State != "" && s.State != api.
 // IsSetUp reports whether this node has tickets.
 func (n notices) IsSetUp() bool { return isSetUp(n.Service) }
 
-// steps returns what flowhound report leaves to a person.
-func (n notices) steps() []step {
-	toTickets := link{Label: "Tickets", Address: "tickets"}
+// decisions returns what flowhound report leaves to a person to decide.
+func (n notices) decisions() []step {
+	steps := heldByLimit(n.Service)
+	if waiting := n.Counts[api.TicketReview]; waiting > 0 {
+		steps = append(steps, step{Title: "Review " + finding.Plural(waiting, "notice"), Text: "Send each notice, or dismiss its finding."})
+	}
+	return atTickets(steps)
+}
+
+// repairs returns what it leaves to a person to repair.
+func (n notices) repairs() []step {
 	steps := repairs(n.Service)
 	if n.problem != "" {
 		steps = append(steps, step{Title: "Repair the state of flowhound report", Text: n.problem})
 	}
-	if waiting := n.Counts[api.TicketReview]; waiting > 0 {
-		steps = append(steps, step{Title: "Review " + finding.Plural(waiting, "notice"), Text: "Send each notice, or dismiss its finding."})
-	}
+	return atTickets(steps)
+}
+
+// atTickets links steps to the page of tickets.
+func atTickets(steps []step) []step {
 	for i := range steps {
-		steps[i].link = toTickets
+		steps[i].link = link{Label: "Tickets", Address: "tickets"}
 	}
 	return steps
 }
 
-// repairs returns what keeps a service from sending notices.
+// heldByLimit returns a step if the hourly limit has stopped a service.
+func heldByLimit(s api.ReportService) []step {
+	if s.Stopped.IsZero() {
+		return nil
+	}
+	return []step{{
+		Title:   "Decide on the notices that the hourly limit holds",
+		Text:    "No new customer is notified until you resume. To see how to send or discard them, run:",
+		Command: "flowhound report status",
+	}}
+}
+
+// repairs returns the faults that keep a service from sending notices.
 func repairs(s api.ReportService) (steps []step) {
 	switch s.State {
 	case api.ReportNotRunning:
 		steps = append(steps, step{Title: "Start flowhound report", Text: s.Says, Command: "systemctl start flowhound-report"})
 	case api.ReportCannotPoll:
 		steps = append(steps, step{Title: "Repair flowhound report", Text: s.Says})
-	}
-	if !s.Stopped.IsZero() {
-		steps = append(steps, step{
-			Title:   "Decide on the notices that the hourly limit holds",
-			Text:    "No new customer is notified until you resume. To see how to send or discard them, run:",
-			Command: "flowhound report status",
-		})
 	}
 	for _, o := range s.Outputs {
 		if o.Error == "" {

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 )
@@ -22,19 +20,23 @@ type overview struct {
 	Notices notices
 	// Withheld says why the login may not search by address, "" if it may.
 	Withheld string
+	// Notified has the open cases whose notices have all gone.
+	Notified map[uint32]bool
 
-	open int // cases that are to be looked at
+	open      []openCase // that need a verdict, the most urgent first
+	confirmed []api.ListedCase
 }
 
 func newOverview(s source) any {
-	o := &overview{Blind: s.blind(), Withheld: whyNoReveal(s.by)}
+	o := &overview{Blind: s.blind(), Withheld: whyNoReveal(s.by), Notified: map[uint32]bool{}}
 	var list api.Cases
-	if err := cmp.Or(s.get("/api/v1/overview", &o.Overview), s.get("/api/v1/cases?top=0", &list)); err != nil {
+	if err := cmp.Or(s.get("/api/v1/overview", &o.Overview), s.get("/api/v1/cases?top=1000000", &list)); err != nil {
 		o.Problem = err.Error()
 	}
 	_ = s.get("/api/v1/feeds", &o.Feeds) // it fails only if the overview does
 	o.Notices = s.notices(url.Values{"top": {"0"}})
-	o.open = list.Open - len(list.Folded.Cases)
+	o.open = o.undecided(s, list)
+	o.confirmed = list.Confirmed
 	return o
 }
 
@@ -108,18 +110,9 @@ type step struct {
 	link
 }
 
-// Steps returns what to do, the most urgent first. A case is checked before its customers are
-// notified, because one verdict clears them all.
-func (o *overview) Steps() (steps []step) {
-	more, hosts := o.open, noun(o.CustomersKnown)
-	if kind, c := o.urgent(); c != nil {
-		number := strconv.Itoa(int(c.Number))
-		steps = append(steps, step{
-			Title: "Check case " + number + ": " + kind.Title + ", " + finding.Plural(c.Infected, hosts),
-			Text:  kind.Advice + " Then set a verdict.", link: link{Label: "Open case " + number, Address: "case?number=" + number},
-		})
-		more--
-	}
+// Steps returns what to do: first what needs a decision, and then repairs and setup.
+func (o *overview) Steps() []step {
+	steps := o.decisions()
 	if o.Blind.Bad {
 		steps = append(steps, step{Title: "Restore the flow export", Text: "FlowHound cannot find bots without flow data.", link: link{Label: "Routers", Address: "routers"}})
 	}
@@ -128,13 +121,9 @@ func (o *overview) Steps() (steps []step) {
 			Title: "Set collector.customers", Text: "Until you do, outside hosts are counted too. To get a proposed list of prefixes, run:", Command: "flowhound customers",
 		})
 	}
-	steps = append(steps, o.Notices.steps()...)
+	steps = append(steps, o.Notices.repairs()...)
 	if o.Infected > 0 && !o.Notices.IsSetUp() && o.Notices.problem == "" {
 		steps = append(steps, o.notify())
-	}
-	if more > 0 {
-		what := map[bool]string{true: "more open case", false: "open case"}[more < o.open]
-		steps = append(steps, step{Title: "Triage " + finding.Plural(more, what), link: link{Label: "Cases", Address: "cases"}})
 	}
 	return steps
 }
@@ -148,23 +137,4 @@ func (o *overview) notify() step {
 		s.Title, s.Address = s.Title+finding.English.Sprintf(", %d of them new", o.New), "customers?sort=first_seen"
 	}
 	return s
-}
-
-// urgent returns the open case to check first, nil if none convicts anybody: an attack on a victim
-// that goes on, else the case with the most active customers.
-func (o *overview) urgent() (kind *finding.Kind, found *api.BehaviourCase) {
-	var highest []int
-	for _, b := range o.Behaviours {
-		k := all.KindOf(b.Kind)
-		for i, c := range b.Cases {
-			urgency := []int{0, c.Active, c.Infected}
-			if k.Centre.Role == finding.Victim {
-				urgency[0] = c.Active
-			}
-			if c.State == cases.Open && slices.Compare(urgency, highest) > 0 {
-				kind, found, highest = k, &b.Cases[i], urgency
-			}
-		}
-	}
-	return kind, found
 }

@@ -44,6 +44,7 @@ func inOrder(t *testing.T, text string, want ...string) {
 // The first page says without any script how many are infected, and what is most urgent.
 func TestOverview(t *testing.T) {
 	list := someCases(3)
+	list.Cases[0].Kind, list.Cases[1].Kind = "scan", "flood"
 	now := list.Epoch.End
 	scan, flood := api.Tally{Infected: 1200, Active: 900, New: 30}, api.Tally{Infected: 2, Active: 1}
 	o := api.Overview{Epoch: list.Epoch, CustomersKnown: true, Tally: scan, Quiet: 7,
@@ -60,13 +61,13 @@ func TestOverview(t *testing.T) {
 	}
 	f("1,200 infected customers", "30 new in the last 24 h", "net change in 24 h: +23",
 		"On the infected list", "900 active", "300 idle", "Not on the infected list", "7 quiet",
-		"Check case 2: DDoS flood, 2 customers", "Notify 1,200 customers, 30 of them new", "Triage 2 more open cases", "Port scan", "Case 1, TCP 23")
+		"Check case 2: DDoS flood, 2 customers", "Triage 2 more open cases", "Notify 1,200 customers, 30 of them new", "Port scan", "Case 1, TCP 23")
 	o.Behaviours[1].Cases[0].Active = 0 // the flood is over
 	f("Check case 1: Port scan, 1,200 customers")
 	o.Behaviours[0].Cases = append(o.Behaviours[0].Cases, api.BehaviourCase{Number: 3, Key: "TCP 22", State: cases.Open, Tally: flood})
 	f("Case 1, TCP 23 (1,200 customers)", "Case 3, TCP 22 (2 customers)")
 	o.Behaviours[0].Cases = o.Behaviours[0].Cases[:1]
-	o.Behaviours, list.Open = o.Behaviours[:1], 0
+	o.Behaviours, list = o.Behaviours[:1], someCases(0)
 	o.Behaviours[0].Cases[0].State, o.Behaviours[0].Cases[0].Family = cases.Botnet, "mirai"
 	f("What to do first\n\nNotify", "TCP 23, botnet: mirai")
 	o.CustomersKnown = false

@@ -119,7 +119,7 @@ func (t *tickets) HasRows() bool {
 }
 
 // Repairs returns what keeps notices from being sent.
-func (t *tickets) Repairs() []step { return repairs(t.Service) }
+func (t *tickets) Repairs() []step { return append(heldByLimit(t.Service), repairs(t.Service)...) }
 
 // IsReview reports whether the section is the review queue.
 func (s ticketSection) IsReview() bool { return s.Name == reviewList }

@@ -45,7 +45,7 @@ func TestOverviewWithReport(t *testing.T) {
 	outputs := []api.ReportOutput{{Name: "siem"}, {Name: "desk", Pending: 92, Error: "status 410 Gone", Gone: true}}
 	stopped := api.ReportService{State: api.ReportStopped, Stopped: time.Now(), Outputs: outputs}
 	f(api.Tickets{Service: stopped, Counts: map[string]int{api.TicketReview: 3}},
-		"the hourly limit holds", "Repair the output desk", "92 events not delivered: status 410 Gone", "systemctl restart", "Review 3 notices")
+		"the hourly limit holds", "Review 3 notices", "Repair the output desk", "92 events not delivered: status 410 Gone", "systemctl restart")
 	damaged := func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"error": "state.json: unexpected EOF"}`, http.StatusInternalServerError)
 	}
