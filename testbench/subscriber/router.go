@@ -1,16 +1,18 @@
 package subscriber
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 const (
-	activeMS = 60_000 // the active timeout
-	answerMS = 20     // after which the first answer passes the router
+	defaultActiveMS = 60_000 // the active timeout
+	answerMS        = 20     // after which the first answer passes the router
 )
 
 // View is what a router sees of the traffic.
@@ -21,6 +23,8 @@ type View struct {
 	FirstFlags bool `json:"first_flags,omitempty"`
 	// Roles lets a record say which end opened the connection, as [Router.Forward] needs it.
 	Roles bool `json:"roles,omitempty"`
+	// ActiveTimeout is the longest time that one record covers; 0 means a minute.
+	ActiveTimeout time.Duration `json:"active_timeout,omitempty"`
 }
 
 // String returns "1:1000" or "1:1000 outbound".
@@ -31,8 +35,8 @@ func (v View) String() string {
 	return fmt.Sprintf("1:%d", v.Sampling)
 }
 
-// Router samples packets and makes one-way flow records of them, cut at an active timeout of a
-// minute. A record has the flags and the times of its sampled packets only, and declares the rate.
+// Router samples packets and makes one-way flow records of them, cut at the active timeout of its
+// view. A record has the flags and the times of its sampled packets only, and declares the rate.
 // The work follows the sampled packets, not all. It is not safe for concurrent use.
 type Router struct {
 	view View
@@ -104,6 +108,7 @@ func (r *Router) export(key *flow.Record, h *half, startMS, endMS int64) {
 		r.gap -= all
 		return
 	}
+	activeMS := cmp.Or(r.view.ActiveTimeout.Milliseconds(), defaultActiveMS)
 	parts := max(1, (endMS-startMS+activeMS-1)/activeMS)
 	for i := range parts {
 		fromMS, toMS := startMS+i*activeMS, min(endMS, startMS+(i+1)*activeMS)
