@@ -132,8 +132,9 @@ func parseServers(list string) (servers []netip.AddrPort, err error) {
 	return servers, err
 }
 
-// move gives a server a new address. Its clients follow at once.
+// move gives a server a new address. Its clients follow at once: all, or the chosen ones.
 func (w *world) move(c *call) error {
+	only := option(c, "only", nil, w.network.find)
 	words, err := c.rest("OLD", "NEW")
 	if err != nil {
 		return err
@@ -144,7 +145,9 @@ func (w *world) move(c *call) error {
 		return err
 	}
 	now := time.Now()
-	ended := w.traffic.end(now, func(a *activity) bool { return a.server.Addr() == from })
+	ended := w.traffic.end(now, func(a *activity) bool {
+		return a.server.Addr() == from && (only == nil || slices.Contains(only, a.line))
+	})
 	if len(ended) == 0 {
 		return fmt.Errorf("nobody uses %s", from)
 	}
@@ -156,10 +159,15 @@ func (w *world) move(c *call) error {
 	return nil
 }
 
-// stop ends what some lines do: all of it, or the activities of one verb.
+// stop ends what some lines do: all of it, or the activities of one verb or with one server.
 func (w *world) stop(c *call) error {
 	verb := c.text("only", "")
-	return w.endActivities(c, func(a *activity) bool { return verb == "" || a.verb == verb })
+	server := option(c, "server", netip.Addr{}, netip.ParseAddr)
+	return w.endActivities(c, func(a *activity) bool {
+		hasVerb := verb == "" || a.verb == verb
+		hasServer := !server.IsValid() || a.server.Addr() == server
+		return hasVerb && hasServer
+	})
 }
 
 // clean ends what their malware does.

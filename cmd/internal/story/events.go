@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"slices"
@@ -27,6 +28,7 @@ type event struct {
 	Address     string
 	Subscriber  string
 	Attribution string
+	Server      string // the C2 server, if a finding has one
 	Findings    []score.Part
 
 	fields map[string]any // all of them, by their names
@@ -35,13 +37,13 @@ type event struct {
 // eventFile follows the output of flowhound report.
 type eventFile struct {
 	path   string
-	offset int // of the first event that is not in all
+	offset int64 // of the first event that is not in all
 	all    []event
 }
 
 // readNew returns the events that were sent since the last call.
 func (f *eventFile) readNew() ([]event, error) {
-	text, err := os.ReadFile(f.path)
+	text, err := readFrom(f.path, f.offset)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -49,15 +51,28 @@ func (f *eventFile) readNew() ([]event, error) {
 		return nil, err
 	}
 	known := len(f.all)
-	for line := range bytes.Lines(text[f.offset:]) {
+	for line := range bytes.Lines(text) {
 		var e event
 		if err := cmp.Or(json.Unmarshal(line, &e), json.Unmarshal(line, &e.fields)); err != nil {
 			return nil, fmt.Errorf("event %d: %w", len(f.all)+1, err)
 		}
 		f.all = append(f.all, e)
 	}
-	f.offset = len(text)
+	f.offset += int64(len(text))
 	return f.all[known:], nil
+}
+
+// readFrom returns a file from an offset on.
+func readFrom(path string, offset int64) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if _, err := file.Seek(offset, io.SeekStart); err != nil {
+		return nil, err
+	}
+	return io.ReadAll(file)
 }
 
 // customer returns whom an event names.

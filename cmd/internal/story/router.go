@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -16,12 +17,35 @@ type router struct {
 	view    subscriber.View
 	encoder *exporter.Encoder
 	isDown  bool
+
+	exportEvery time.Duration
+	unsent      []flow.Record
+}
+
+// export sends the records that wait, if that is due.
+func (r *router) export(now time.Time, send func(from netip.Addr, datagram []byte)) error {
+	if isDue := now.Truncate(r.exportEvery).Equal(now); !isDue {
+		return nil
+	}
+	emit := func(datagram []byte) error {
+		send(r.address, datagram)
+		return nil
+	}
+	for i := range r.unsent {
+		if err := r.encoder.Add(&r.unsent[i], now.UnixMilli(), emit); err != nil {
+			return err
+		}
+	}
+	r.unsent = r.unsent[:0]
+	return r.encoder.Flush(now.UnixMilli(), emit)
 }
 
 // router adds a router, or takes one down and up again.
 func (w *world) router(c *call) error {
 	isDown, isUp := c.flag("down"), c.flag("up")
 	view := subscriber.View{Sampling: uint32(option(c, "sampling", 1, parseCount)), Outbound: c.flag("outbound")}
+	view.ActiveTimeout = option(c, "active", 0, parseMinutes)
+	exportEvery := option(c, "export", time.Minute, parseMinutes)
 	protocol := exporter.Protocol(c.text("protocol", string(exporter.IPFIX)))
 	words, err := c.rest("ADDRESS")
 	if err != nil {
@@ -41,8 +65,12 @@ func (w *world) router(c *call) error {
 	case r != nil:
 		return fmt.Errorf("router %s is there already", address)
 	}
-	_, err = w.traffic.addRouter(address, view, protocol)
-	return err
+	r, err = w.traffic.addRouter(address, view, protocol)
+	if err != nil {
+		return err
+	}
+	r.exportEvery = exportEvery
+	return nil
 }
 
 func (t *traffic) routerAt(address netip.Addr) *router {
@@ -62,7 +90,7 @@ func (t *traffic) addRouter(address netip.Addr, view subscriber.View, protocol e
 	if err != nil {
 		return nil, err
 	}
-	r := &router{address: address, view: view, encoder: encoder}
+	r := &router{address: address, view: view, encoder: encoder, exportEvery: time.Minute}
 	t.routers = append(t.routers, r)
 	return r, nil
 }

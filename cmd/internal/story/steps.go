@@ -45,15 +45,17 @@ var verbs = map[string]func(*world, *call) error{
 	"flowhound": (*world).flowhound,
 	"get":       (*world).get,
 	"post":      (*world).post,
+	"confirm":   (*world).confirm,
 	"triage":    (*world).triage,
 
-	"infected": (*world).infected,
-	"watched":  (*world).watched,
-	"cases":    (*world).cases,
-	"tickets":  (*world).tickets,
-	"events":   (*world).allEvents,
-	"log":      (*world).log,
-	"truth":    (*world).truth,
+	"infected":  (*world).infected,
+	"watched":   (*world).watched,
+	"cases":     (*world).cases,
+	"tickets":   (*world).tickets,
+	"events":    (*world).allEvents,
+	"log":       (*world).log,
+	"innocents": (*world).innocents,
+	"truth":     (*world).truth,
 }
 
 func (w *world) do(c *call) error {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -101,7 +102,8 @@ type world struct {
 	network   network
 	traffic   traffic
 	events    eventFile
-	decisions int // of the operator
+	decisions int                 // of the operator
+	declined  map[netip.Addr]bool // servers that the operator has looked at without a verdict
 }
 
 func newWorld(t *testing.T, dir string, root func() *cobra.Command) *world {
@@ -109,6 +111,7 @@ func newWorld(t *testing.T, dir string, root func() *cobra.Command) *world {
 	w.ctx = query.WithTransport(t.Context(), w.appliance)
 	w.network = newNetwork()
 	w.traffic = newTraffic()
+	w.declined = map[netip.Addr]bool{}
 	w.events.path = filepath.Join(dir, eventsFile)
 	return w
 }

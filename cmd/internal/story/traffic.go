@@ -1,8 +1,10 @@
 package story
 
 import (
+	"maps"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -37,7 +39,8 @@ func (a *activity) isOn(t time.Time) bool {
 // waiting is a record that its router has not exported yet.
 type waiting struct {
 	flow.Record
-	of *activity
+	of    *activity
+	isCut bool // it is the last of an activity that has ended
 }
 
 // traffic is the activities and their routers.
@@ -81,10 +84,10 @@ func (t *traffic) generate(end time.Time, rng *rand.Rand) {
 func (t *traffic) queue(r *flow.Record, of *activity, next time.Time) {
 	const minuteMS = 60_000
 	at := max((r.EndMS+minuteMS-1)/minuteMS*60, next.Unix())
-	t.records[at] = append(t.records[at], waiting{*r, of})
+	t.records[at] = append(t.records[at], waiting{Record: *r, of: of})
 }
 
-// export sends the records of the minute that has just ended.
+// export hands the records of the minute that has just ended to their routers.
 func (t *traffic) export(now time.Time, send func(from netip.Addr, datagram []byte)) error {
 	records := t.records[now.Unix()]
 	delete(t.records, now.Unix())
@@ -93,20 +96,14 @@ func (t *traffic) export(now time.Time, send func(from netip.Addr, datagram []by
 		if router.isDown {
 			continue
 		}
-		emit := func(datagram []byte) error {
-			send(router.address, datagram)
-			return nil
-		}
 		for i := range records {
 			r := &records[i]
-			if r.of.router != router || !r.of.isOn(minute) || !r.giveAddress(minute) {
-				continue
-			}
-			if err := router.encoder.Add(&r.Record, now.UnixMilli(), emit); err != nil {
-				return err
+			hasHappened := r.isCut || r.of.isOn(minute)
+			if r.of.router == router && hasHappened && r.giveAddress(minute) {
+				router.unsent = append(router.unsent, r.Record)
 			}
 		}
-		if err := router.encoder.Flush(now.UnixMilli(), emit); err != nil {
+		if err := router.export(now, send); err != nil {
 			return err
 		}
 	}
@@ -152,5 +149,41 @@ func (t *traffic) end(now time.Time, isChosen func(*activity) bool) (ended []act
 			a.until = now
 		}
 	}
+	t.cutRecords(now)
 	return ended
+}
+
+// cutRecords ends the long records of the activities that have just ended, and queues them for the next
+// export. Without that, a router with a long active timeout would lose the last part of a connection.
+func (t *traffic) cutRecords(now time.Time) {
+	next := now.Add(time.Minute).Unix()
+	var cut []waiting
+	for _, at := range slices.Sorted(maps.Keys(t.records)) {
+		for i := range t.records[at] {
+			r := &t.records[at][i]
+			hasLongTimeout := r.of.router.view.ActiveTimeout > time.Minute
+			hasBegun := r.StartMS < now.UnixMilli()
+			if hasLongTimeout && hasBegun && !r.isCut && r.of.until.Equal(now) {
+				cut = append(cut, r.cutAt(now.UnixMilli()))
+				r.StartMS = now.UnixMilli() // the rest, which export drops
+			}
+		}
+	}
+	t.records[next] = append(t.records[next], cut...)
+}
+
+// cutAt returns the part of a record that has passed the router by a time. Its packets are evenly spread.
+func (r waiting) cutAt(ms int64) waiting {
+	r.isCut = true
+	if r.EndMS <= ms {
+		return r
+	}
+	sampled := int64(r.Packets) / int64(r.Sampling)
+	gaps := max(1, sampled-1)
+	tookMS := r.EndMS - r.StartMS
+	passedGaps := gaps * (ms - r.StartMS) / tookMS
+	r.EndMS = r.StartMS + tookMS*passedGaps/gaps
+	r.Packets = uint64(passedGaps+1) * uint64(r.Sampling)
+	r.Bytes = r.Bytes * uint64(passedGaps+1) / uint64(sampled)
+	return r
 }

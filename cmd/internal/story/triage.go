@@ -17,7 +17,9 @@ import (
 
 // triage is the round of an operator who is never wrong, and who does only what the queues ask for: a
 // verdict on each open case that alerts, and then one release of the tickets that wait in confirmed cases.
+// With follow, the operator also returns to confirmed cases that have unreviewed servers.
 func (w *world) triage(c *call) error {
+	follows := c.flag("follow")
 	if _, err := c.rest(); err != nil {
 		return err
 	}
@@ -31,10 +33,15 @@ func (w *world) triage(c *call) error {
 	}
 	for _, x := range all {
 		alerts := x.State == cases.Open && x.Alarm() != finding.Harmless
-		if !alerts || slices.Contains(cfg.Report.Automatic, x.Kind) {
-			continue
+		needsVerdict := alerts && !slices.Contains(cfg.Report.Automatic, x.Kind)
+		hasNewServers := x.State == cases.Botnet && x.UnreviewedServers > 0
+		switch {
+		case follows && x.IsCampaign() && (needsVerdict || hasNewServers):
+			err = w.reviewServers(x)
+		case needsVerdict:
+			err = w.judge(x)
 		}
-		if err := w.judge(x); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -63,10 +70,16 @@ func (w *world) judge(x api.CaseDetails) error {
 	if len(servers) > 0 {
 		family = majority(servers)
 	}
+	return w.giveVerdict(x, family)
+}
+
+// giveVerdict judges a case a botnet of a family, or harmless without one. That is one decision.
+func (w *world) giveVerdict(x api.CaseDetails, family string, flags ...string) error {
 	verdict := []string{cases.Harmless, "--reason", "mistake"}
 	if family != "" {
 		verdict = []string{cases.Botnet, "--family", family}
 	}
+	verdict = append(verdict, flags...)
 	var said strings.Builder
 	if w.run(&said, append([]string{"judge", strconv.Itoa(int(x.Number))}, verdict...)...) != 0 {
 		return errors.New(said.String())

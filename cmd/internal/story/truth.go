@@ -3,6 +3,7 @@ package story
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
@@ -88,15 +89,16 @@ type tally struct {
 
 // truth prints how the events so far compare with what the malware did.
 func (w *world) truth(c *call) error {
+	from := begin.Add(option(c, "from", 0, parseMinutes))
 	if _, err := c.rest(); err != nil {
 		return err
 	}
 	infections := w.infections()
 	tickets := w.network.ticketsOf(w.events.all)
 	var sum tally
-	sum.countBots(infections, tickets, time.Now())
+	sum.countBots(infections, tickets, from, time.Now())
 	sum.countClosed(infections, tickets)
-	sum.innocents = w.countInnocents(infections)
+	sum.innocents = len(w.wrongNotices(infections))
 
 	w.printf("bots notified: %d of %d", sum.botsNotified, sum.bots)
 	w.printf("bot-days with an open ticket: %.0f of %.0f (%.0f %%)",
@@ -107,7 +109,7 @@ func (w *world) truth(c *call) error {
 	return nil
 }
 
-func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, now time.Time) {
+func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, from, now time.Time) {
 	byLine := map[*line][]*ticket{}
 	for _, t := range tickets {
 		byLine[t.line] = append(byLine[t.line], t)
@@ -117,7 +119,7 @@ func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, n
 		if len(byLine[l]) > 0 {
 			sum.botsNotified++
 		}
-		for at := begin; at.Before(now); at = at.Add(time.Minute) {
+		for at := from; at.Before(now); at = at.Add(time.Minute) {
 			if !in.has(at) {
 				continue
 			}
@@ -142,17 +144,32 @@ func (sum *tally) countClosed(infections map[*line]infection, tickets []*ticket)
 	}
 }
 
-// countInnocents counts the customers whom a notice accuses of a flow from a time at which they were clean.
-func (w *world) countInnocents(infections map[*line]infection) int {
-	innocents := map[string]bool{}
+// innocents prints the customers that truth counts as innocent, by their first wrong notice.
+func (w *world) innocents(c *call) error {
+	if _, err := c.rest(); err != nil {
+		return err
+	}
+	customers := grouping{}
+	for customer, e := range w.wrongNotices(w.infections()) {
+		said := strings.TrimSpace(e.says() + " " + e.Server)
+		customers.add(clock(e.Created)+" "+said, customer)
+	}
+	w.printLines(customers.lines())
+	return nil
+}
+
+// wrongNotices returns, for each customer, the first notice that accuses it of a flow from a time at which
+// it was clean.
+func (w *world) wrongNotices(infections map[*line]infection) map[string]*event {
+	first := map[string]*event{}
 	for i := range w.events.all {
 		e := &w.events.all[i]
 		in := infections[w.network.lineOf(e)]
 		// An activity's last packet can have the second at which it ends.
 		wasInfected := in.has(e.Time) || in.has(e.Time.Add(-time.Second))
-		if e.Type.Accuses() && !wasInfected {
-			innocents[e.customer()] = true
+		if e.Type.Accuses() && !wasInfected && first[e.customer()] == nil {
+			first[e.customer()] = e
 		}
 	}
-	return len(innocents)
+	return first
 }
