@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/cmd/internal/story"
+	"github.com/flowhound/flowhound/cmd/internal/story/moves"
 )
 
 // The stories run collector, detector and report on a virtual clock. docs/stories.md says how to write one.
@@ -26,6 +28,37 @@ func TestWeek(t *testing.T) {
 		t.Skip("takes twenty minutes; make figures and make check-release run this")
 	}
 	tellStories(t, "testdata/stories/isp")
+}
+
+// Three weeks in ten networks give the table "moves" of docs/accuracy.md. Each run prints its digest, and
+// -artifacts keeps its story.
+func TestMoves(t *testing.T) {
+	if os.Getenv("FLOWHOUND_MOVES") == "" {
+		t.Skip("takes minutes; make figures ARGS=moves runs this")
+	}
+	const networks = 10
+	f := func(name string, sampling int) {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(networks) {
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { tellMoves(t, moves.Story(seed, sampling)) })
+			}
+		})
+	}
+	f("full", 1) // not "unsampled", which the pattern "sampled" would select too
+	f("sampled", 1000)
+}
+
+func tellMoves(t *testing.T, text string) {
+	path := filepath.Join(t.ArtifactDir(), "moves.txt")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	story.Run(t, path, story.Config{Root: newRoot, Update: true})
+	told, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fmt.Printf("# %s\n%s", t.Name(), moves.Digest(string(told)))
 }
 
 func tellStories(t *testing.T, folder string) {
