@@ -2,18 +2,20 @@
 // in this module alone, so they outlast a refresh and end with the page.
 import { byId, el, fact, show } from "./dom.js";
 import { behaviour, flow } from "./findings.js";
+import { lookUps, owner } from "./owners.js";
 import { askReason, mayReveal } from "./reason.js";
 import { requestButton } from "./request.js";
 import { post } from "./server.js";
 import { bytes, count, help, host, minute, plural, service } from "./words.js";
 
-let revealed; // the hosts of the answer
+let revealed; // the answer
 
 const code = (text) => el("strong", { class: "code" }, text);
 
 function identity(h) {
   const address = h.address ? code(h.address) : "none known";
-  if (h.address && !h.subscriber) return el("dl", { class: "facts" }, fact("IP address", address));
+  const system = owner(h) ? fact("AS and owner", owner(h)) : null;
+  if (h.address && !h.subscriber) return el("dl", { class: "facts" }, fact("IP address", address), system);
   return el("dl", { class: "facts" }, fact("Subscriber", h.subscriber ? code(h.subscriber) : "name not known on this node"), fact("IP address now", address));
 }
 
@@ -46,9 +48,9 @@ function clients(s) {
   return el("li", {}, `${plural(s.peers, "client")} on ${name}${silent}: ${plural(s.flows, "flow")}, ${bytes(s.bytes)}${each}`);
 }
 
-function describe(h, title) {
+function describe(h, title, links) {
   const details = [h.listings?.map(listing), h.services?.map(clients), h.flows?.map(source)].flat().filter(Boolean);
-  return el("div", { class: "card revealed" }, title, identity(h), details.length ? el("ul", {}, details) : null);
+  return el("div", { class: "card revealed" }, title, identity(h), links ? el("p", {}, "Look up: ", links) : null, details.length ? el("ul", {}, details) : null);
 }
 
 // wrongEntry says how to recognise a wrong feed entry, and what to do about it.
@@ -66,20 +68,21 @@ function wrongEntry(server) {
 function drawServers(servers) {
   const listed = servers.find((s) => s.listings || s.services);
   const title = (s) => el("p", { class: "muted" }, "Server ", host(s.pseudonym, null));
-  return [servers.map((s) => describe(s, title(s))), listed ? wrongEntry(listed) : null];
+  return [servers.map((s) => describe(s, title(s), lookUps(s))), listed ? wrongEntry(listed) : null];
 }
 
 // place returns the addresses if they were revealed, and else the button that asks for them.
 function place(label, body, draw) {
   const button = el("button", { type: "button", id: "show-address" }, label);
   const reveal = async (reason) => {
-    revealed = (await post("api/v1/reveal", { ...body, reason })).hosts;
+    revealed = await post("api/v1/reveal", { ...body, reason });
   };
+  const answer = () => [draw(revealed.hosts), revealed.warning ? el("p", { class: "hot" }, revealed.warning) : null];
   button.addEventListener("click", () => askReason(label, reveal, () => {
-    show(byId("address"), draw(revealed));
+    show(byId("address"), answer());
     byId("address").focus();
   }));
-  return el("div", { id: "address", tabindex: "-1" }, revealed ? draw(revealed) : button);
+  return el("div", { id: "address", tabindex: "-1" }, revealed ? answer() : button);
 }
 
 // hostAddress offers the address of a host. Without the right, it can be requested for the host's case c.

@@ -1,5 +1,6 @@
 // Shows the servers that known bots lead to, so that a person can decide whether they are C2 servers.
 import { el, table } from "./dom.js";
+import { serverAddresses } from "./owners.js";
 import { caseLink, count, host, minute, plural, service } from "./words.js";
 
 const shown = 5; // servers before the others are folded
@@ -40,6 +41,7 @@ export function servers(c) {
   const more = rows.slice(shown);
   return el("section", { id: "servers" },
     el("h2", {}, `Servers (${count(rows.length)})`),
+    serverAddresses(c),
     table("Outside servers, with the customers that use them", columns, rows.slice(0, shown)),
     more.length ? el("details", { id: "more-servers" }, el("summary", {}, plural(more.length, "more server")), table("The other servers", columns, more)) : null);
 }

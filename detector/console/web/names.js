@@ -3,6 +3,7 @@
 // alone, so they outlast a refresh and end with the page: the next page is revealed and audited anew.
 import { byId, el, fact, show } from "./dom.js";
 import { flow } from "./findings.js";
+import { showServers } from "./owners.js";
 import { askReason, forgetReason, keepReason, mayReveal, standingReason } from "./reason.js";
 import { explain, post } from "./server.js";
 
@@ -110,12 +111,14 @@ function hide() {
   forgetReason();
   fault = "";
   draw();
+  showServers();
 }
 
 // showNames fills in the page. Call it whenever that was drawn anew.
 export async function showNames() {
   if (!mayReveal) return;
   draw();
+  showServers();
   const reason = standingReason();
   if (!reason) return;
   fault = await load(reason).then(() => "", explain);
