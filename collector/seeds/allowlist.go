@@ -38,6 +38,8 @@ type allowlist struct {
 	untold    bool // seen has changed since the last message
 	crowded   bool // a host was forgotten for want of room
 
+	shared []wire.Host // see [wire.Rules]; never changed, only replaced
+
 	ruled   *bart.Table[[]string] // all prefixes of the rules, if there are subscribers; never changed, only replaced
 	tenants map[tenant]time.Time  // with when they last had traffic
 }
@@ -48,7 +50,7 @@ func newAllowlist(log publish.Log, collector string) *allowlist {
 
 // use puts rules into force. The first permuter is the one in use, and the others are former ones.
 func (a *allowlist) use(ctx context.Context, h Harmless, permuters []*pseudonym.Permuter) error {
-	before, err := a.recall(ctx, permuters)
+	before, shared, err := a.recall(ctx, permuters)
 	if err != nil {
 		return err
 	}
@@ -60,6 +62,9 @@ func (a *allowlist) use(ctx context.Context, h Harmless, permuters []*pseudonym.
 	whole, watched, room := h.Exempt.split(permuters[0].IPv6Prefix(), a.subscribers)
 	h.Exempt = whole
 	a.mu.Lock()
+	if a.permuters == nil { // until the first Close asks again
+		a.shared = shared
+	}
 	a.rules = h
 	a.permuters = permuters
 	a.watched = watched
@@ -79,11 +84,11 @@ func (a *allowlist) use(ctx context.Context, h Harmless, permuters []*pseudonym.
 	return a.tell(ctx)
 }
 
-// recall returns the exempt hosts in the log, so that those seen before a restart stay exempt.
-func (a *allowlist) recall(ctx context.Context, permuters []*pseudonym.Permuter) (hosts []netip.Addr, err error) {
+// recall returns the exempt hosts in the log, so that those seen before a restart stay exempt, and the shared ones.
+func (a *allowlist) recall(ctx context.Context, permuters []*pseudonym.Permuter) (hosts []netip.Addr, shared []wire.Host, err error) {
 	last, err := a.log.Last(ctx, wire.RulesKey(a.collector))
 	if err != nil {
-		return nil, fmt.Errorf("read rules: %w", err)
+		return nil, nil, fmt.Errorf("read rules: %w", err)
 	}
 	told, _ := wire.ReadControl(last.Message)
 	rules, _ := told.(wire.Rules) // empty if the log has none
@@ -96,7 +101,17 @@ func (a *allowlist) recall(ctx context.Context, permuters []*pseudonym.Permuter)
 			}
 		}
 	}
-	return hosts, nil
+	return hosts, rules.Shared, nil
+}
+
+// useShared replaces the shared servers.
+func (a *allowlist) useShared(shared []wire.Host) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.permuters != nil && !slices.Equal(shared, a.shared) {
+		a.shared = shared
+		a.untold = true
+	}
 }
 
 // prefixes returns the exempt prefixes whose hosts must be noted.
@@ -170,7 +185,10 @@ func (a *allowlist) tell(ctx context.Context) error {
 	if !untold {
 		return nil
 	}
-	err := rules.Publish(ctx, a.log, a.collector, permuters[0], permuters[1:]...)
+	a.mu.Lock()
+	shared := a.shared
+	a.mu.Unlock()
+	err := rules.publish(ctx, a.log, a.collector, shared, permuters[0], permuters[1:])
 	if err != nil {
 		a.mu.Lock()
 		a.untold = true

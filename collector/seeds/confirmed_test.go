@@ -2,6 +2,7 @@ package seeds
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -45,4 +46,51 @@ func TestUseConfirmed(t *testing.T) {
 	}
 	k.UseConfirmed(nil, permuter(3))
 	f("203.0.113.1", false)
+}
+
+// The log learns which servers no feed could list. A collector that restarts keeps saying so before it has read a Close.
+func TestSharedServersAreTold(t *testing.T) {
+	p, err := pseudonym.NewPermuter([16]byte{1}, [16]byte{9}, 1, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	log := memlog.New()
+	start := func() *Known {
+		k := NewKnown(log, "pop-1")
+		own := Loaded{shared: Lists{"own": {{Prefix: netip.MustParsePrefix("203.0.113.128/25")}}}}
+		if err := k.UseFeeds(t.Context(), own, p); err != nil {
+			t.Fatal(err)
+		}
+		if err := k.UseRules(t.Context(), Harmless{}, p); err != nil {
+			t.Fatal(err)
+		}
+		return k
+	}
+	var asked []wire.Seed
+	var shared []wire.Host
+	for i, text := range []string{"203.0.113.1", "203.0.113.200", "104.21.33.7", "8.8.8.8"} {
+		h := p.Host(flow.AddrFrom(netip.MustParseAddr(text)))
+		asked = append(asked, wire.Seed{Host: h, Generation: 1, Port: 443})
+		if i > 0 {
+			shared = append(shared, wire.Host{Host: h, Generation: 1})
+		}
+	}
+	f := func(k *Known, want []wire.Host) {
+		t.Helper()
+		if err := k.Tell(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		last, _ := log.Last(t.Context(), wire.RulesKey("pop-1"))
+		told, _ := wire.ReadControl(last.Message)
+		if rules, _ := told.(wire.Rules); !slices.Equal(rules.Shared, want) {
+			t.Errorf("got the shared servers %v, want %v", rules.Shared, want)
+		}
+	}
+	k := start()
+	k.UseConfirmed(asked, p)
+	f(k, shared)
+	k = start()
+	f(k, shared)
+	k.UseConfirmed(asked[:1], p)
+	f(k, nil)
 }

@@ -50,9 +50,14 @@ func (h Harmless) Validate(ipv6Prefix int) error {
 // are named by the permuter of the former generation too, if there is one. Subscribers need
 // [Known.UseRules].
 func (h Harmless) Publish(ctx context.Context, log publish.Log, collector string, p *pseudonym.Permuter, former ...*pseudonym.Permuter) error {
+	return h.publish(ctx, log, collector, nil, p, former)
+}
+
+// publish is Publish with [wire.Rules.Shared].
+func (h Harmless) publish(ctx context.Context, log publish.Log, collector string, shared []wire.Host, p *pseudonym.Permuter, former []*pseudonym.Permuter) error {
 	m := wire.Rules{
 		Collector: collector, Infrastructure: hostsOf(h.Infrastructure, p), Ports: h.Ports, FileSharing: h.FileSharing,
-		Exempt: h.Exempt.hosts(append([]*pseudonym.Permuter{p}, former...)),
+		Exempt: h.Exempt.hosts(append([]*pseudonym.Permuter{p}, former...)), Shared: shared,
 	}.Message()
 	if err := wire.Check(m); err != nil {
 		return err

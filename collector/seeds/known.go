@@ -28,6 +28,7 @@ type Known struct {
 	collector   string
 	servers     atomic.Pointer[Servers]
 	confirmed   atomic.Pointer[confirmed] // nil for none
+	shared      atomic.Pointer[bart.Lite] // the networks of the feeds with that role; nil for none
 	allowlist   *allowlist
 	subscribers *subscribers.Table // nil for none
 
@@ -71,6 +72,7 @@ func (k *Known) UseFeeds(ctx context.Context, feeds Loaded, p *pseudonym.Permute
 		return err
 	}
 	k.use(feeds.Lists, recall(told.Hosts, p, former), p)
+	k.shared.Store(tableOf(feeds.shared))
 	k.telling.Lock()
 	k.states = feeds.States[:min(len(feeds.States), wire.MaxFeeds)]
 	k.message = wire.Message{}

@@ -114,8 +114,9 @@ type Close struct {
 	// Oldest, unless 0, is the slice with which the window begins, because a member has no room for
 	// more. Every reader forgets the slices before it, so that all have the same window.
 	Oldest flow.Slice `json:"oldest,omitempty"`
-	// Confirmed are the C2 servers that verdicts list, each with its port and under each of its names. It
-	// is for the collectors, which keep all connections to them, as to the hosts of their own feeds.
+	// Confirmed are the C2 servers that verdicts list or may list soon, each with its port and under each of its
+	// names. It is for the collectors, which keep all connections to them, as to the hosts of their own feeds, and
+	// answer with [Rules.Shared].
 	Confirmed []Seed `json:"confirmed,omitempty"`
 	// Questions are about the hosts with findings. The collectors answer with [Tenures].
 	Questions Questions `json:"questions,omitempty"`
@@ -190,7 +191,8 @@ func ReadControl(m Message) (Control, error) {
 	if number, ok := caseNumber(m.Key); ok {
 		v := Verdict{Case: number}
 		return read(m, &v, func() bool {
-			return CheckName(v.Is) == nil && optionalName(v.Reason) && optionalName(v.Family) && CheckRemark(v.By) == nil && CheckRemark(v.Note) == nil
+			hasNames := CheckName(v.Is) == nil && optionalName(v.Reason) && optionalName(v.Family)
+			return hasNames && CheckRemark(v.By) == nil && CheckRemark(v.Note) == nil && v.Servers.valid()
 		})
 	}
 	if m.Key == DismissalKey {

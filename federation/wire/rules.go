@@ -18,6 +18,8 @@ type Rules struct {
 	FileSharing bool `json:"file_sharing,omitempty"`
 	// Exempt has, by the name of a finding such as "spam", the hosts that it never accuses.
 	Exempt map[string][]Host `json:"exempt,omitempty"`
+	// Shared are those of [Close.Confirmed] that no feed could list without a doubt, such as the addresses of a CDN.
+	Shared []Host `json:"shared,omitempty"`
 }
 
 // Message implements Control.
@@ -32,7 +34,7 @@ func (r Rules) valid() bool {
 		}
 	}
 	return len(r.Infrastructure) <= MaxSeeds && len(r.Ports) <= MaxPorts && CheckName(r.Collector) == nil &&
-		len(r.Exempt) <= maxKinds && exempt <= MaxSeeds
+		len(r.Exempt) <= maxKinds && exempt <= MaxSeeds && len(r.Shared) <= MaxConfirmed
 }
 
 // maxKinds bounds the findings in Rules.Exempt.
@@ -40,7 +42,7 @@ const maxKinds = 64
 
 // Empty reports whether there is no rule.
 func (r Rules) Empty() bool {
-	return len(r.Infrastructure)+len(r.Ports)+len(r.Exempt) == 0 && !r.FileSharing
+	return len(r.Infrastructure)+len(r.Ports)+len(r.Exempt)+len(r.Shared) == 0 && !r.FileSharing
 }
 
 // Port is the port of a service, written as 179/tcp.

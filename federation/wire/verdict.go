@@ -30,7 +30,14 @@ type Verdict struct {
 	Seen flow.Slice `json:"seen,omitempty"`
 	// FutureMembers says that botnet is also the review of the members that nobody has seen yet.
 	FutureMembers bool `json:"future_members,omitempty"`
+	// Servers are those that botnet lists, in a case of shared servers. nil stands for the ones that the case proposes.
+	Servers *Choice `json:"servers,omitempty"`
 }
+
+// Choice is the servers that a person has chosen, at most [MaxConfirmed].
+type Choice []Name
+
+func (c *Choice) valid() bool { return c == nil || len(*c) <= MaxConfirmed }
 
 // Message implements Control.
 func (v Verdict) Message() Message { return encode(VerdictKey(v.Case), v) }
@@ -45,8 +52,11 @@ func VerdictFeed(number uint32) string { return verdictFeed + strconv.FormatUint
 // CaseOfFeed returns the case whose [VerdictFeed] has a name, 0 if the name is that of another feed.
 func CaseOfFeed(name string) uint32 {
 	text, isVerdict := strings.CutPrefix(name, verdictFeed)
+	if !isVerdict { // an error of ParseUint would cost an allocation for each entry of a feed
+		return 0
+	}
 	number, err := strconv.ParseUint(text, 10, 32)
-	if !isVerdict || err != nil {
+	if err != nil {
 		return 0
 	}
 	return uint32(number)
