@@ -32,6 +32,8 @@ type Activity struct {
 	flows   *Flows
 	oldest  flow.Slice
 
+	lastReplies map[[2]flow.Host]flow.Slice // by client and server
+
 	histories []History // by the number of the host
 }
 
@@ -121,6 +123,9 @@ type Counts struct {
 // Has reports whether it is the activity of a host, too.
 func (a *Activity) Has(x Vertex) bool { return a.hosts.has(uint32(x)) }
 
+// IsWatched reports whether the activity has the web links to a host, however popular it is.
+func (a *Activity) IsWatched(x Vertex) bool { return a.view != nil && a.watched.Has(x) }
+
 // Oldest returns the first slice of the window.
 func (a *Activity) Oldest() flow.Slice { return a.oldest }
 
@@ -197,6 +202,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 	kept.links, kept.chains, kept.flows = a.links.emptied(), a.chains.emptied(), a.flows
 	kept.unsure = a.unsure.emptied()
 	kept.oldest = a.oldest
+	kept.lastReplies = a.lastReplies
 	for x := range Vertex(v.Len()) {
 		was := a.vertexOf(v, x)
 		if a.watched.Has(was) {

@@ -3,7 +3,7 @@ package graph
 import "github.com/flowhound/flowhound/internal/flow"
 
 // Of an answered link to a server of web, DNS or NTP a finding can only say that the client beacons, or
-// that a feed lists the server. Whether it may beacon shows when the slice's calls are in the pair's
+// that a feed or a verdict lists the server. Whether it may beacon shows when the slice's calls are in the pair's
 // access chain, so its flows wait until then.
 
 // irregular is the value of pair.slices for a pair that recurs, and whose chain shows no clock. It follows
@@ -39,6 +39,20 @@ func (p *pair) mayBeacon() bool {
 	return p.slices() == recurring || p.slices() == irregular && p.sampling() > 0
 }
 
+// returnsForLittle reports whether a pair is a web link that called in an earlier slice, and that loads no content. A
+// verdict may list its server after the bot's last call.
+func (p *pair) returnsForLittle() bool {
+	const mostFlowBytes, mostPacketBytes = 4 << 10, 600
+	if p.slices() == 0 || LayerOf(p.proto, p.port) != Web {
+		return false
+	}
+	flows, bytes := p.unpack()
+	if p.sampling() > 0 {
+		return uint64(bytes) <= mostPacketBytes*uint64(flows)*p.sampling().N()
+	}
+	return uint64(bytes) <= mostFlowBytes*uint64(flows)
+}
+
 // setRegularity notes in a pair that recurs what its chain shows.
 func (ps *pairs) setRegularity(p *pair) {
 	slices := uint8(recurring)
@@ -52,16 +66,18 @@ func (ps *pairs) setRegularity(p *pair) {
 func (ps *pairs) checkBeacon(local uint32) {
 	p := &ps.entries[local]
 	was := p.mayBeacon()
-	if ps.setRegularity(p); was && !p.mayBeacon() && IsVisit(LayerOf(p.proto, p.port), Popular, p.answered()) {
+	ps.setRegularity(p)
+	if was && !p.mayBeacon() && !p.returnsForLittle() && IsVisit(LayerOf(p.proto, p.port), Popular, p.answered()) {
 		ps.flows.remove(linkAt(local, p.calling()))
 	}
 }
 
-// takePending keeps the waiting flows to listed servers, and those of pairs that may beacon.
+// takePending keeps the waiting flows to listed servers, and those of pairs that may beacon or return for little.
 func (ps *pairs) takePending() {
 	for _, f := range ps.flows.pending {
 		p := &ps.entries[f.link>>1]
-		if p.live(int(f.link&1)) && (f.listed || p.mayBeacon() && ps.chains.state(p.chain).Recurs()) {
+		mayBeacon := p.mayBeacon() && ps.chains.state(p.chain).Recurs()
+		if p.live(int(f.link&1)) && (f.listed || mayBeacon || p.returnsForLittle()) {
 			ps.flows.add(f.link, f.OwnFlow)
 		}
 	}

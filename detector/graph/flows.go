@@ -93,7 +93,8 @@ func (ps *pairs) noteFlows(local uint32, l *lookup) {
 		sent[forward], sent[backward] = sent[backward], sent[forward]
 	}
 	if mayBeVisit(c) {
-		if dir := int(l.loServes / loServesBit); (c.Listed || p.mayBeacon()) && sent[dir].Second != 0 {
+		dir := int(l.loServes / loServesBit)
+		if (c.Listed || p.mayBeacon() || p.returnsForLittle()) && sent[dir].Second != 0 {
 			ps.flows.await(linkAt(local, dir), c, sent[dir], l.gen)
 		}
 		return

@@ -66,6 +66,7 @@ func TestFlowsOfWebLinks(t *testing.T) {
 			c := flow.Contact{
 				Local: testHost(1), Remote: testHost(2), Slice: flow.Slice(s + 1), FirstMS: 1000 * at, LastMS: 1000 * at,
 				Bits: flow.BitOut | flow.BitIn | flow.BitAnswered, Proto: 6, Port: 443, Flags: flow.TCPSyn,
+				In:      flow.Counters{Flows: 1, Packets: 40, Bytes: 50_000},
 				OutFlow: flow.LastFlow{Second: 9, SrcPort: 50000, DstPort: 443, Proto: 6}, InFlow: flow.LastFlow{Second: 9, SrcPort: 443, DstPort: 50000, Proto: 6},
 			}
 			change(&c)
@@ -85,5 +86,9 @@ func TestFlowsOfWebLinks(t *testing.T) {
 	f("the same, sampled", browsing, 1, func(c *flow.Contact) { c.Rate = flow.RateOf(100) })
 	f("the same, to a listed server", browsing[:9], 1, func(c *flow.Contact) { c.Listed = true })
 	f("one call of a listed server", beacon[:1], 1, func(c *flow.Contact) { c.Listed = true })
+	little := func(c *flow.Contact) { c.In.Bytes = 900 }
+	f("one call for little", beacon[:1], 0, little)
+	f("two calls for little", beacon[:2], 1, little)
+	f("many, without a clock", browsing, 1, little)
 	f("no answer", beacon[:1], 1, func(c *flow.Contact) { c.Bits, c.InFlow = flow.BitOut, flow.LastFlow{} })
 }

@@ -18,11 +18,12 @@ type gatherer struct {
 	oldest  flow.Slice
 	visited bitset.Set[Vertex] // servers to which a link may be a visit
 
-	chosen [flow.Shards][]uint64 // a bit for each pair that is a link
-	links  dealer[Outbound]
-	chains dealer[Recurring]
-	mails  [flow.Shards][]mail   // by the shard of the pair
-	called [flow.Shards][]intake // likewise
+	chosen  [flow.Shards][]uint64 // a bit for each pair that is a link
+	links   dealer[Outbound]
+	chains  dealer[Recurring]
+	mails   [flow.Shards][]mail      // by the shard of the pair
+	called  [flow.Shards][]intake    // likewise
+	replies [flow.Shards][]lastReply // likewise
 
 	chosenUnsure [flow.Shards][]uint32 // places of pairs
 	unsure       dealer[Unsure]
@@ -68,6 +69,7 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 		in.gatherLinks(s, &g.pairs[s])
 		in.gatherUnsure(s, &g.pairs[s])
 	})
+	in.gatherReplies()
 	a.unsure = in.unsure.byHost(a, func(u *Unsure) *Outbound { return &u.Outbound })
 	a.links = in.links.byHost(a, func(l *Outbound) *Outbound { return l })
 	a.chains = in.chains.byHost(a, func(r *Recurring) *Outbound { return &r.Outbound })
@@ -143,6 +145,9 @@ func (in *gatherer) gatherLinks(s int, ps *pairs) {
 			caller, server := p.ordered(p.calling())
 			host, l := in.hosts.of(uint32(in.numbers.of(caller))), p.outbound(p.calling(), in.numbers.of(server), in.oldest)
 			*in.links.place(s, caller.shard(), host) = l
+			if in.watched.Has(l.Peer) {
+				in.noteReply(s, p, in.numbers.of(caller), &l)
+			}
 			if state := ps.chains.state(p.chain); state.Recurs() {
 				*in.chains.place(s, caller.shard(), host) = Recurring{l, state}
 			}
