@@ -21,6 +21,11 @@ type Campaign struct {
 	AllBots int
 	// Along counts the known bots that began to use a server within an hour of their first attack.
 	Along int
+	// Flooding is the largest number of clients that flooded one victim at the same time.
+	Flooding int `json:",omitempty"`
+	// IsFollowed says that no search has found it: a verdict lists the Servers, and they convict the Clients. The other
+	// numbers are then 0.
+	IsFollowed bool `json:",omitempty"`
 	// IsLead says that chance may explain the known bots.
 	IsLead bool `json:",omitempty"`
 
@@ -103,7 +108,7 @@ func (c *Campaign) IsBystander(h flow.Host) bool {
 
 // numbers returns those of a campaign that are never negative.
 func (c *Campaign) numbers() []float64 {
-	counts := []int{c.Clients, c.Bots, c.AllBots, c.Along}
+	counts := []int{c.Clients, c.Bots, c.AllBots, c.Along, c.Flooding}
 	for _, s := range c.Servers {
 		counts = append(counts, s.Clients, s.Bots)
 	}

@@ -31,6 +31,19 @@ func (n *node) isAttack(x graph.Vertex, l finding.Link) bool {
 	})
 }
 
+// raid returns the flood of a known bot's finding. The bot may be nil.
+func (bot *knownBot) raid() raid {
+	if bot == nil {
+		return raid{}
+	}
+	for _, f := range bot.attacks {
+		if f.Kind == flood.Rule.Name {
+			return raid{f.Target, f.Slice}
+		}
+	}
+	return raid{}
+}
+
 // isOnService reports whether a link uses the service that a scan or a brute-force attack is aimed at.
 func isOnService(f *finding.Finding, l finding.Link) bool {
 	if f.Flow.Known() {

@@ -16,7 +16,7 @@ func (h *neighbourhood) group(c *campaign.Campaign, o origin) group.Group {
 	g.Campaign = &group.Campaign{
 		Servers: h.serversOf(c), Source: o.Text,
 		Clients: len(c.Clients), Bots: len(c.Bots), Expected: c.Expected, AllBots: c.AllBots,
-		Along: h.countWithAttack(c), IsLead: c.IsLead(),
+		Along: h.countWithAttack(c), Flooding: h.countFlooding(c), IsLead: c.IsLead(),
 	}
 	for _, client := range c.Clients {
 		g.Members = append(g.Members, h.users[client].Member)
@@ -71,6 +71,20 @@ func (h *neighbourhood) serversOf(c *campaign.Campaign) []group.Server {
 	return slices.SortedFunc(maps.Values(servers), func(a, b group.Server) int {
 		return cmp.Or(a.Host.Compare(b.Host), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Proto, b.Proto))
 	})
+}
+
+// countFlooding returns [group.Campaign.Flooding]. One command may reach into the next slice.
+func (h *neighbourhood) countFlooding(c *campaign.Campaign) (most int) {
+	clients := map[raid]int{}
+	for _, client := range c.Clients {
+		if r := h.users[client].Flood; r != (raid{}) {
+			clients[r]++
+		}
+	}
+	for r, n := range clients {
+		most = max(most, n+clients[raid{r.Victim, r.Slice + 1}])
+	}
+	return most
 }
 
 // countWithAttack counts the known bots that began to use the servers of a campaign when they began to attack.

@@ -113,7 +113,7 @@ func (n *node) sight(r request) (s sight) {
 	var isAsked []bool // by server
 	var uses []serverUse
 	for x := range n.clientsOf(r).All {
-		u := user{Member: n.Member(x), Origins: n.originsOf(x)}
+		u := user{Member: n.Member(x), Origins: n.originsOf(x), Flood: n.bots[x].raid()}
 		u.Seed = n.IsSeed(x)
 		u.Customer = true
 		history := n.historyOf(x)

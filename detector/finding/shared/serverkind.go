@@ -15,8 +15,8 @@ var serversKind = finding.Kind{
 	Is:     "outside servers whose clients include more known bots than expected by chance",
 	More:   "They may be C2 servers that no feed lists. Their other clients are on the watch list until a verdict.",
 	Title:  "C2 servers, by known bots",
-	Advice: "Reveal the servers, and look them up in WHOIS. Rule out the cloud of the infected devices' vendor.",
-	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients.",
+	Advice: "Look up the owners of the servers. Rule out the cloud of the infected devices' vendor.",
+	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no listed server convicts anybody.",
 	Others: finding.Bot,
 	Report: finding.BotnetReport(finding.Transport, "client of a server that known bots use"),
 
@@ -36,13 +36,15 @@ func campaignOf(f *finding.Facts) *group.Campaign {
 }
 
 // isProven reports whether chance does not explain the known bots of a case. Else it is a lead.
-func isProven(f *finding.Facts) bool { return !campaignOf(f).IsLead }
+func isProven(f *finding.Facts) bool { return !campaignOf(f).IsLead && !isFollowed(f) }
+
+func isFollowed(f *finding.Facts) bool { return campaignOf(f).IsFollowed }
 
 // hasCandidate reports whether a case that is no lead has a server that may be a C2 server. A sinkhole or a victim
 // has mostly known bots by its nature.
 func hasCandidate(f *finding.Facts) bool { return isProven(f) && campaignOf(f).Has(group.Candidate) }
 
-// The first indicator makes a case alert, and each of the next two makes it likely a botnet. The others
+// The first indicator makes a case alert, and each of the next four makes it likely a botnet. The others
 // have no points: they are figures for the person who decides.
 var serverSigns = []finding.Indicator{
 	{
@@ -72,8 +74,19 @@ var serverSigns = []finding.Indicator{
 		},
 	},
 	{
+		ID: "flood-together", Topic: finding.AboutAbuse, Points: 1, Always: "clients of the servers flood one victim at the same time",
+		Holds: func(f *finding.Facts) bool { return hasCandidate(f) && campaignOf(f).Flooding >= campaign.LeastBots },
+		Text: func(f *finding.Facts) string {
+			return finding.English.Sprintf("%d of the clients flooded one victim at the same time, as bots do on a command", campaignOf(f).Flooding)
+		},
+	},
+	{
+		ID: "confirmed-servers", Topic: finding.AboutKnown, Points: 2, Always: "a verdict has listed the servers, or those that they took over from",
+		Holds: isFollowed,
+	},
+	{
 		ID: "lead", Topic: finding.AboutKnown, Hint: true, Always: "a lead: too few known bots use the servers to rule out chance",
-		Holds: func(f *finding.Facts) bool { return !isProven(f) },
+		Holds: func(f *finding.Facts) bool { return campaignOf(f).IsLead },
 		Text:  func(f *finding.Facts) string { return "a lead, which chance may explain: " + sayKnownBots(f) },
 	},
 	{
@@ -86,7 +99,7 @@ var serverSigns = []finding.Indicator{
 	},
 	{
 		ID: "vendor-cloud", Topic: finding.AboutCompany, Always: "a vendor's cloud looks the same if malware infects the vendor's devices",
-		Holds: func(f *finding.Facts) bool { return campaignOf(f).Has(group.Candidate) },
+		Holds: func(f *finding.Facts) bool { return campaignOf(f).Has(group.Candidate) && !isFollowed(f) },
 		Text:  sayCloud,
 	},
 }
@@ -164,6 +177,10 @@ func byChance(expected float64) string {
 
 func sayServers(f *finding.Facts) (does, always string) {
 	c := campaignOf(f)
+	if c.IsFollowed {
+		servers := finding.Plural(countHosts(c.Servers), "confirmed C2 server") + onPort(c)
+		return finding.Plural(c.Clients, "client") + " of " + servers, "hosts: confirmed C2 servers" + onPort(c) + ", and their clients"
+	}
 	does = finding.English.Sprintf("%d of the %d customers that use %s%s are %s; by chance, %s would be",
 		c.Bots, c.Clients, theseServers(c), onPort(c), c.Source, byChance(c.Expected))
 	return does, "hosts: servers that known bots share" + onPort(c) + ", and their clients"

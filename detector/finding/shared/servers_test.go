@@ -319,3 +319,22 @@ func TestCampaignsInARing(t *testing.T) {
 		}
 	}
 }
+
+// A pool that all bots use, and a few quiet customers more, is no candidate, although one known bot uses only the pool.
+func TestPoolWithFewStrangersIsShared(t *testing.T) {
+	e := newEdge(1000, false)
+	connect := func(from, to, server int, port uint16) {
+		for user := from; user < to; user++ {
+			c := flow.Contact{Local: host(user), Remote: host(server), Proto: finding.TCP, Port: port, Flags: flow.TCPAck}
+			c.Out = flow.Counters{Flows: 1, Packets: uint64(e.rate), Bytes: 100 * uint64(e.rate)}
+			e.add(c)
+		}
+	}
+	connect(1, 100, 99_998, 5976)
+	connect(0, 110, 99_999, 3333)
+	e.scan(0, 15)
+	found := e.campaigns()
+	if len(found) != 1 || len(found[0].Campaign.Main()) != 1 || found[0].Campaign.Main()[0].Port != 5976 {
+		t.Fatalf("got %+v, want one case that proposes only the C2 server", found)
+	}
+}

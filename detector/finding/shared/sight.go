@@ -53,6 +53,13 @@ type user struct {
 	group.Member
 	Origins []origin
 	Links   []userLink
+	Flood   raid // zero if it has no such finding
+}
+
+// raid is a flood of one victim in one slice.
+type raid struct {
+	Victim flow.Pseudonym
+	Slice  flow.Slice
 }
 
 type userLink struct {

@@ -43,7 +43,11 @@ func (n *node) usesOf(x graph.Vertex, room []serverUse) []serverUse {
 		uses = append(uses, useOf(l, ownPort))
 	}
 	for l := range n.Links(x).All() {
-		take(l, 0)
+		// A case has its web servers watched, which must not change what the next search finds.
+		isOnlyWatched := n.peers.popularWeb.Has(l.Peer()) && l.Service().Layer() == graph.Web && !n.IsListed(l.Peer())
+		if !isOnlyWatched {
+			take(l, 0)
+		}
 	}
 	sends := n.Sends(x)
 	for l, ownPort := range n.UnsureLinks(x, n.peers.shared.Has) {

@@ -129,11 +129,14 @@ func (f *finder) addSinkholes(c *Campaign) {
 	f.become(servers)
 }
 
+// leastOwn clients that use only one server of a set may show that it is shared.
+const leastOwn = 3
+
 // dropShared takes the servers out of the set that other customers use too, as they do a public mining pool. Such a
 // server has many clients to itself, none of them known, although hardly any known bot uses just one server. One on
 // the rare port of the others stays.
 func (f *finder) dropShared() {
-	const leastOwn, beyondChance = 3, 5
+	const beyondChance = 5
 	links, alone := 0, 0
 	for _, c := range f.known {
 		links += int(f.uses[c])
@@ -146,7 +149,7 @@ func (f *finder) dropShared() {
 	for _, server := range all {
 		own := f.own(server)
 		bringsOthers := own.bots == 0 && own.clients >= leastOwn && chance.Surprise(own.clients, f.clients(server), usual) >= beyondChance
-		if bringsOthers && !f.Graph.servers[server].IsConfirmed {
+		if (bringsOthers || f.addsOnlyStrangers(server)) && !f.Graph.servers[server].IsConfirmed {
 			f.remove(server)
 		}
 	}
@@ -154,6 +157,18 @@ func (f *finder) dropShared() {
 		dropped := f.strangersTo(f.servers, all)
 		f.become(slices.DeleteFunc(all, func(server int32) bool { return slices.Contains(dropped, server) }))
 	}
+}
+
+// addsOnlyStrangers reports whether a server of the set has nearly all clients of the rest, and a few quiet ones more.
+// Sampling hides as many bots at one server as at another. A listing of it would convict few more bots at best.
+func (f *finder) addsOnlyStrangers(server int32) bool {
+	const fewOneIn = 4
+	own, clients := f.own(server), f.clients(server)
+	lacking := f.size() - clients
+	hasMore := own.clients >= leastOwn && own.clients > 2*lacking
+	areFew := fewOneIn*own.clients <= clients
+	areQuiet := own.bots*f.size() <= own.clients*f.bots
+	return hasMore && areFew && areQuiet
 }
 
 // tiedHosts returns the hosts outside the set that share its clients beyond chance, the closest first.
