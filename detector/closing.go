@@ -79,7 +79,7 @@ func (d *Detector) closeSlice(ctx context.Context) {
 	if !ok {
 		return
 	}
-	c.Confirmed = d.confirmedServers(c.Slice)
+	c.Confirmed = d.confirmedServers()
 	c.Questions = d.questions(c.Slice)
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

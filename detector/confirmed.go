@@ -2,10 +2,8 @@ package detector
 
 import (
 	"maps"
-	"slices"
 
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // withVerdicts returns the seeds of all sources, with the entries of each verdict as one more source.
@@ -18,12 +16,8 @@ func withVerdicts(sources map[string][]wire.Seed, entries []wire.Seed) map[strin
 	return all
 }
 
-// confirmedServers returns [wire.Close.Confirmed] for the Close of a slice. If there are too many, those of
-// the oldest cases are left out.
-func (d *Detector) confirmedServers(s flow.Slice) (servers []wire.Seed) {
-	for _, e := range slices.Backward(d.Cases().Entries(s, d.cfg.end)) {
-		servers = append(servers, wire.Seed{Host: e.Host, Generation: e.Generation, Port: e.Port})
-	}
-	servers = d.state.Log.Renamed.ByAllNames(map[string][]wire.Seed{"": servers})[""]
+// confirmedServers returns [wire.Close.Confirmed]. If there are too many, the least urgent ones are left out.
+func (d *Detector) confirmedServers() []wire.Seed {
+	servers := d.state.Log.Renamed.ByAllNames(map[string][]wire.Seed{"": d.Cases().Asked()})[""]
 	return servers[:min(len(servers), wire.MaxConfirmed)]
 }

@@ -101,6 +101,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 		}
 		next.Rename(told.renamed)
 		next.Dismiss(told.dismissals)
+		next.UseShared(e.Rules)
 		next.Advance(&e.Result)
 		next.Roster = h.nextRoster(e, next)
 		saved := next.Save()

@@ -2143,7 +2143,7 @@ components:
         id:
           description: The stable name of the indicator.
           type: string
-          enum: [known-bots, clients-scan, clients-spam, little-data, unusual-port, closed-group, same-servers, most-share-files, some-share-files, file-sharing-ports, may-be-chance, common-use, local-discovery, server-pool, full-mesh, ordinary-use, bulk-transfers, known-program, most-clients-known, used-since-attack, lead, sinkhole, bots-only, vendor-cloud, unanswered, rare-server, brute-force-target, client-scans, server-list, peer-list, same-interval, client-shares-files, scan, spam, brute-force, flood, c2, popular-server, listed] # generated: indicators
+          enum: [known-bots, clients-scan, clients-spam, little-data, unusual-port, closed-group, same-servers, most-share-files, some-share-files, file-sharing-ports, may-be-chance, common-use, local-discovery, server-pool, full-mesh, ordinary-use, bulk-transfers, known-program, most-clients-known, used-since-attack, flood-together, confirmed-servers, lead, sinkhole, bots-only, vendor-cloud, unanswered, rare-server, brute-force-target, client-scans, server-list, peer-list, same-interval, client-shares-files, scan, spam, brute-force, flood, c2, popular-server, listed] # generated: indicators
         for:
           description: True if the indicator suggests a botnet.
           type: boolean
@@ -2201,7 +2201,7 @@ components:
               description: The number of C2 servers that the verdict lists, counted per port. Only for the kind `shared-servers`.
               type: integer
             unreviewed_servers:
-              description: The number of servers that joined after the verdict `botnet`, counted per port. Repeat the verdict to list them.
+              description: The number of servers that wait for a repeated verdict `botnet`, counted per port. They joined after it, or are `undecided`.
               type: integer
             listing_lost:
               description: When the group last lost listed hosts.
@@ -2287,6 +2287,13 @@ components:
         future_members:
           description: With `botnet`, also send the notices of members that join later, without a review.
           type: boolean
+        servers:
+          description: With `botnet` on a case of the kind `shared-servers`, the pseudonyms of all servers to list. A listed server that is missing here loses its listing. By default, they are the proposed and the listed ones.
+          type: array
+          minItems: 1
+          maxItems: 4096
+          items:
+            type: string
       additionalProperties: false
 
     Cases:
@@ -2426,18 +2433,38 @@ components:
           type: string
           format: date-time
         clients:
-          description: The number of customers that use it. It is 0 if the server has left the case.
+          description: The number of customers that use it. It is 0 if its bots have left, and only the listing remains.
           type: integer
         known_bots:
-          description: The number of its clients that are among the known bots that led to the case.
+          description: The number of its clients that are among the known bots that led to the case, or that the verdict convicts.
           type: integer
         class:
-          description: What its clients make of it. Omitted if it has left the case.
+          description: What its clients make of it. Omitted if the latest search did not find it.
           type: string
           enum: [candidate, sinkhole, bots-only, shared]
         proposed:
-          description: True if the verdict botnet lists it. Omitted otherwise.
+          description: True if the verdict `botnet` lists it, unless the verdict names other `servers`. Omitted otherwise.
           type: boolean
+        left_out:
+          description: Why it is not proposed, to be read after "because". Omitted if it is proposed or listed.
+          type: string
+        warning:
+          description: Why a listing does not convict all its clients, for example because it is a CDN's address. Omitted if it does.
+          type: string
+        successor:
+          description: True if it took over the bots of a listed server, and inherited the listing.
+          type: boolean
+        undecided:
+          description: True if the bots have left for it, and the flows cannot tell whether it is their C2 server. The case is then `open`, and its verdict stays in force.
+          type: boolean
+        first_used:
+          description: The end of the first slice in which it had clients. Omitted before the verdict.
+          type: string
+          format: date-time
+        last_used:
+          description: The end of the last slice in which it had clients. Omitted before the verdict.
+          type: string
+          format: date-time
         listed_by:
           description: The case whose verdict lists it as a C2 server. Omitted if none does.
           type: integer
@@ -2498,7 +2525,7 @@ components:
         what:
           description: The event, or the verdict that was set. `took in` means that another case was merged into this case. `reopened` means that a verdict expired.
           type: string
-          enum: [appeared, split from, took in, merged into, went away, came back, reopened, botnet, harmless, later, open, revealed]
+          enum: [appeared, split from, took in, merged into, went away, came back, reopened, moved, botnet, harmless, later, open, revealed]
         case:
           description: The other case of a split or merge.
           type: integer

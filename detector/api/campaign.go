@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared"
+	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -19,42 +20,66 @@ type CaseServer struct {
 	Proto     uint8     `json:"proto"`
 	Port      uint16    `json:"port"`
 	Since     time.Time `json:"since"` // when the case got it
-	// Clients are the customers that use it, and KnownBots those of them that led to it. Both are 0 if it has
-	// left the case, and is only here because the verdict still lists it.
+	// Clients are the customers that use it, and KnownBots those of them that led to it, or that the verdict convicts.
+	// Both are 0 if its bots have left, and it is only here because the verdict still lists it.
 	Clients   int `json:"clients"`
 	KnownBots int `json:"known_bots"`
-	// Class says what its clients make of it: candidate, sinkhole, bots-only or shared. Proposed says that the
-	// verdict botnet lists it. Both are zero if it has left the case.
-	Class    string `json:"class,omitempty"`
+	// Class says what its clients make of it: candidate, sinkhole, bots-only or shared. It is "" if no search has it.
+	Class string `json:"class,omitempty"`
+	// Proposed says that the verdict botnet lists it, unless the person chooses otherwise. LeftOut says why not, to be
+	// read after "because". Warning says why a listing does not convict all its clients.
 	Proposed bool   `json:"proposed,omitempty"`
+	LeftOut  string `json:"left_out,omitempty"`
+	Warning  string `json:"warning,omitempty"`
+	// Successor says that it has inherited its listing. Undecided says that the bots have left for it, and the flows
+	// cannot tell whether it is their C2 server.
+	Successor bool `json:"successor,omitempty"`
+	Undecided bool `json:"undecided,omitempty"`
+	// FirstUsed and LastUsed are known from the verdict on.
+	FirstUsed time.Time `json:"first_used,omitzero"`
+	LastUsed  time.Time `json:"last_used,omitzero"`
 	// ListedBy is the case whose verdict makes it a C2 server, from ListedSince to ListedUntil; 0 if none does.
 	ListedBy    uint32    `json:"listed_by,omitempty"`
 	ListedSince time.Time `json:"listed_since,omitzero"`
 	ListedUntil time.Time `json:"listed_until,omitzero"`
 }
 
+// newCaseServer returns an endpoint of a campaign as people read it.
+func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Proposal) CaseServer {
+	t := x.Track(p.Host)
+	s := CaseServer{
+		Pseudonym: p.Host.Pseudonym.Text(p.Generation), Proto: p.Proto, Port: p.Port, Since: e.End(p.Joined),
+		Proposed: p.IsProposed, LeftOut: p.LeftOut, Warning: p.Warning,
+		Successor: t.Standing == succession.Successor, Undecided: t.Standing.NeedsDecision(),
+	}
+	if found, isFound := x.Found(p.Endpoint); isFound {
+		s.Clients, s.KnownBots, s.Class = found.Clients, found.Bots, found.Class.String()
+	} else if !p.IsListed() {
+		s.Clients, s.KnownBots = t.Clients, t.KnownBots
+	}
+	if t.Used > 0 {
+		s.FirstUsed = e.End(t.Began)
+		s.LastUsed = e.End(t.Used)
+	}
+	by, listed := x, p.Endpoint
+	if !p.IsListed() {
+		by, listed = known.ListedBy(p.Host.Pseudonym, p.Port)
+	}
+	if by != nil {
+		s.ListedBy = by.Number
+		s.ListedSince = e.End(listed.Listed)
+		s.ListedUntil = e.End(listed.Until)
+	}
+	return s
+}
+
 // caseServers returns the servers of a campaign: the proposed ones first, and then those with the most known bots.
 func caseServers(e *epoch.Epoch, known *cases.Cases, x *cases.Case) (servers []CaseServer) {
-	proposed := x.Proposed()
-	for _, own := range x.Endpoints {
-		found, isFound := x.Found(own)
-		s := CaseServer{
-			Pseudonym: own.Host.Pseudonym.Text(own.Generation), Proto: own.Proto, Port: own.Port, Since: e.End(own.Joined),
-			Clients: found.Clients, KnownBots: found.Bots, Proposed: slices.Contains(proposed, own),
+	for _, p := range x.Proposals() {
+		s := newCaseServer(e, known, x, p)
+		if isOnlyRemembered := s.Clients == 0 && s.Class == "" && !p.IsListed() && p.Expired == 0; !isOnlyRemembered {
+			servers = append(servers, s)
 		}
-		if isFound {
-			s.Class = found.Class.String()
-		}
-		by, listed := x, own
-		if !own.IsListed() {
-			by, listed = known.ListedBy(own.Host.Pseudonym, own.Port)
-		}
-		if by != nil {
-			s.ListedBy = by.Number
-			s.ListedSince = e.End(listed.Listed)
-			s.ListedUntil = e.End(listed.Until)
-		}
-		servers = append(servers, s)
 	}
 	slices.SortStableFunc(servers, func(a, b CaseServer) int {
 		switch {

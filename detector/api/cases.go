@@ -86,8 +86,8 @@ type Case struct {
 	Verdict *CaseVerdict `json:"verdict,omitempty"`
 	// Dismissed counts those of its customers that are dismissed.
 	Dismissed int `json:"dismissed,omitempty"`
-	// ListedServers counts the servers that its verdict lists, and UnreviewedServers those that joined after
-	// that verdict. Both count each port of a server.
+	// ListedServers counts the servers that its verdict lists, and UnreviewedServers those that wait for
+	// a repeated verdict. Both count each port of a server.
 	ListedServers     int `json:"listed_servers,omitempty"`
 	UnreviewedServers int `json:"unreviewed_servers,omitempty"`
 	// ListingLost is when it last lost listed hosts, and ListingEnded says that no entry was withdrawn then.
@@ -176,6 +176,11 @@ type CaseMember struct {
 	KnownBot bool   `json:"known_bot,omitempty"`
 	Server   string `json:"server,omitempty"`
 	Contact
+}
+
+// IsConfirmed reports whether the verdict botnet is in force. The case is still open if a server waits for a decision.
+func (c *Case) IsConfirmed() bool {
+	return c.State == cases.Botnet || c.Verdict != nil && c.Verdict.Is == cases.Botnet
 }
 
 // Size says how many hosts a case has, how many of them are known bots, and who lists these.

@@ -26,6 +26,9 @@ func (a *API) getNames(w http.ResponseWriter, r *http.Request) error {
 	lists := []cases.Members{known.Servers}
 	for _, x := range known.All() {
 		lists = append(lists, x.Members, cases.Members(x.Former))
+		for _, t := range x.Tracks {
+			lists = append(lists, cases.Members(t.Bots), cases.Members{{Host: t.Host, Generation: t.Generation}})
+		}
 		for _, e := range x.Endpoints {
 			answer.Hosts = append(answer.Hosts, e.Host.Pseudonym.Text(e.Generation))
 		}

@@ -63,6 +63,9 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 	if err := known.Check(v.Verdict); err != nil {
 		return &apiError{http.StatusBadRequest, err.Error()}
 	}
+	if err := choose(known, &v.Verdict); err != nil {
+		return &apiError{http.StatusBadRequest, err.Error()}
+	}
 	last, err := a.log.Last(r.Context(), wire.VerdictKey(number))
 	if err != nil {
 		return err
@@ -75,6 +78,19 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.getCase(w, r)
+}
+
+// choose checks the servers of a verdict. One that names none gets those that the case proposes now, since the next
+// epoch may propose others before the cases take it.
+func choose(known *cases.Cases, v *wire.Verdict) error {
+	x := known.Find(v.Case)
+	if v.Servers != nil {
+		return known.CheckChoice(x, *v.Servers)
+	}
+	if choice := x.Choice(); v.Is == cases.Botnet && len(choice) > 0 {
+		v.Servers = &choice
+	}
+	return nil
 }
 
 // says tells a verdict in a few words.

@@ -46,23 +46,12 @@ func (x *Case) Found(e Endpoint) (hostgroup.Server, bool) {
 	if !x.isCampaign() {
 		return hostgroup.Server{}, false
 	}
-	for _, s := range x.Campaign.Servers {
-		if compareEndpoints(endpointOf(s), e) == 0 {
-			return s, true
-		}
+	compare := func(s hostgroup.Server, e Endpoint) int { return compareEndpoints(endpointOf(s), e) }
+	place, isFound := slices.BinarySearchFunc(x.Campaign.Servers, e, compare)
+	if !isFound {
+		return hostgroup.Server{}, false
 	}
-	return hostgroup.Server{}, false
-}
-
-// Proposed returns the endpoints that a verdict would list: the main servers, as the search saw them last. One
-// without a port is none, because its entry would match all ports.
-func (x *Case) Proposed() (proposed []Endpoint) {
-	for _, e := range x.mainEndpoints() {
-		if e.Port != 0 {
-			proposed = append(proposed, e)
-		}
-	}
-	return proposed
+	return x.Campaign.Servers[place], true
 }
 
 // mainEndpoints returns those of [hostgroup.Campaign.Main].
@@ -93,8 +82,8 @@ func (x *Case) followEndpoints(s flow.Slice) {
 	x.setEndpoints(endpoints)
 }
 
-// setEndpoints takes over a list, without the endpoints that are neither found nor listed, now or lately. Of equal
-// ones, that with the longest listing stays, and then the oldest.
+// setEndpoints takes over a list, without the endpoints that are neither found nor listed, now or lately, and have no
+// standing. Of equal ones, that with the longest listing stays, and then the oldest.
 func (x *Case) setEndpoints(endpoints []Endpoint) {
 	slices.SortFunc(endpoints, func(a, b Endpoint) int {
 		return cmp.Or(compareEndpoints(a, b), cmp.Compare(b.Until, a.Until), cmp.Compare(a.Joined, b.Joined))
@@ -102,7 +91,8 @@ func (x *Case) setEndpoints(endpoints []Endpoint) {
 	endpoints = slices.CompactFunc(endpoints, func(a, b Endpoint) bool { return compareEndpoints(a, b) == 0 })
 	x.Endpoints = slices.DeleteFunc(endpoints, func(e Endpoint) bool {
 		_, isFound := x.Found(e)
-		return !isFound && !e.IsListed() && e.Expired == 0
+		hasStanding := byStanding[x.Track(e.Host).Standing] != "" || x.Track(e.Host).Standing.NeedsDecision()
+		return !isFound && !e.IsListed() && e.Expired == 0 && !hasStanding
 	})
 }
 

@@ -162,11 +162,12 @@ func (c *Cases) NumberOf(g *Group) uint32 {
 // Step takes the groups of an epoch, the surest botnet first, and the hosts
 // that are known bots. An epoch that is not newer than the last one is ignored.
 func (c *Cases) Step(s flow.Slice, groups []Group, seeds []flow.Host) {
-	c.step(s, groups, seeds, func() {})
+	c.step(s, groups, seeds, nil, func() {})
 }
 
-// step is Step. It calls settle once the groups have their cases, to end those that need not wait an hour.
-func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, settle func()) {
+// step is Step with the [Cases.convictedGroups]. It calls settle once the groups have their cases, to end those that
+// need not wait an hour.
+func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, convicted map[uint32]Group, settle func()) {
 	if s <= c.At {
 		return
 	}
@@ -187,11 +188,12 @@ func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, settle fun
 		}
 		x := &c.Known[of[i]]
 		parent := c.parentOf(&g, x, shared)
-		x.see(s, g, bots, c.day)
+		x.see(s, g.with(convicted[x.Number]), bots, c.day)
 		if parent != nil {
 			x.inherit(s, parent)
 		}
 	}
+	c.seeConvicted(convicted, bots)
 	settle()
 	c.leave(overlaps, of)
 	c.review()
@@ -264,6 +266,7 @@ func (c *Cases) review() {
 			x.reconsider(c.At)
 		}
 		x.followShown(c.At, c.day)
+		x.reviewTracks(c.At, c.day)
 	}
 }
 

@@ -57,6 +57,7 @@ func (c *Cases) Verdicts() finding.Verdicts {
 	}
 	v.Targets = c.targets(former)
 	v.Convictions = c.convictions(former)
+	c.addTracks(&v, former)
 	v.Confirmed = c.confirmedBy((*Case).botnetName)
 	for _, botnet := range v.Confirmed {
 		for _, bot := range botnet.Bots {

@@ -6,7 +6,7 @@ import "slices"
 // family the newest. What they have in common is little, and harmless programs may have
 // it too: it is for a person to compare, and changes nothing of the case.
 func (c *Cases) Alike(x *Case) (alike []*Case) {
-	if !x.Open() {
+	if !x.Open() || x.Verdict.Is == Botnet {
 		return nil
 	}
 	for i := range slices.Backward(c.Known) {

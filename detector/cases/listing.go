@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -17,30 +18,65 @@ import (
 // ListingDays is how long a verdict lists servers, unless it has days. An address outlives its C2 server.
 const ListingDays = 30
 
-// list lists the proposed servers that the person saw, or extends their listing. Those that have left the case keep
-// theirs.
+// list makes the chosen servers the listed ones, among those that the person saw, and leaves the others out for good.
+// A listing is extended unless the server has left the case.
 func (c *Cases) list(x *Case, v wire.Verdict) {
+	isChosen := c.chosen(x, v)
 	x.Reviewed = min(cmp.Or(v.Seen, c.At), c.At)
 	until := c.At + flow.Slice(cmp.Or(v.Days, ListingDays))*c.day
+	wasSeen, wasListed := map[flow.Host]bool{}, map[flow.Host]bool{}
 	endpoints := slices.Clone(x.Endpoints)
-	for _, proposed := range x.Proposed() {
-		place, _ := slices.BinarySearchFunc(endpoints, proposed, compareEndpoints)
-		if e := &endpoints[place]; e.Joined <= x.Reviewed {
+	for i := range endpoints {
+		e := &endpoints[i]
+		if e.Joined > x.Reviewed {
+			continue
+		}
+		wasSeen[e.Host] = true
+		wasListed[e.Host] = wasListed[e.Host] || e.IsListed()
+		_, isFound := x.Found(*e)
+		isInUse := isFound || !e.IsListed() && e.Expired == 0
+		switch {
+		case !isChosen[e.Host.Pseudonym]:
+			e.Listed, e.Until = 0, 0
+		case isInUse && e.Port != 0:
 			e.Listed = cmp.Or(e.Listed, c.At)
 			e.Until = until
 			e.Expired = 0
 		}
 	}
 	x.Endpoints = endpoints
+	x.changeTracks(func(t *Track) {
+		if wasSeen[t.Host] {
+			x.decide(t, wasListed[t.Host])
+		}
+	})
 }
 
-// unlist takes the listings of a case back.
+// decide gives a server that the person saw the standing that follows from the verdict.
+func (x *Case) decide(t *Track, wasListed bool) {
+	isListed := x.listedSince(t.Host) > 0
+	hasExpired := slices.ContainsFunc(x.endpointsOf(t.Host), func(e Endpoint) bool { return e.Expired > 0 })
+	isKept := isListed && wasListed || !isListed && (hasExpired || t.Standing == succession.Pending || t.Standing.IsFinal())
+	if isKept {
+		return
+	}
+	t.Alive, t.Bots, t.Pace = 0, nil, succession.Pace{}
+	t.Standing = succession.Declined
+	if isListed {
+		t.Standing = succession.Unrelated
+	}
+}
+
+// unlist takes the listings of a case back, with all that has followed from them.
 func (x *Case) unlist() {
 	endpoints := slices.Clone(x.Endpoints)
 	for i := range endpoints {
 		e := &endpoints[i]
 		e.Listed, e.Until, e.Expired = 0, 0, 0
 	}
+	x.changeTracks(func(t *Track) {
+		*t = Track{Host: t.Host, Generation: t.Generation, Asked: t.Asked, IsShared: t.IsShared, IsPopular: t.IsPopular}
+	})
 	x.setEndpoints(endpoints)
 }
 
@@ -67,6 +103,15 @@ func (x *Case) lists(p flow.Pseudonym) bool {
 	return slices.ContainsFunc(x.Endpoints, func(e Endpoint) bool { return e.IsListed() && e.Host.Pseudonym == p })
 }
 
+// seedOf returns the entry of an endpoint in the feed of a case, without its times.
+func (x *Case) seedOf(e Endpoint) wire.Seed {
+	s := wire.Seed{Host: e.Host, Generation: e.Generation, Feed: wire.VerdictFeed(x.Number), Role: wire.C2, Port: e.Port}
+	if x.Track(e.Host).IsShared {
+		return s.Doubted(wire.SharedServer)
+	}
+	return s
+}
+
 // Entries returns the feed entries that verdicts make, as they count in the epoch of a slice. They name
 // the servers by their newest pseudonyms. end tells when a slice ends.
 func (c *Cases) Entries(at flow.Slice, end func(flow.Slice) time.Time) (entries []wire.Seed) {
@@ -76,10 +121,11 @@ func (c *Cases) Entries(at flow.Slice, end func(flow.Slice) time.Time) (entries 
 			if e.Until <= at {
 				continue
 			}
-			entries = append(entries, wire.Seed{
-				Host: e.Host, Generation: e.Generation, Feed: wire.VerdictFeed(x.Number), Role: wire.C2, Port: e.Port,
-				Family: x.Verdict.Family, Since: uint32(end(e.Listed).Unix()), Until: uint32(end(e.Until).Unix()),
-			})
+			s := x.seedOf(e)
+			s.Family = x.Verdict.Family
+			s.Since = uint32(end(e.Listed).Unix())
+			s.Until = uint32(end(e.Until).Unix())
+			entries = append(entries, s)
 		}
 	}
 	return slices.Compact(entries) // an entry has no protocol
@@ -95,10 +141,9 @@ func (c *Cases) AllEntries(at flow.Slice, end func(flow.Slice) time.Time) []wire
 			if until == 0 || until > at {
 				continue
 			}
-			entries = append(entries, wire.Seed{
-				Host: e.Host, Generation: e.Generation, Feed: wire.VerdictFeed(x.Number), Role: wire.C2, Port: e.Port,
-				Until: uint32(end(until - 1).Unix()),
-			})
+			s := x.seedOf(e)
+			s.Until = uint32(end(until - 1).Unix())
+			entries = append(entries, s)
 		}
 	}
 	return slices.Compact(entries)
@@ -147,7 +192,7 @@ func (c *Cases) isListed(p flow.Pseudonym) bool {
 }
 
 // CountEndpoints returns how many endpoints the verdict on a case lists, and how many wait for a repeated
-// verdict, because they joined later.
+// verdict, because they joined later or because the bots may have moved to them.
 func (x *Case) CountEndpoints() (listed, unreviewed int) {
 	for _, e := range x.Endpoints {
 		if e.IsListed() {
@@ -157,8 +202,10 @@ func (x *Case) CountEndpoints() (listed, unreviewed int) {
 	if x.Verdict.Is != Botnet || x.Life == Gone {
 		return listed, 0
 	}
-	for _, e := range x.Proposed() {
-		if !e.IsListed() && e.Joined > x.Reviewed {
+	for _, p := range x.Proposals() {
+		t := x.Track(p.Host)
+		isUndecided := t.Standing.NeedsDecision() && t.Clients > 0
+		if !p.IsListed() && (p.IsProposed || isUndecided) {
 			unreviewed++
 		}
 	}

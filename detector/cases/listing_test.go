@@ -249,3 +249,64 @@ func TestExpiredListingStands(t *testing.T) {
 		t.Error("the listing stands after the verdict harmless")
 	}
 }
+
+// A verdict lists what the person chose, also if the search changes its mind afterwards.
+func TestChoiceIsKept(t *testing.T) {
+	d, g := &desk{New(day), t}, campaign("abcdexyz")
+	g.Campaign.Servers[2].Class = hostgroup.SharedServer
+	d.step(1, g)
+	name := func(l byte) wire.Name { return wire.Name{Pseudonym: named(l, 1).Host.Pseudonym, Generation: 1} }
+	d.judge(wire.Verdict{Case: 1, Is: Botnet, Servers: &wire.Choice{name('x'), name('w')}})
+	d.wantListed("x:443")
+
+	d.step(1, campaign("abcdexyz"))
+	if _, unreviewed := d.Find(1).CountEndpoints(); unreviewed != 0 {
+		t.Errorf("got %d unreviewed servers, want none: the person has seen all", unreviewed)
+	}
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	d.wantListed("x:443")
+	d.judge(wire.Verdict{Case: 1, Is: Botnet, Servers: &wire.Choice{name('z')}})
+	d.wantListed("z:443")
+
+	d.judge(wire.Verdict{Case: 1, Is: Open})
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	d.wantListed("x:443 y:443 z:443")
+}
+
+// A server convicts nobody before the collectors can have said that it is shared. Cases of release 0.6.0 have no tracks,
+// and their servers convict at once.
+func TestAdmission(t *testing.T) {
+	d := &desk{New(day), t}
+	f := func(want bool) {
+		t.Helper()
+		a, hasAdmission := d.Verdicts().Admissions[finding.ListedServer{Case: 1, Server: named('x', 1).Host.Pseudonym}]
+		if got := !hasAdmission || a.Admits(named('n', 1).Host.Pseudonym, d.At+1); got != want {
+			t.Errorf("slice %d: got the admission %t, want %t", d.At, got, want)
+		}
+	}
+	d.step(1, campaign("abcdex"))
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	f(false)
+	d.step(1, campaign("abcdex"))
+	f(true)
+
+	d.Find(1).Tracks = nil
+	f(true)
+	d.step(1, campaign("abcdex"))
+	f(true)
+	d.wantListed("x:443")
+}
+
+// A server that is listed anew convicts its present clients, whoever its bots were before.
+func TestNewListingForgetsOldBots(t *testing.T) {
+	d := &desk{New(day), t}
+	d.step(1, campaign("abcdex"))
+	d.judge(wire.Verdict{Case: 1, Is: Botnet, Days: 1})
+	d.Find(1).changeTracks(func(t *Track) { t.Alive, t.Pace.Pause = 1, 1 })
+	d.step(2*day, campaign("abcdex"))
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	d.step(1, campaign("abcdex"))
+	if a := d.Verdicts().Admissions[finding.ListedServer{Case: 1, Server: named('x', 1).Host.Pseudonym}]; !a.Admits(flow.Pseudonym{}, d.At) {
+		t.Errorf("got %+v, want a newcomer admitted", a)
+	}
+}

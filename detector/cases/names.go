@@ -42,6 +42,7 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 	for i := range c.Known {
 		x := &c.Known[i]
 		x.Group = c.names.rename(x.Group)
+		c.names.renameTracks(x)
 		c.names.renameEndpoints(x)
 		x.Served = c.names.all(x.Served)
 		x.Shown = Former(c.names.all(Members(x.Shown)))

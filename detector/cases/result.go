@@ -22,7 +22,9 @@ func (c *Cases) Advance(r *result.Result) {
 	if r.At > c.At {
 		c.followJoins(found)
 		c.passDismissals(r.Joins)
+		c.follow(r)
 	}
+	found = slices.DeleteFunc(found, func(g result.Group) bool { return c.IsKnown(&g) })
 	groups := make([]Group, len(found))
 	var listed []flow.Host
 	for i := range found {
@@ -35,7 +37,8 @@ func (c *Cases) Advance(r *result.Result) {
 	}
 	groups = slices.DeleteFunc(groups, func(g Group) bool { return c.listsStar(&g) != nil })
 	before := c.listedHostsByCase()
-	c.step(r.At, groups, listed, func() {
+	c.step(r.At, groups, listed, c.convictedGroups(r), func() {
+		c.notePopular(r.Popular)
 		c.noteEndedListings(r, before)
 		c.mergeStars(joined)
 		c.releaseStars()
@@ -45,6 +48,9 @@ func (c *Cases) Advance(r *result.Result) {
 
 // For returns the case of a group of the newest result, nil if the group has none.
 func (c *Cases) For(g *result.Group) *Case {
+	if confirmed := c.knowing(g); confirmed != nil {
+		return confirmed
+	}
 	sample := g.Members[:min(sampled, len(g.Members))]
 	head := Group{Facts: g.Facts, Centre: g.Centre, Members: newMembers(sample)}.joinMembers(sample)
 	if g.IsRule() {

@@ -73,7 +73,7 @@ func (x *Case) valid() bool {
 	return x.Since <= x.Seen && len(x.Members) > 0 && x.Hosts >= len(x.Members) && isVerdict(x.Verdict.Is) &&
 		len(x.Sizes) > 0 && !slices.ContainsFunc(x.Sizes, late) && len(x.History) > 0 &&
 		x.Members.canonical() && !slices.ContainsFunc(x.Members, future) && x.Former.valid(x) && x.Served.canonical() &&
-		Members(x.Shown).canonical() &&
+		Members(x.Shown).canonical() && x.Bots.canonical() && validTracks(x.Tracks) &&
 		slices.IsSortedFunc(x.Pairs, comparePairs) && !slices.ContainsFunc(x.Pairs, outside)
 }
 

@@ -28,6 +28,11 @@ func TestCheckpointRoundTrip(t *testing.T) {
 			for j := range x.Shown {
 				x.Shown[j].Last = x.Seen
 			}
+			x.Bots = servers(x.Bots)
+			x.setTracks(x.Tracks)
+			for j := range x.Tracks {
+				x.Tracks[j].Bots = Former(servers(Members(x.Tracks[j].Bots)))
+			}
 			for j := range x.Members {
 				x.Members[j].Last = 0 // it has not left
 			}

@@ -2,6 +2,7 @@ package cases
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -119,6 +120,8 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("family %.40q: only the verdict botnet takes a family", v.Family)
 	case v.FutureMembers && v.Is != Botnet:
 		return fmt.Errorf("the verdict %s releases no notices: only the verdict botnet can cover future members", v.Is)
+	case v.Servers != nil && x != nil && !listsServers:
+		return errors.New("servers: only the verdict botnet on a case of shared servers lists any")
 	case v.Family != "" && wire.CheckName(v.Family) != nil:
 		return fmt.Errorf("family: %w", wire.CheckName(v.Family))
 	case wire.CheckRemark(v.Family) != nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/succession"
 )
 
 // newSearch returns the search of the window, which takes over the chains.
@@ -28,6 +29,10 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 	e.in.Families, e.in.Verdicts, e.Families, e.Verdicts = e.Families, e.Verdicts, nil, finding.Verdicts{}
 	e.in.Witnesses, e.Witnesses = e.Witnesses, nil
 	applied, err := finding.Apply(sortedRules(), &e.in)
+	if err == nil {
+		e.Botnets, err = succession.Observe(&e.in)
+	}
+	e.Popular = e.in.Popular
 	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
 	e.Subjects = applied.Subjects
 	search.in = e.in

@@ -29,6 +29,50 @@ type Verdicts struct {
 	Targets map[string][]flow.Pseudonym
 	// Convictions has the members of the cases that rest on feed entries, each with its evidence flow.
 	Convictions map[Conviction]flow.OwnFlow
+
+	// Botnets has the clients of the servers that verdicts list, by the number of the case.
+	Botnets map[uint32][]flow.Host
+	// Admissions say whom these servers may convict. One that has none may convict all its clients.
+	Admissions map[ListedServer]Admission
+	// Proposed are the servers that a verdict may list next.
+	Proposed []Socket
+	// Watched are the servers to which no link is a visit: the proposed ones, and others that the botnets use.
+	Watched []flow.Host
+}
+
+// Socket is one port of a server.
+type Socket struct {
+	Host flow.Host
+	Port uint16
+}
+
+// ListedServer is a server that the verdict on a case lists.
+type ListedServer struct {
+	Case   uint32
+	Server flow.Pseudonym
+}
+
+// Admission says which clients a listed server may convict. Once its bots have left, the address may have a new tenant.
+// The zero value admits nobody.
+type Admission struct {
+	// LastBegin is the last slice in which the link of a newcomer may have begun.
+	LastBegin flow.Slice
+	// Bots has the last slice in which each of its bots used it.
+	Bots map[flow.Pseudonym]flow.Slice
+	// Listed is the slice of its listing. Vouched are the clients that it had then, and those that came from another
+	// listed server.
+	Listed  flow.Slice
+	Vouched map[flow.Pseudonym]bool
+}
+
+// Vouches reports whether the verdict is about a client whose link began in a slice.
+func (a Admission) Vouches(client flow.Pseudonym, began flow.Slice) bool {
+	return began <= a.Listed || a.Vouched[client]
+}
+
+// Admits reports whether a client may be convicted whose link began in a slice.
+func (a Admission) Admits(client flow.Pseudonym, began flow.Slice) bool {
+	return began <= max(a.LastBegin, a.Bots[client])
 }
 
 // Conviction is a host that the entries of a listed host have convicted: of its server, or of itself.

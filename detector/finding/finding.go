@@ -63,6 +63,10 @@ type Window struct {
 	// ended within the window has no doubt: judge it at the time of a flow, with [wire.Seed.At].
 	Feeds map[flow.Pseudonym][]wire.Seed
 
+	// Popular are the listed and the proposed servers that customers use like legitimate ones, in canonical order. A rule
+	// sets them.
+	Popular []flow.Host
+
 	// Deprecated: Roles and SharedPeers have no effect, because all nodes of a ring run the same release.
 	Roles, SharedPeers bool
 

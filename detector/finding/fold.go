@@ -43,7 +43,9 @@ func (w *Window) fold(rules []Rule, matches []match) (groups []group.Group) {
 func byCase(matches []match) (cases [][]*match) {
 	var keyed []*match
 	for i := range matches {
-		if m := &matches[i]; m.Finding.Key != "" && !m.Finding.Listing.IsConfirmed() {
+		m := &matches[i]
+		isInConfirmedCase := m.Finding.Weight >= Convicts && m.Finding.Listing.IsConfirmed()
+		if m.Finding.Key != "" && !isInConfirmedCase {
 			m.Finding.Folded, keyed = false, append(keyed, m)
 		}
 	}

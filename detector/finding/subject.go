@@ -61,7 +61,7 @@ func (l *Listing) valid() bool {
 	return !isNoName(l.Family) && !slices.ContainsFunc(l.Feeds, isNoFeed)
 }
 
-// IsConfirmed reports whether the verdict on a case is among the feeds. The finding then belongs to that
+// IsConfirmed reports whether the verdict on a case is among the feeds. A finding that convicts then belongs to that
 // case, and to no group. The listing may be nil.
 func (l *Listing) IsConfirmed() bool { return l != nil && slices.ContainsFunc(l.Feeds, isVerdict) }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -42,6 +43,10 @@ type Result struct {
 	// Centres are the servers that many hosts beacon to, in a group or not. In the first week the
 	// cases remember them as usual.
 	Centres []group.Member
+	// Botnets are what the window shows of the cases whose verdicts list servers.
+	Botnets []succession.Observed
+	// Popular are the listed and the proposed servers that customers use like legitimate ones, in canonical order.
+	Popular []flow.Host
 	// Joins say which findings and members of groups are a subscriber's, although their host is an address.
 	Joins []*Join
 	// Reports are what outside reports say of customers, in the window or not. Issues has, for each feed with

@@ -34,7 +34,7 @@ type searched struct {
 func (s *scorer) addGroups() {
 	for i := range s.Groups {
 		g := &searched{Group: &s.Groups[i], kind: all.KindOf(s.Groups[i].Kind)}
-		if g.IsRule() || g.kind.BotDoes == nil {
+		if g.IsRule() || g.kind.BotDoes == nil || s.known.IsKnown(g.Group) {
 			continue
 		}
 		g.known = s.known.For(g.Group)

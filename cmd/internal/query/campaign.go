@@ -21,15 +21,45 @@ func sayServers(b *strings.Builder, c *api.CaseDetails) {
 	b.WriteString("\nservers:\n")
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tLISTED_AS_C2\tCLASS")
+	var notes []string
 	for _, s := range c.Servers {
 		counts := finding.English.Sprintf("%d\t%d", s.Clients, s.KnownBots)
 		if s.Clients == 0 {
 			counts = "-\t-"
 		}
 		fmt.Fprintf(table, "  %s\t%s\t%s\t%s\t%s\n", s.Pseudonym, finding.Service{Proto: s.Proto, Port: s.Port}, counts, listing(c, s), cmp.Or(s.Class, "-"))
+		for _, note := range notesOn(s) {
+			if line := fmt.Sprintf("  %s%s\n", shortName(s.Pseudonym), note); !slices.Contains(notes, line) {
+				notes = append(notes, line)
+			}
+		}
 	}
 	_ = table.Flush() // a Builder takes all
+	b.WriteString(strings.Join(notes, ""))
 	b.WriteString(nextForServers(c.Case, c.Servers))
+}
+
+// shortName returns the beginning of a pseudonym, which judge takes for the whole.
+func shortName(pseudonym string) string {
+	const letters = 8
+	return pseudonym[:min(len(pseudonym), strings.LastIndex(pseudonym, ".")+1+letters)]
+}
+
+// notesOn returns what is to be said of a server, each to be read after its name.
+func notesOn(s api.CaseServer) (notes []string) {
+	if s.Successor {
+		notes = append(notes, " has taken over the bots of a listed server")
+	}
+	if s.Undecided && s.Proposed {
+		notes = append(notes, " is where the bots are now, but the flows cannot tell whether it is their C2 server")
+	}
+	if s.LeftOut != "" {
+		notes = append(notes, " is left out, because "+s.LeftOut)
+	}
+	if s.Warning != "" && s.LeftOut == "" {
+		notes = append(notes, ": warning: "+s.Warning)
+	}
+	return notes
 }
 
 // listing says whether a server is a C2 server by a verdict.
@@ -39,45 +69,46 @@ func listing(c *api.CaseDetails, s api.CaseServer) string {
 		return "until " + cli.Minute(s.ListedUntil)
 	case s.ListedBy != 0:
 		return fmt.Sprint("by case ", s.ListedBy)
-	case c.State == cases.Botnet:
+	case c.IsConfirmed():
 		return "no"
 	}
 	return "-"
 }
 
-// nextForServers names the command that lists the servers of a campaign, if some wait for a verdict.
+// nextForServers names the commands that decide on the servers of a campaign, if some wait for a verdict. servers may be nil.
 func nextForServers(c api.Case, servers []api.CaseServer) string {
+	const choose = "; change that with --list or --leave-out\n"
+	news := finding.Plural(c.UnreviewedServers, "server") + " joined after the verdict"
+	if c.State == cases.Open {
+		news = "The bots have moved to a server that the verdict does not cover"
+	}
 	switch {
+	case c.UnreviewedServers > 0 && servers == nil:
+		return fmt.Sprintf("  %s; check before you list more: flowhound case %d\n", news, c.Number)
 	case c.UnreviewedServers > 0:
-		return fmt.Sprintf("  %s joined after the verdict; to list all, repeat: %s\n", finding.Plural(c.UnreviewedServers, "server"), judgeAgain(c))
+		return fmt.Sprintf("  %s. To list those that are not left out: %s%s", news, judgeAgain(c), choose)
 	case c.State == cases.Open:
-		return fmt.Sprintf("  To list %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet\n", proposed(servers), cases.ListingDays, c.Number)
+		return fmt.Sprintf("  To list %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet%s",
+			proposed(servers), cases.ListingDays, c.Number, choose)
 	}
 	return ""
 }
 
 // proposed names the servers that a verdict lists.
 func proposed(servers []api.CaseServer) string {
-	var classes []string
-	leavesOut := false
-	for _, s := range servers {
-		if s.Proposed && !slices.Contains(classes, s.Class) {
-			classes = append(classes, s.Class)
-		}
+	if slices.ContainsFunc(servers, func(s api.CaseServer) bool { return s.LeftOut != "" }) {
+		return "those that are not left out"
 	}
-	for _, s := range servers {
-		leavesOut = leavesOut || s.Class != "" && !slices.Contains(classes, s.Class)
-	}
-	if !leavesOut || classes == nil {
-		return "them"
-	}
-	return "those of the class " + strings.Join(classes, " or ")
+	return "them"
 }
 
 func judgeAgain(c api.Case) string {
 	command := fmt.Sprintf("flowhound judge %d botnet", c.Number)
 	if c.Family != "" {
 		command += " --family " + c.Family
+	}
+	if c.Verdict != nil && c.Verdict.FutureMembers {
+		command += " --future-members"
 	}
 	return command
 }

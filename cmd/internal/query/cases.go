@@ -167,6 +167,8 @@ The table omits columns that do not fit. CSV and JSON output have all columns.
 func headline(c api.Case) string {
 	state := c.State
 	switch {
+	case c.State == cases.Open && c.IsConfirmed():
+		state += " (the bots of a confirmed botnet have moved)"
 	case c.Family != "":
 		state += " of family " + c.Family
 	case !c.Until.IsZero():
@@ -182,7 +184,7 @@ func headline(c api.Case) string {
 
 // coverage says which customers of a case the verdict botnet covers, "" for any other verdict.
 func coverage(c api.Case) string {
-	if c.State != cases.Botnet {
+	if !c.IsConfirmed() {
 		return ""
 	}
 	text := "; the verdict covers " + finding.Plural(c.ReviewedMembers, "member")

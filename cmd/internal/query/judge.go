@@ -36,12 +36,14 @@ The verdict botnet releases the notices of the customers that the case has now. 
 later members wait for review, unless their kind is in report.automatic. Repeat the verdict
 to cover them, or add --future-members to send their notices unseen.
 
-On a case of shared servers, botnet lists its servers as C2 servers for ` + strconv.Itoa(cases.ListingDays) + ` days, or for
---days. From the next epoch, their clients get the finding c2. Repeat the verdict to renew
-the listing, and to add servers that joined later. Any other verdict ends the listing.
+On a case of shared servers, botnet lists the servers that the case proposes as C2 servers for
+` + strconv.Itoa(cases.ListingDays) + ` days, or for --days. From the next epoch, their clients get the finding c2. flowhound case
+shows why the other servers are left out; change that with --list and --leave-out. A new server
+that takes over the bots of a listed one is listed too. Repeat the verdict to renew the
+listing, or to change the servers. Any other verdict ends the listing.
 
 ` + reasonsText(),
-		Example: "  flowhound judge 7 harmless --reason file-sharing\n  flowhound judge 3 5 8-11 harmless --reason file-sharing\n  flowhound judge 8 later --days 14\n  flowhound judge 9 botnet --family pushdo",
+		Example: "  flowhound judge 7 harmless --reason file-sharing\n  flowhound judge 3 5 8-11 harmless --reason file-sharing\n  flowhound judge 8 later --days 14\n  flowhound judge 9 botnet --family pushdo\n  flowhound judge 9 botnet --leave-out p1.1.k5xw2ab7",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) < 2 {
 				return errors.New("judge: want one or more case numbers, then botnet, harmless, later or open")
@@ -55,6 +57,9 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 	future := cmd.Flags().Bool("future-members", false, "with botnet: also send the notices of members that join later, without a review")
 	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses or subscribers' names")
 	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: list its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
+	var change serverChange
+	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also list this `server`, given by its pseudonym or the beginning of it")
+	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not list this `server`, or end its listing")
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return []string{cases.Botnet, cases.Harmless, cases.Later, cases.Open}, cobra.ShellCompDirectiveNoFileComp
@@ -86,7 +91,13 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 		if err := wire.CheckRemark(v.Reason); err != nil {
 			return fmt.Errorf("judge: --reason: %w", err)
 		}
+		if err := change.check(v.Is, len(numbers)); err != nil {
+			return fmt.Errorf("judge: %w", err)
+		}
 		server := ask()
+		if v.Servers, err = change.apply(cmd.Context(), server, numbers[0]); err != nil {
+			return fmt.Errorf("judge: %w", err)
+		}
 		for _, n := range numbers {
 			var c api.CaseDetails
 			var no *refusal // of this case: the others can still be judged
@@ -97,6 +108,7 @@ the listing, and to add servers that joined later. Any other verdict ends the li
 				return errors.Join(err, failed)
 			default:
 				fmt.Fprintln(cmd.OutOrStdout(), escape.Line(headline(c.Case)))
+				warnOfServers(cmd.ErrOrStderr(), &c)
 			}
 		}
 		return err

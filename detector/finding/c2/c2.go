@@ -48,7 +48,7 @@ func (p popularServers) check(w *finding.Window, x graph.Vertex) (hit finding.Hi
 	for c := range connections(w, x) {
 		weight := c.weight()
 		isBetter := cmp.Or(cmp.Compare(c.precedence(), best), cmp.Compare(weight, hit.Weight)) >= 0
-		if isBetter && !p.explains(w, c) {
+		if isBetter && !p.explains(w, c) && !c.lacksEvidence() {
 			hit = c.hit(w)
 			hit.Weight = weight
 			best = c.precedence()
@@ -107,7 +107,7 @@ func connections(w *finding.Window, x graph.Vertex) iter.Seq[connection] {
 // convict, an earlier one may.
 func bestUse(w *finding.Window, x graph.Vertex, l finding.Link) connection {
 	best := connection{client: x, Link: l}
-	entries := w.Listed(w.View.Host(l.Peer()))
+	entries := admitting(w, x, l)
 	if made := madeConnection(l); made != finding.AnswerNo {
 		isClient := l.Client() == finding.AnswerYes || made == finding.AnswerYes && slices.Contains(serverPorts, l.Service().Port)
 		best.flow = l.Flow()
@@ -122,6 +122,26 @@ func bestUse(w *finding.Window, x graph.Vertex, l finding.Link) connection {
 		}
 	}
 	return best
+}
+
+// admitting returns the entries of a link's server, without those of verdicts that may not convict its client.
+func admitting(w *finding.Window, x graph.Vertex, l finding.Link) []wire.Seed {
+	server := w.View.Host(l.Peer())
+	refuses := func(e wire.Seed) bool {
+		a, hasAdmission := w.Verdicts.Admissions[finding.ListedServer{Case: wire.CaseOfFeed(e.Feed), Server: server.Pseudonym}]
+		return hasAdmission && e.Doubt == "" && !a.Admits(w.View.Host(x).Pseudonym, l.First())
+	}
+	entries := w.Listed(server)
+	if !slices.ContainsFunc(entries, refuses) {
+		return entries
+	}
+	return slices.DeleteFunc(slices.Clone(entries), refuses)
+}
+
+// lacksEvidence reports whether only verdicts convict a client, and no flow is known that a notice could quote.
+func (c connection) lacksEvidence() bool {
+	isOfFeed := func(e wire.Seed) bool { return !e.IsVerdict() }
+	return c.convicts && !c.isPast && !c.evidence.Known() && !slices.ContainsFunc(c.entries, isOfFeed)
 }
 
 // match returns the entries of a server that convict a host which uses one of its services, or else those that

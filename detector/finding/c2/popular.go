@@ -21,10 +21,11 @@ var Popular = finding.Rule{
 }
 
 func preparePopular(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {
-	if len(w.Feeds) == 0 {
-		return nil, nil
-	}
 	popular, err := surveyServers(w)
+	w.Popular = popular.hosts()
+	if len(w.Feeds) == 0 {
+		return nil, err
+	}
 	w.Acquit(popular.legitimate())
 	return popular.review, err
 }
@@ -48,9 +49,9 @@ func (p popularServers) review(w *finding.Window, x graph.Vertex) (hit finding.H
 }
 
 // explains reports whether a connection would convict, and is one to a popular server. Where most
-// clients beacon, these stay convicted. So do all clients of a server that a person has confirmed.
+// clients beacon, these stay convicted.
 func (p popularServers) explains(w *finding.Window, c connection) bool {
-	if !c.convicts || len(p) == 0 || c.isConfirmed() {
+	if !c.convicts || len(p) == 0 {
 		return false
 	}
 	s, popular := p[c.socket(w)]

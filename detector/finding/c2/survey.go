@@ -15,13 +15,10 @@ import (
 )
 
 // socket is a service of a listed server.
-type socket struct {
-	Host flow.Host
-	Port uint16
-}
+type socket = finding.Socket
 
 func (c connection) socket(w *finding.Window) socket {
-	return socket{w.View.Host(c.Peer()), c.Service().Port}
+	return socket{Host: w.View.Host(c.Peer()), Port: c.Service().Port}
 }
 
 // usage counts the customers that a listed socket would convict. The nodes of a ring exchange it.
@@ -32,6 +29,7 @@ type usage struct {
 	Beacons  int
 	Visitors int // use it as a web site
 	Unclear  int // use it on a web port, but too briefly, too sparsely sampled or without counters
+	Vouched  int // are among the Unclear, and a verdict says that they are bots
 	Earlier  int // used it before it was listed, and do not beacon
 	// Folded counts the customers whose visits to the host have no link: they came before it was listed. The
 	// host's owner tells them, with port 0.
@@ -46,6 +44,7 @@ func (u *usage) add(o usage) {
 	u.Beacons += o.Beacons
 	u.Visitors += o.Visitors
 	u.Unclear += o.Unclear
+	u.Vouched += o.Vouched
 	u.Earlier += o.Earlier
 	u.Folded += o.Folded
 	u.Reviewed = u.Reviewed || o.Reviewed
@@ -83,7 +82,11 @@ func (u usage) judge(customers int) (s popularServer, popular bool) {
 	isCrowded := u.Clients >= crowd && crowdShare*u.Clients >= customers
 	// Under sampling some bots look like visitors: their only packet was a certificate.
 	hasManyVisitors := u.Visitors >= manyVisitors && 2*u.Visitors >= u.Clients-u.Beacons
-	isWebSite := hasManyVisitors || isGoodShare(u.Visitors+u.Unclear)
+	unclear := u.Unclear
+	if hasFewVisitors := visitorShare*u.Visitors < u.Clients; hasFewVisitors { // among a site's clients, many load content
+		unclear -= u.Vouched
+	}
+	isWebSite := hasManyVisitors || isGoodShare(u.Visitors+unclear)
 	wasInUse := u.Earlier >= several
 	mostBeacon := 2*u.Beacons > u.Clients
 	// Earlier use leaves the window within a day, and visitors come and go. That is no reason to
@@ -106,7 +109,16 @@ func (p popularServers) legitimate() map[flow.Host]bool {
 	return hosts
 }
 
-// surveyServers counts the clients of the listed servers on all nodes, in one round.
+// hosts returns them in canonical order.
+func (p popularServers) hosts() (hosts []flow.Host) {
+	for s := range p {
+		hosts = append(hosts, s.Host)
+	}
+	slices.SortFunc(hosts, flow.Host.Compare)
+	return slices.Compact(hosts)
+}
+
+// surveyServers counts the clients of the listed and the proposed servers on all nodes, in one round.
 func surveyServers(w *finding.Window) (popularServers, error) {
 	all, err := round.Gather(w.Ring, ownUsage(w))
 	if err != nil {
@@ -115,7 +127,7 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 	sums := usages{}
 	for node, told := range all {
 		for _, u := range told {
-			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Earlier, u.Folded) < 0 {
+			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Vouched, u.Earlier, u.Folded) < 0 {
 				return nil, fmt.Errorf("member %d: a negative number of clients", node)
 			}
 			sums.add(u)
@@ -146,7 +158,7 @@ func (all usages) add(u usage) {
 func ownUsage(w *finding.Window) []usage {
 	var shards [flow.Shards]usages
 	parallel.For(flow.Shards, runtime.GOMAXPROCS(0), func(_, s int) {
-		if w.View.Owned(flow.Shard(s)) {
+		if len(w.Feeds) > 0 && w.View.Owned(flow.Shard(s)) {
 			shards[s] = shardUsage(w, flow.Shard(s))
 		}
 	})
@@ -156,7 +168,8 @@ func ownUsage(w *finding.Window) []usage {
 			sums.add(u)
 		}
 	}
-	for _, x := range w.ListedHosts {
+	proposed := sums.addProposed(w)
+	for _, x := range slices.Concat(w.ListedHosts, proposed) {
 		if folded := w.Activity.FoldedClients(w.View, x); folded > 0 && w.Owns(x) {
 			sums.add(usage{Socket: socket{Host: w.View.Host(x)}, Folded: folded})
 		}
@@ -167,6 +180,35 @@ func ownUsage(w *finding.Window) []usage {
 		own = append(own, u)
 	}
 	return own
+}
+
+// addProposed counts the clients of the proposed servers as if a verdict listed them, so that their cases can warn. It
+// returns these servers.
+func (all usages) addProposed(w *finding.Window) (servers []graph.Vertex) {
+	isProposed := map[socket]bool{}
+	for _, s := range w.Verdicts.Proposed {
+		if y, isInView := w.View.Find(s.Host); isInView && !w.IsListed(y) {
+			isProposed[s] = true
+			servers = append(servers, y)
+		}
+	}
+	slices.Sort(servers)
+	servers = slices.Compact(servers)
+	clients := map[graph.Vertex]bool{}
+	for _, y := range servers {
+		for _, p := range w.View.Of(y) {
+			clients[p.Vertex()] = true
+		}
+	}
+	for x := range clients {
+		for l := range w.Links(x).All() {
+			c := connection{client: x, Link: l}
+			if _, isServer := slices.BinarySearch(servers, l.Peer()); isServer && isProposed[c.socket(w)] {
+				all.add(c.usage(w))
+			}
+		}
+	}
+	return servers
 }
 
 func shardUsage(w *finding.Window, s flow.Shard) usages {
@@ -199,14 +241,35 @@ func (c connection) usage(w *finding.Window) usage {
 	case isWeb && (p == brief || mayBeVisit):
 		u.Unclear = 1
 	}
+	if u.Unclear == 1 && c.isVouched(w) {
+		u.Vouched = 1
+	}
 	if (p == visits || p == brief) && c.precedesListing(w) {
 		u.Earlier = 1
 	}
 	return u
 }
 
-// precedesListing reports whether the client used the server before any feed listed it.
+// isVouched reports whether a verdict says that the client is a bot, or would if it listed this proposed server. That
+// does not count for one that came once, or where the flows could not show a visitor's download.
+func (c connection) isVouched(w *finding.Window) bool {
+	cameOnce := c.Rate() == 0 && c.First() == c.Last()
+	if cameOnce || !c.Volume().IsKnown() || w.LacksReplies(c.client) || w.LacksReturnPaths() {
+		return false
+	}
+	client, server := w.View.Host(c.client).Pseudonym, w.View.Host(c.Peer()).Pseudonym
+	vouches := func(e wire.Seed) bool {
+		return w.Verdicts.Admissions[finding.ListedServer{Case: wire.CaseOfFeed(e.Feed), Server: server}].Vouches(client, c.First())
+	}
+	return len(c.entries) == 0 || slices.ContainsFunc(c.entries, vouches)
+}
+
+// precedesListing reports whether the client used the server before any feed listed it. Every bot precedes the verdict
+// that rests on its flows, so that says nothing.
 func (c connection) precedesListing(w *finding.Window) bool {
+	if len(c.entries) == 0 || c.isConfirmed() {
+		return false
+	}
 	// The graph keeps the flow of a web visit only if the collector had the server listed at the time.
 	if c.Service().Layer() == graph.Web && !c.flow.Known() {
 		return true

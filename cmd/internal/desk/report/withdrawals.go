@@ -50,7 +50,7 @@ func (w withdrawals) readCases(ctx context.Context) error {
 		if c.State == cases.Harmless {
 			w.view.Harmless[c.Number] = true
 		}
-		known := notice.Case{Botnet: c.State == cases.Botnet, Active: all.Active(c), Lost: c.ListingLost, Ended: c.ListingEnded}
+		known := notice.Case{Botnet: c.IsConfirmed(), Active: all.Active(c), Lost: c.ListingLost, Ended: c.ListingEnded}
 		if len(c.Feeds) > 0 { // else its known bots are those that rules convict
 			known.ListedHosts = c.Seeds
 		}

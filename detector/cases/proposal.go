@@ -1,0 +1,139 @@
+package cases
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	hostgroup "github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/succession"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Proposal is what a case says of one of its endpoints to the person who decides.
+type Proposal struct {
+	Endpoint
+	// IsProposed says that a verdict lists it, unless the person chooses otherwise. Else LeftOut says why not. It is ""
+	// for an endpoint that is only there because it is listed.
+	IsProposed bool
+	LeftOut    string
+	// Warning says why a listing would not convict all its clients, "" if it would.
+	Warning string
+}
+
+// These are to be read after "because".
+var (
+	byStanding = map[succession.Standing]string{
+		succession.Pending:          "it is new, and the flows do not tell yet whether it takes over from another server",
+		succession.UnsureWithOthers: "the bots have left for it, but it has clients of its own",
+		succession.Declined:         "the verdict left it out",
+		succession.UsedBefore:       "the bots used it before the verdict, and other customers use it too",
+		succession.OwnClients:       "most of its clients are other customers",
+		succession.Heir:             "it has taken over from a server that is left out",
+	}
+	byClass = map[hostgroup.Class]string{
+		hostgroup.BotsOnly:     "nearly all its clients are known bots, or they use it once, as with a victim or a loader",
+		hostgroup.SharedServer: "other customers use it too",
+	}
+)
+
+const (
+	noPort        = "the flows do not show its port, and an entry without one would match all ports"
+	sharedAddress = "it is the address of a CDN or of another shared service"
+)
+
+// Proposals returns one for each endpoint.
+func (x *Case) Proposals() []Proposal {
+	isMain := map[Endpoint]bool{}
+	hasUnshared := false
+	for _, e := range x.mainEndpoints() {
+		isMain[e] = true
+		hasUnshared = hasUnshared || !x.Track(e.Host).IsShared
+	}
+	proposals := make([]Proposal, len(x.Endpoints))
+	for i, e := range x.Endpoints {
+		t := x.Track(e.Host)
+		found, isFound := x.Found(e)
+		p := Proposal{Endpoint: e, Warning: t.warning()}
+		switch {
+		case e.IsListed():
+			p.IsProposed = isFound
+		case e.Port == 0:
+			p.LeftOut = noPort
+		case t.IsShared && (hasUnshared || x.ListsServers()):
+			p.LeftOut = sharedAddress
+		case byStanding[t.Standing] != "":
+			p.LeftOut = byStanding[t.Standing]
+		case isMain[e], t.Standing == succession.Unsure && t.Clients > 0:
+			p.IsProposed = true
+		case isFound:
+			p.LeftOut = byClass[found.Class]
+		}
+		proposals[i] = p
+	}
+	return proposals
+}
+
+func (t *Track) warning() string {
+	switch {
+	case t.IsShared:
+		return sharedAddress + ", so a listing convicts nobody"
+	case t.IsPopular:
+		return "customers use it like a legitimate server, so a listing convicts at most those that beacon"
+	}
+	return ""
+}
+
+// Proposed returns the endpoints that a verdict would list, unless the person chooses others.
+func (x *Case) Proposed() (proposed []Endpoint) {
+	for _, p := range x.Proposals() {
+		if p.IsProposed {
+			proposed = append(proposed, p.Endpoint)
+		}
+	}
+	return proposed
+}
+
+// Choice returns the servers that a verdict lists if the person changes nothing: the proposed and the listed ones.
+func (x *Case) Choice() (choice wire.Choice) {
+	for _, p := range x.Proposals() {
+		if p.IsProposed || p.IsListed() {
+			choice = append(choice, wire.Name{Pseudonym: p.Host.Pseudonym, Generation: p.Generation})
+		}
+	}
+	return slices.Compact(choice)
+}
+
+// CheckChoice reports a server that the verdict on a case cannot list. [Cases.Judge] skips such a server, since it may
+// have left the case after the person saw it.
+func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
+	if len(choice) == 0 {
+		return errors.New("servers: the verdict botnet lists at least one; if none is a C2 server, the case is harmless")
+	}
+	for _, name := range choice {
+		isServer := func(e Endpoint) bool { return e.Host.Pseudonym == c.names.newest(name).Pseudonym }
+		hasPort := func(e Endpoint) bool { return isServer(e) && e.Port != 0 }
+		text := name.Pseudonym.Text(name.Generation)
+		if !slices.ContainsFunc(x.Endpoints, isServer) {
+			return fmt.Errorf("servers: %s is no server of case %d", text, x.Number)
+		}
+		if !slices.ContainsFunc(x.Endpoints, hasPort) {
+			return fmt.Errorf("servers: %s cannot be listed: %s", text, noPort)
+		}
+	}
+	return nil
+}
+
+// chosen returns the servers of a verdict by their newest names.
+func (c *Cases) chosen(x *Case, v wire.Verdict) map[flow.Pseudonym]bool {
+	choice := x.Choice()
+	if v.Servers != nil {
+		choice = *v.Servers
+	}
+	isChosen := map[flow.Pseudonym]bool{}
+	for _, name := range choice {
+		isChosen[c.names.newest(name).Pseudonym] = true
+	}
+	return isChosen
+}

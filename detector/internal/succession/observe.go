@@ -1,0 +1,167 @@
+package succession
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/internal/chance"
+	"github.com/flowhound/flowhound/detector/round"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Bounds of the other servers of one botnet.
+const (
+	mostServers = 64
+	mostClients = 1 << 17 // of all together
+	// A server has at most so many times more or fewer clients than the botnet has bots.
+	sizeRatio = 32
+)
+
+// listing has the listed ports of each server of a case.
+type listing map[flow.Host][]uint16
+
+// Observe returns what a window shows of each case whose verdict lists servers, by number. It takes two rounds if
+// there is one.
+func Observe(w *finding.Window) ([]Observed, error) {
+	listings := listingsOf(w.Feeds)
+	if len(listings) == 0 {
+		return nil, nil
+	}
+	numbers := slices.Sorted(maps.Keys(listings))
+	tallies := make([]tally, len(numbers))
+	for i, number := range numbers {
+		tallies[i] = ownTally(w, w.Verdicts.Botnets[number])
+	}
+	told, err := round.GatherEach(w.Ring, tallies)
+	if err != nil {
+		return nil, err
+	}
+	own := make([]Observed, len(numbers))
+	for i, number := range numbers {
+		others := sumOf(told, i).choose(listings[number], w.Customers())
+		own[i].Listed = ownUses(w, listings[number])
+		own[i].Others = ownUses(w, others)
+	}
+	parts, err := round.GatherEach(w.Ring, own)
+	if err != nil {
+		return nil, err
+	}
+	return join(numbers, parts, w.Slice)
+}
+
+// listingsOf returns the entries of verdicts that convict, by case. The nodes have agreed on them.
+func listingsOf(feeds map[flow.Pseudonym][]wire.Seed) map[uint32]listing {
+	listings := map[uint32]listing{}
+	for _, entries := range feeds {
+		for _, e := range entries {
+			if e.Role != wire.C2 || !e.IsVerdict() {
+				continue
+			}
+			number := wire.CaseOfFeed(e.Feed)
+			if listings[number] == nil {
+				listings[number] = listing{}
+			}
+			listings[number][e.Host] = append(listings[number][e.Host], e.Port)
+		}
+	}
+	return listings
+}
+
+// tally counts the bots of one botnet at their servers.
+type tally struct {
+	Bots    int
+	Servers []tallied
+}
+
+type tallied struct {
+	Host flow.Host
+	Bots int
+	// Peers are those on all nodes, and Linked of them have a link.
+	Peers, Linked int
+}
+
+// ownTally counts those of some bots that this node owns.
+func ownTally(w *finding.Window, bots []flow.Host) (t tally) {
+	least, most := max(leastClients, len(bots)/sizeRatio), len(bots)*sizeRatio
+	counts := map[graph.Vertex]int{}
+	for _, h := range bots {
+		x, isInView := w.View.Find(h)
+		if !isInView || !w.Owns(x) {
+			continue
+		}
+		t.Bots++
+		for _, p := range w.View.Of(x) {
+			peers := w.Peers(p.Vertex())
+			if peers >= least && peers <= most && mayBeControl(p.Layer()) && !w.View.Has(p.Vertex(), graph.Customer) {
+				counts[p.Vertex()]++
+			}
+		}
+	}
+	for y, n := range counts {
+		t.Servers = append(t.Servers, tallied{w.View.Host(y), n, w.Peers(y), int(w.View.WholeDegree(y))})
+	}
+	return t
+}
+
+// mayBeControl reports whether the clients of a layer choose their servers. Those of DNS and NTP go where they are sent.
+func mayBeControl(l graph.Layer) bool { return l == graph.Web || !l.Everyday() }
+
+// sumOf adds up what all nodes told of one botnet.
+func sumOf(told [][]tally, botnet int) (sum tally) {
+	servers := map[flow.Host]tallied{}
+	for _, node := range told {
+		sum.Bots += node[botnet].Bots
+		for _, s := range node[botnet].Servers {
+			s.Bots += servers[s.Host].Bots
+			servers[s.Host] = s
+		}
+	}
+	sum.Servers = slices.SortedFunc(maps.Values(servers), func(a, b tallied) int {
+		return cmp.Or(cmp.Compare(b.Bots, a.Bots), cmp.Compare(a.Peers, b.Peers), a.Host.Compare(b.Host))
+	})
+	return sum
+}
+
+// choose returns the servers with the most bots, without ports. It leaves out the listed ones, and those that the
+// bots use as all customers do.
+func (t tally) choose(listed listing, customers int) listing {
+	const beyondChance = 7
+	chosen, clients := listing{}, 0
+	for _, s := range t.Servers {
+		_, isListed := listed[s.Host]
+		hasMostlyBots := 2*s.Bots > s.Linked
+		if isListed || s.Bots < leastClients || clients+s.Peers > mostClients || len(chosen) == mostServers {
+			continue
+		}
+		if hasMostlyBots || chance.Bound(s.Bots, t.Bots, float64(s.Peers)/float64(max(1, customers))) >= beyondChance {
+			chosen[s.Host] = nil
+			clients += s.Peers
+		}
+	}
+	return chosen
+}
+
+// join adds up what the nodes have observed of each case, in a window that ends with a slice.
+func join(numbers []uint32, parts [][]Observed, now flow.Slice) ([]Observed, error) {
+	all := make([]Observed, len(numbers))
+	for i, number := range numbers {
+		o := Observed{Case: number}
+		for _, node := range parts {
+			o.Listed = append(o.Listed, node[i].Listed...)
+			o.Others = append(o.Others, node[i].Others...)
+		}
+		for _, s := range slices.Concat(o.Listed, o.Others) {
+			isBad := func(u Use) bool { return u.First > u.Last || u.Last > now }
+			if s.Hidden < 0 || slices.ContainsFunc(s.Uses, isBad) {
+				return nil, errors.New("a use of a server is out of bounds")
+			}
+		}
+		all[i] = Observed{number, Merge(o.Listed), Merge(o.Others)}
+	}
+	return all, nil
+}
