@@ -70,8 +70,9 @@ func keepAlive(s *situations) {
 	}
 }
 
-// connectLatecomers writes the first connections of the latecomers. Their hosts browse too.
+// connectLatecomers writes the first connections of the latecomers, while the other bots keep theirs. Their hosts browse too.
 func connectLatecomers(s *situations) {
+	keepAlive(s)
 	for _, c := range campaigns {
 		s.sometime(c.latecomer, outsider(23, 0), 443, request)
 		s.sometime(c.latecomer, c.server, c.port, delivery)
@@ -160,6 +161,20 @@ func (x *notifyingISP) wantNotices(traffic func(*situations), host func(campaign
 	}
 }
 
+// awaitMove lets the bots of a campaign use a new server, until it convicts the last of them.
+func (x *notifyingISP) awaitMove(c campaign, next netip.Addr) {
+	x.t.Helper()
+	before := x.desk(x.stateDir).infected[lastBot(c)].Findings[0].Server
+	x.await("conviction at the next server", hangTimeout, func() bool {
+		x.play(func(s *situations) {
+			s.round = 1
+			s.hold(c.bots, next, c.port)
+		})
+		isAtNext := func(p score.Part) bool { return p.Kind == "c2" && p.Server != before }
+		return slices.ContainsFunc(x.desk(x.stateDir).infected[lastBot(c)].Findings, isAtNext)
+	})
+}
+
 func lastBot(c campaign) netip.Addr   { return c.bots[len(c.bots)-1] }
 func latecomer(c campaign) netip.Addr { return c.latecomer }
 
@@ -180,7 +195,7 @@ func (x *notifyingISP) wantOnlyBots() {
 	}
 }
 
-// The verdict is set on a node that has neither the key nor a collector.
+// The verdict is set on a node that has neither the key nor a collector, and all nodes follow a move.
 func TestCampaignInRing(t *testing.T) {
 	t.Parallel()
 	log := peer.FreeTCP(t)
@@ -198,8 +213,14 @@ func TestCampaignInRing(t *testing.T) {
 	}
 	x.wantNotices(keepAlive, lastBot)
 	x.wantNotices(connectLatecomers, latecomer)
+	x.awaitMove(campaigns[0], outsider(46, 20))
 	x.wantOnlyBots()
 	for _, member := range ring {
+		member.await("the successor", hangTimeout, func() bool {
+			var details api.CaseDetails
+			member.getJSON("/api/v1/cases/"+numbers[0], &details)
+			return slices.ContainsFunc(details.Servers, func(s api.CaseServer) bool { return s.Successor })
+		})
 		member.await("all bots on the list", hangTimeout, func() bool {
 			var list api.Infected
 			member.getJSON("/api/v1/infected?top=0", &list)
@@ -251,43 +272,65 @@ func TestCampaignAtRemoteCollector(t *testing.T) {
 	})
 }
 
-// A desk decides in the browser, and is told of a server that joins later.
+// A desk decides a case with a C2 server and a pool in the browser, is told of a server that joins later, and sees a move.
 func TestCampaignInConsole(t *testing.T) {
 	t.Parallel()
 	x := startCampaignISP(t, "")
+	c, miners := campaigns[0], subscribers(300, 8)
 	number := x.findCampaigns()[0]
+	mine := func(s *situations) {
+		keepAlive(s)
+		s.hold(slices.Concat(c.bots, miners), outsider(48, 1), 3333)
+	}
+	awaitCase := func(what string, traffic func(*situations), holds func(api.CaseDetails) bool) {
+		x.await(what, hangTimeout, func() bool {
+			x.play(traffic)
+			var details api.CaseDetails
+			x.getJSON("/api/v1/cases/"+number, &details)
+			return holds(details)
+		})
+	}
+	awaitCase("pool", mine, func(d api.CaseDetails) bool { return len(d.Servers) == 2 })
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
 	page := "case?number=" + number
-	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (1)", "TCP 48101", "C2 candidate", "known bot", "quiet client")
-	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "vendor's cloud", "TCP 48101  30       12", "known bot", "quiet client")
-	confirm := func() {
-		v.Eval(fmt.Sprintf("document.getElementById('judge-%s').click()", number))
+	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (2)", "TCP 48101", "C2 candidate", "proposed", "left out",
+		"other customers use it too", "known bot", "quiet client")
+	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "TCP 48101  30       12", "is left out, because", "quiet client")
+	confirm := func(ticked string) {
+		v.press("#judge-" + number)
 		v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'botnet malware'; form.verdict.dispatchEvent(new Event('change'))")
 		v.Await("document.getElementById('judge-effect').innerText.includes('listed as C2 servers')")
+		v.Await(fmt.Sprintf("[...form.server].map((box) => box.checked).join() === %q", ticked))
+		v.check("verdict")
 		v.Eval("form.by.value = 'anna'; form.requestSubmit()")
+		v.Await("!document.getElementById('judge').open")
 	}
-	confirm()
+	confirm("true,false")
 	v.reads("until 20")
 
-	c := campaigns[0]
-	x.await("second server", hangTimeout, func() bool {
-		x.play(func(s *situations) {
-			s.hold(slices.Concat(c.bots, []netip.Addr{c.latecomer}), outsider(46, 12), 5555)
-		})
-		var details api.CaseDetails
-		x.getJSON("/api/v1/cases/"+number, &details)
-		return details.UnreviewedServers == 1
-	})
-	v.look(page, "1 server joined after the verdict", "no: joined later")
+	second := func(s *situations) {
+		mine(s)
+		s.hold(slices.Concat(c.bots, []netip.Addr{c.latecomer}), outsider(46, 12), 5555)
+	}
+	awaitCase("second server", second, func(d api.CaseDetails) bool { return d.UnreviewedServers == 1 })
+	v.look(page, "1 server joined after the verdict", "no: joined later", "the verdict left it out")
 	v.run([]string{"cases", "--server", x.http}, "1 server joined after the verdict")
 	if _, isWatched := x.desk(x.stateDir).watch[c.latecomer]; !isWatched {
 		t.Error("the client of the second server is not on the watch list")
 	}
-	confirm()
+	confirm("true,true,false")
 	x.await("conviction at the second server", hangTimeout, func() bool {
+		x.play(second)
 		_, isInfected := x.desk(x.stateDir).infected[c.latecomer]
 		return isInfected
 	})
+
+	x.awaitMove(c, outsider(46, 20))
+	v.look(page, "took over the bots of a listed server", "moved: a new server has taken over 30 bots", "Timeline")
+	v.Await("document.querySelectorAll('#moves circle').length === 3")
+	if infected := x.desk(x.stateDir).infected; slices.ContainsFunc(miners, func(h netip.Addr) bool { return infected[h].Score > 0 }) {
+		t.Error("a clean miner is infected")
+	}
 	if len(v.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", v.Faults)
 	}

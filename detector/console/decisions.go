@@ -142,7 +142,7 @@ func (o *overview) newServers() (steps []step) {
 	var more int
 	for _, c := range o.confirmed {
 		switch {
-		case c.UnreviewedServers == 0:
+		case c.UnreviewedServers == 0, c.State == cases.Open: // the open one has its step
 		case len(steps) == mostCases:
 			more++
 		default:

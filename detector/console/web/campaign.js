@@ -1,9 +1,14 @@
 // Shows the servers that known bots lead to, so that a person can decide whether they are C2 servers.
 import { el, table } from "./dom.js";
 import { serverAddresses } from "./owners.js";
+import { during, timeline } from "./timeline.js";
 import { caseLink, count, host, minute, plural, service } from "./words.js";
 
 const shown = 5; // servers before the others are folded
+const drawn = 12; // servers on the timeline
+
+// isConfirmed says that the verdict botnet is in force. The case is still open while a server waits for a decision.
+export const isConfirmed = (c) => c.state === "botnet" || c.verdict?.is === "botnet";
 
 // part says what a member is in its campaign.
 export function part(m) {
@@ -11,12 +16,16 @@ export function part(m) {
   return m.known_bot ? "known bot" : "quiet client";
 }
 
-// listing says whether a verdict has made a server a C2 server.
+// waits says that a confirmed case asks for a decision on a server.
+const waits = (c, s) => isConfirmed(c) && c.life !== "gone" && !s.listed_by && Boolean(s.proposed || s.undecided);
+
+// listing says whether a verdict has made a server a C2 server, or would.
 function listing(c, s) {
   if (s.listed_by === c.number) return ["until ", minute(s.listed_until)];
   if (s.listed_by) return ["by ", caseLink(s.listed_by)];
-  if (s.class && !s.proposed) return "never";
-  return s.proposed && c.state === "botnet" && c.life !== "gone" ? el("strong", { class: "hot" }, "no: joined later") : "no";
+  if (waits(c, s)) return el("strong", { class: "hot" }, s.undecided ? "no: you decide" : "no: joined later");
+  if (s.proposed) return "proposed";
+  return s.left_out ? "left out" : "no";
 }
 
 const classes = {
@@ -26,18 +35,39 @@ const classes = {
   "shared": "shared with other customers",
 };
 
-const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Listed as C2", "wide"], ["Class", "wide"]];
+// reasons says what a server is, why it is left out, and what a listing would not do.
+export function reasons(s) {
+  let what = classes[s.class];
+  if (s.successor) what = "took over the bots of a listed server";
+  if (s.undecided) what = "the bots have left for it, but the flows cannot tell whether it is their C2 server";
+  if (s.left_out) what = s.left_out;
+  return [what, s.warning && !s.left_out ? el("strong", { class: "hot warning" }, ` ⚠ ${s.warning}`) : null];
+}
+
+const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Listed as C2", "wide"], ["Why", "wide"]];
 
 function row(c, s) {
-  const counts = s.clients ? [count(s.clients), count(s.known_bots)] : ["left the case", ""];
-  return [host(s.pseudonym, null), service(s.proto, s.port), ...counts, listing(c, s), classes[s.class] ?? s.class ?? ""];
+  const counts = s.clients ? [count(s.clients), count(s.known_bots)] : ["its bots have left", ""];
+  return [host(s.pseudonym, null), service(s.proto, s.port), ...counts, listing(c, s), reasons(s)];
+}
+
+// moves draws when the botnet used each of its listed servers.
+export function moves(c) {
+  const used = (c.servers ?? []).filter((s) => s.last_used && (s.listed_by === c.number || s.undecided));
+  const hosts = [...new Map(used.map((s) => [s.pseudonym, s])).values()].toSorted((a, b) => Date.parse(a.first_used) - Date.parse(b.first_used));
+  const newest = hosts.slice(-drawn);
+  if (!newest.length) return null;
+  const label = (s) => el("a", { href: `host?pseudonym=${s.pseudonym}`, class: "code", title: s.pseudonym }, `${s.pseudonym.slice(0, 13)}…`);
+  const size = { label: "Hosts", text: `${plural(c.hosts, "host")} now`, levels: c.sizes.map((p) => [p.time, p.hosts]) };
+  return el("section", { id: "moves" }, el("h2", {}, "Timeline"),
+    timeline([...newest.map((s) => during(label(s), s.last_used, s.first_used)), size], c.seen,
+      `${newest.length < hosts.length ? `The newest ${newest.length} of ${count(hosts.length)} servers` : "Each server"} from the first to the last use by its bots, and the size of the case: at most ${plural(Math.max(...c.sizes.map((p) => p.hosts)), "host")}.`));
 }
 
 // servers lists those of a campaign. Any that wait for a repeated verdict come first.
 export function servers(c) {
   if (!c.servers) return null;
-  const waits = (s) => Number(Boolean(s.proposed && !s.listed_by));
-  const rows = c.servers.toSorted((a, b) => waits(b) - waits(a)).map((s) => row(c, s));
+  const rows = c.servers.toSorted((a, b) => waits(c, b) - waits(c, a)).map((s) => row(c, s));
   const more = rows.slice(shown);
   return el("section", { id: "servers" },
     el("h2", {}, `Servers (${count(rows.length)})`),
@@ -49,6 +79,7 @@ export function servers(c) {
 // unreviewed warns at the top of a confirmed campaign that has got servers since its verdict.
 export function unreviewed(c) {
   if (!c.unreviewed_servers) return null;
-  return el("p", { class: "blind", id: "unreviewed" }, `⚠ ${plural(c.unreviewed_servers, "server")} joined after the verdict. `,
-    "Only a listed server puts its clients on the infected list. To list all, set the verdict ", el("strong", {}, "botnet"), " again.");
+  const news = c.state === "open" ? "The bots have moved, and the verdict does not cover their new server" : `${plural(c.unreviewed_servers, "server")} joined after the verdict`;
+  return el("p", { class: "blind", id: "unreviewed" }, `⚠ ${news}. `,
+    "Only a listed server puts its clients on the infected list. Set the verdict ", el("strong", {}, "botnet"), " again, and tick the C2 servers.");
 }

@@ -3,7 +3,7 @@ import { caseAddresses } from "./address.js";
 import { byId, el, show } from "./dom.js";
 import { get, watch } from "./server.js";
 import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
-import { servers, unreviewed } from "./campaign.js";
+import { isConfirmed, moves, servers, unreviewed } from "./campaign.js";
 import { curve } from "./curve.js";
 import { doubt, entry } from "./entry.js";
 import { covers, judgeButton, told } from "./judge.js";
@@ -74,11 +74,12 @@ function draw([c, links, page, tickets]) {
     doubt(c),
     unreviewed(c),
     breakdown(c),
-    c.verdict && c.state !== "open" ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
+    c.verdict && (c.state !== "open" || isConfirmed(c)) ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
     covers(c),
     centre(c),
     el("p", { class: "muted" }, facts(c)),
     servers(c),
+    moves(c),
     el("div", { class: "beside" },
       el("div", {}, linked(c) ? picture(links, c) : null, c.key ? activity(c) : null, size(c)),
       el("div", {},

@@ -1,4 +1,6 @@
 // Takes a person's verdict on a case, or on several.
+import { isConfirmed } from "./campaign.js";
+import { chosen, offer, reveal } from "./choice.js";
 import { byId, el, show } from "./dom.js";
 import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
@@ -59,7 +61,7 @@ export const told = (v) => [v.is, v.reason ? `, ${v.reason}` : "", v.by ? ` by $
 
 // covers says which customers of a case its verdict botnet covers.
 export function covers(c) {
-  if (c.state !== "botnet") return null;
+  if (!isConfirmed(c)) return null;
   const rest = c.verdict?.future_members ? " and all future ones" : c.unreviewed_members ? `, and not the ${count(c.unreviewed_members)} that joined later` : "";
   return el("p", { id: "covers" }, `The verdict covers ${plural(c.reviewed_members ?? 0, "member")}${rest}.`);
 }
@@ -77,9 +79,20 @@ function ask(cases) {
   fault.textContent = "";
   offerFamilies().catch((error) => console.info(error.message)); // a name can be written without
   signIn(form.by).catch((error) => console.info(error.message));
-  form.querySelector("[value=open]").hidden = !c || c.state === "open";
+  form.querySelector("[value=open]").hidden = !c || c.state === "open" && !isConfirmed(c);
+  offer(c);
   choose();
   dialog.showModal();
+  if (c && listsServers && !c.servers) offerServers(c).catch((error) => console.info(error.message)); // else the proposed ones are listed
+}
+
+// offerServers reads those of a case in the list.
+async function offerServers({ number }) {
+  const c = await get(`api/v1/cases/${number}?top=0`);
+  if (!dialog.open || judged.size !== 1 || !judged.has(number)) return;
+  seen.set(number, c.seen);
+  offer(c);
+  choose();
 }
 
 // offerFamilies lists those that other cases have, so that one family keeps one name.
@@ -98,14 +111,15 @@ const effects = {
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "Its servers are listed as C2 servers for 30 days, except those that the table marks \"never\". From the next epoch, their clients count as infected, and its present members get notices.";
+const listingEffect = "The chosen servers, or else the proposed ones, are listed as C2 servers for 30 days, and so is any that takes over their bots. From the next epoch, their clients count as infected, and its present members get notices.";
 
 // choose says what a verdict does. It asks for days only where a case is put off, and for the family of a botnet only.
 function choose() {
-  const [chosen] = form.verdict.value.split(" ");
-  byId("judge-effect").textContent = chosen === "botnet" && listsServers ? listingEffect : effects[chosen] ?? "";
-  for (const [field, is] of [[form.days, "later"], [form.family, "botnet"], [form.future, "botnet"]]) {
-    field.disabled = !form.verdict.value.startsWith(is);
+  const [is] = form.verdict.value.split(" ");
+  byId("judge-effect").textContent = is === "botnet" && listsServers ? listingEffect : effects[is] ?? "";
+  reveal(is === "botnet");
+  for (const [field, verdict] of [[form.days, "later"], [form.family, "botnet"], [form.future, "botnet"]]) {
+    field.disabled = !form.verdict.value.startsWith(verdict);
     field.parentElement.hidden = field.disabled;
   }
 }
@@ -133,7 +147,7 @@ form.addEventListener("submit", async (event) => {
   const [is, reason = ""] = form.verdict.value.split(" ");
   const verdict = {
     is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
-    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(),
+    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(), servers: chosen(),
   };
   try {
     checkRemark("note", verdict.note);

@@ -20,6 +20,12 @@ let fault = "";
 // owner names the autonomous system of a revealed host, "" if it is not known.
 export const owner = (h) => [h.asn ? `AS${h.asn}` : null, h.owner].filter(Boolean).join(" ");
 
+// revealedAs returns the address and owner of a server, undefined unless the page shows them.
+export function revealedAs(pseudonym) {
+  const h = revealed.get(pseudonym);
+  return h?.address ? `${h.address} ${owner(h)}`.trim() : undefined;
+}
+
 // lookUps returns the links for a revealed host, null unless it is certain that it is no customer.
 export function lookUps(h) {
   if (!h.outside) return null;

@@ -22,16 +22,30 @@ function bars({ counts }, at) {
   });
 }
 
+// steps draws levels, which are pairs [time, number] that each hold until the next one.
+function steps({ levels }, at) {
+  const most = Math.max(...levels.map(([, n]) => n));
+  return levels.map(([time, n], i) => {
+    const until = i + 1 < levels.length ? at(levels[i + 1][0]) : 1;
+    return svg("rect", { x: percent(at(time)), width: percent(Math.max(until - at(time), 0.002)), y: percent(1 - n / most), height: percent(n / most) });
+  });
+}
+
+function drawing(row, at) {
+  if (row.levels) return steps(row, at);
+  return row.counts ? bars(row, at) : period(row, at);
+}
+
 // timeline draws rows up to the time now, or their newest one. A row has a label, a text for
-// screen readers, and either from and to, or counts.
+// screen readers, and either from and to, or counts, or levels.
 export function timeline(rows, now, caption) {
-  const times = rows.flatMap((row) => row.counts?.map(([time]) => time) ?? [row.from, row.to]).map(Date.parse);
+  const times = rows.flatMap((row) => (row.counts ?? row.levels)?.map(([time]) => time) ?? [row.from, row.to]).map(Date.parse);
   const end = times.reduce((a, b) => Math.max(a, b), Date.parse(now));
   const begin = times.reduce((a, b) => Math.min(a, b), end - shortest);
   const at = (time) => (Date.parse(time) - begin) / (end - begin);
   return el("figure", { class: "timeline" },
     rows.map((row) => [el("div", {}, row.label),
-      svg("svg", { role: "img", "aria-label": row.text }, svg("title", {}, row.text), row.counts ? bars(row, at) : period(row, at))]),
+      svg("svg", { role: "img", "aria-label": row.text }, svg("title", {}, row.text), drawing(row, at))]),
     el("div", { class: "axis" }, [begin, end].map((t) => minute(new Date(t).toISOString()))),
     el("figcaption", {}, caption));
 }

@@ -1,0 +1,32 @@
+// Lets a person choose, in the dialog for a verdict, which servers of a case it lists.
+import { reasons } from "./campaign.js";
+import { byId, el, show } from "./dom.js";
+import { revealedAs } from "./owners.js";
+import { plural, service } from "./words.js";
+
+const place = byId("judge-servers");
+
+// option is one server with all its ports. One without a port cannot be listed.
+function option(c, ports) {
+  const [s] = ports;
+  const box = el("input", { type: "checkbox", name: "server", value: s.pseudonym });
+  box.checked = ports.some((p) => p.proposed || p.listed_by === c.number);
+  box.disabled = ports.every((p) => !p.port);
+  const use = [service(s.proto, s.port), ports.length > 1 ? ` and ${plural(ports.length - 1, "more port")}` : null, s.clients ? `, ${plural(s.clients, "client")}` : ", its bots have left"];
+  return el("label", { class: "tick" }, box, " ", el("strong", { class: "code" }, revealedAs(s.pseudonym) ?? `${s.pseudonym.slice(0, 13)}…`), " ", use,
+    el("span", { class: "muted why" }, reasons(s)));
+}
+
+// offer shows the servers of a case, or none.
+export function offer(c) {
+  const byHost = Map.groupBy(c?.servers ?? [], (s) => s.pseudonym);
+  show(place, byHost.size ? [el("legend", {}, "List as C2 servers"), [...byHost.values()].map((ports) => option(c, ports))] : null);
+}
+
+// reveal shows the choice, if there is one and the verdict takes it.
+export function reveal(isTaken) {
+  place.hidden = !isTaken || !place.childElementCount;
+}
+
+// chosen returns the pseudonyms of the ticked servers, undefined if the dialog shows none.
+export const chosen = () => place.hidden ? undefined : [...place.querySelectorAll(":checked")].map((box) => box.value);
