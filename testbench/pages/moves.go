@@ -38,14 +38,18 @@ func measureMoves(ctx context.Context, s Setup) (result, error) {
 	}
 	table := grid{{"flows", "networks with a first verdict", "bot-days with an open ticket", "innocents notified",
 		"further decisions in a network: mean", "highest"}}
-	for _, view := range []struct{ test, name string }{{"full", "unsampled"}, {"sampled", "1:1000"}} {
+	var headlines []string
+	for _, view := range []struct{ test, name, headline string }{{"full", "unsampled", "Unsampled"}, {"sampled", "1:1000", "At 1:1000"}} {
 		runs, err := tellAllMoves(ctx, program, view.test)
 		if err != nil {
 			return result{}, err
 		}
 		table.add(movesRow(view.name, runs)...)
+		total := sumOfMoves(runs)
+		headlines = append(headlines, fmt.Sprintf("%s, %s of the bot-days with an open ticket, %d innocents notified and %d further decisions.",
+			view.headline, percent(total.share()), total.innocents, total.furtherDecisions))
 	}
-	return result{blocks: []string{table.String()}}, nil
+	return result{blocks: []string{table.String()}, headline: strings.Join(headlines, " ")}, nil
 }
 
 // tellAllMoves tells the networks of one subtest, as many at a time as there are cores.
@@ -101,25 +105,32 @@ the operator's decisions: %d`
 	return run, nil
 }
 
+func sumOfMoves(runs []movesRun) (total movesRun) {
+	for _, run := range runs {
+		total.botDays += run.botDays
+		total.withTicket += run.withTicket
+		total.innocents += run.innocents
+		total.furtherDecisions += run.furtherDecisions
+	}
+	return total
+}
+
+func (r movesRun) share() float64 { return float64(r.withTicket) / float64(r.botDays) }
+
 func movesRow(name string, runs []movesRun) []string {
-	var total movesRun
+	total := sumOfMoves(runs)
 	var firstVerdicts, mostDecisions int
 	for _, run := range runs {
 		if run.hasFirstVerdict {
 			firstVerdicts++
 		}
-		total.botDays += run.botDays
-		total.withTicket += run.withTicket
-		total.innocents += run.innocents
-		total.furtherDecisions += run.furtherDecisions
 		mostDecisions = max(mostDecisions, run.furtherDecisions)
 	}
-	share := float64(total.withTicket) / float64(total.botDays)
 	meanDecisions := float64(total.furtherDecisions) / float64(len(runs))
 	return []string{
 		name,
 		outOf(firstVerdicts, len(runs)),
-		fmt.Sprintf("%s (%s)", outOf(total.withTicket, total.botDays), percent(share)),
+		fmt.Sprintf("%s (%s)", outOf(total.withTicket, total.botDays), percent(total.share())),
 		number(total.innocents),
 		fmt.Sprintf("%.1f", meanDecisions),
 		number(mostDecisions),

@@ -37,7 +37,7 @@ type Table struct {
 var Tables = []Table{
 	{Name: "campaigns", Page: Accuracy, hasHeadline: true, measure: measureCampaigns},
 	{Name: "week", Page: Accuracy, measure: measureWeek},
-	{Name: "moves", Page: Accuracy, measure: measureMoves},
+	{Name: "moves", Page: Accuracy, hasHeadline: true, measure: measureMoves},
 	{Name: "hosts", Page: Accuracy, hasHeadline: true, measure: measureHosts},
 	{Name: "networks", Page: Accuracy, hasHeadline: true, measure: measureNetworks},
 	{Name: "exports", Page: Accuracy, hasHeadline: true, measure: measureExports},

@@ -51,7 +51,7 @@ func TestActiveTimeout(t *testing.T) {
 	var packets int64
 	for _, r := range exported(View{Sampling: 1, Outbound: true}, 1, s) {
 		flags, packets = append(flags, r.TCPFlags), packets+int64(r.Packets)
-		if r.EndMS-r.StartMS > activeMS {
+		if r.EndMS-r.StartMS > defaultActiveMS {
 			t.Errorf("a record of %d ms", r.EndMS-r.StartMS)
 		}
 	}

@@ -61,11 +61,14 @@ func (w *world) act(c *call, kind subscriber.Kind, stretch time.Duration) error 
 	return err
 }
 
+// thisMinute returns the time at which activities begin and end. A command that waits for the log takes some milliseconds.
+func thisMinute() time.Time { return time.Now().Truncate(time.Minute) }
+
 // readActivity takes the options that all activities have.
 func (w *world) readActivity(c *call, a *activity) (err error) {
 	a.verb = c.verb
 	a.malware = c.text("malware", "")
-	a.from = time.Now()
+	a.from = thisMinute()
 	if length := option(c, "for", 0, parseMinutes); length > 0 {
 		a.until = a.from.Add(length)
 	}
@@ -144,7 +147,7 @@ func (w *world) move(c *call) error {
 	if err := cmp.Or(errFrom, errTo); err != nil {
 		return err
 	}
-	now := time.Now()
+	now := thisMinute()
 	ended := w.traffic.end(now, func(a *activity) bool {
 		return a.server.Addr() == from && (only == nil || slices.Contains(only, a.line))
 	})
@@ -184,7 +187,7 @@ func (w *world) endActivities(c *call, isChosen func(*activity) bool) error {
 	if err != nil {
 		return err
 	}
-	ended := w.traffic.end(time.Now(), func(a *activity) bool { return isChosen(a) && slices.Contains(lines, a.line) })
+	ended := w.traffic.end(thisMinute(), func(a *activity) bool { return isChosen(a) && slices.Contains(lines, a.line) })
 	if len(ended) == 0 {
 		return errors.New("they do nothing of that kind")
 	}

@@ -13,11 +13,12 @@ import (
 // futureMembers makes a verdict cover the customers that join its case later.
 const futureMembers = "--future-members"
 
-// proposed is a server that the verdict botnet on its case lists.
+// proposed is a server that a case asks the operator to list.
 type proposed struct {
-	address  netip.Addr
-	family   string // whose C2 server it really is; "" if it is none
-	isListed bool   // by an earlier verdict
+	pseudonym string
+	address   netip.Addr
+	family    string // whose C2 server it really is; "" if it is none
+	isListed  bool   // by an earlier verdict
 }
 
 func (s proposed) isC2() bool { return s.family != "" }
@@ -45,16 +46,12 @@ func (p proposal) unlisted() proposal {
 	return slices.DeleteFunc(slices.Clone(p), func(s proposed) bool { return s.isListed })
 }
 
-func (p proposal) hasOnlyC2() bool {
-	return len(p) > 0 && !slices.ContainsFunc(p, func(s proposed) bool { return !s.isC2() })
-}
-
 func (w *world) proposalOf(x api.CaseDetails) (p proposal) {
 	r := w.register()
 	for _, s := range x.Servers {
-		if s.Proposed {
+		if s.Proposed || s.Undecided {
 			address := r.address(s.Pseudonym)
-			p = append(p, proposed{address: address, family: w.familyOfC2(address), isListed: s.ListedBy != 0})
+			p = append(p, proposed{pseudonym: s.Pseudonym, address: address, family: w.familyOfC2(address), isListed: s.ListedBy != 0})
 		}
 	}
 	slices.SortFunc(p, func(a, b proposed) int { return a.address.Compare(b.address) })
@@ -71,7 +68,7 @@ func (w *world) familyOfC2(server netip.Addr) string {
 	return w.malwareAt(server)
 }
 
-// confirm gives the verdict botnet to the first case that proposes a C2 server, whatever else it proposes.
+// confirm gives the verdict botnet to the first open case that proposes a C2 server, whatever else it proposes.
 func (w *world) confirm(c *call) error {
 	words, err := c.rest("ADDRESS")
 	if err != nil {
@@ -91,7 +88,7 @@ func (w *world) confirm(c *call) error {
 	}
 	for _, x := range all {
 		p := w.proposalOf(x)
-		if slices.ContainsFunc(p, func(s proposed) bool { return s.address == server }) {
+		if x.State == cases.Open && slices.ContainsFunc(p, func(s proposed) bool { return s.address == server }) {
 			w.printf("case %d proposes %s", x.Number, p)
 			return w.giveVerdict(x, family, futureMembers)
 		}
@@ -100,40 +97,21 @@ func (w *world) confirm(c *call) error {
 	return nil
 }
 
-// reviewServers decides a case of shared servers that asks for a verdict. A verdict lists all that the
-// case proposes, so the operator gives none if that would list a benign server beside a C2 server.
+// reviewServers decides a case of shared servers that asks for a verdict, server by server.
 func (w *world) reviewServers(x api.CaseDetails) error {
-	all := w.proposalOf(x)
-	unreviewed := all.unlisted()
-	isOpen := x.State == cases.Open
-	if isOpen && len(unreviewed) == 0 {
-		unreviewed = all
+	family, flags := x.Family, []string{futureMembers}
+	unreviewed := w.proposalOf(x).unlisted()
+	for _, s := range unreviewed {
+		flag := "--leave-out="
+		if s.isC2() {
+			family = s.family
+			flag = "--list="
+		}
+		flags = append(flags, flag+s.pseudonym)
 	}
-	isMistake := isOpen && x.ListedServers == 0 && !slices.ContainsFunc(all, proposed.isC2)
-	switch {
-	case unreviewed.hasOnlyC2():
-		w.printf("case %d, %s, proposes %s", x.Number, x.State, unreviewed)
-		return w.giveVerdict(x, unreviewed[0].family, futureMembers)
-	case isMistake:
-		w.printf("case %d, %s, proposes %s", x.Number, x.State, unreviewed)
+	w.printf("case %d, %s, proposes %s", x.Number, x.State, unreviewed)
+	if family == "" {
 		return w.giveVerdict(x, "")
 	}
-	w.decline(x, unreviewed)
-	return nil
-}
-
-// decline leaves a case as it is. That is one decision, unless the operator has declined all these servers before.
-func (w *world) decline(x api.CaseDetails, servers proposal) {
-	hasNewServer := false
-	for _, s := range servers {
-		hasNewServer = hasNewServer || !w.declined[s.address]
-		w.declined[s.address] = true
-	}
-	switch {
-	case hasNewServer:
-		w.decisions++
-		w.printf("case %d, %s, proposes %s: declined", x.Number, x.State, servers)
-	case len(servers) == 0:
-		w.printf("case %d, %s, asks for a verdict and proposes no new server", x.Number, x.State)
-	}
+	return w.giveVerdict(x, family, flags...)
 }

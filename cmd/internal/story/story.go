@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -102,8 +101,7 @@ type world struct {
 	network   network
 	traffic   traffic
 	events    eventFile
-	decisions int                 // of the operator
-	declined  map[netip.Addr]bool // servers that the operator has looked at without a verdict
+	decisions int // of the operator
 }
 
 func newWorld(t *testing.T, dir string, root func() *cobra.Command) *world {
@@ -111,7 +109,6 @@ func newWorld(t *testing.T, dir string, root func() *cobra.Command) *world {
 	w.ctx = query.WithTransport(t.Context(), w.appliance)
 	w.network = newNetwork()
 	w.traffic = newTraffic()
-	w.declined = map[netip.Addr]bool{}
 	w.events.path = filepath.Join(dir, eventsFile)
 	return w
 }

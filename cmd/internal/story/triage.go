@@ -36,7 +36,7 @@ func (w *world) triage(c *call) error {
 		needsVerdict := alerts && !slices.Contains(cfg.Report.Automatic, x.Kind)
 		hasNewServers := x.State == cases.Botnet && x.UnreviewedServers > 0
 		switch {
-		case follows && x.IsCampaign() && (needsVerdict || hasNewServers):
+		case follows && x.IsCampaign() && (needsVerdict || hasNewServers), needsVerdict && x.IsConfirmed():
 			err = w.reviewServers(x)
 		case needsVerdict:
 			err = w.judge(x)
