@@ -50,6 +50,8 @@ type UnlistedServer struct {
 	// Case is the number of its case, 0 if it was not found. Says is that case's sentence.
 	Case uint32 `json:"case"`
 	Says string `json:"says"`
+	// Move is nil unless the caller has added that of [RunMove].
+	Move *Move `json:"move,omitempty"`
 }
 
 // judgeCampaign looks for the case of the unlisted server.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,7 +35,8 @@ flowhound reveal, and compares the result with the ground truth.
 
 The traffic hides a C2 server that no feed lists: 30 customers use it, and 8 of them scan.
 It also hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan, two
-send spam, and three connect to listed C2 servers. Background scanning and web traffic are
+send spam, and three connect to listed C2 servers. At the end, a second, small appliance
+gets the verdict on such a server, and follows its bots to a new one. Background scanning and web traffic are
 reduced so that the demo takes under a minute. For the volume of a real day, use
 --probes 6600 --web 2000.
 
@@ -119,6 +121,11 @@ func runDemo(ctx context.Context, c testbench.DemoConfig) (*shownDemo, error) {
 	d, err := testbench.RunDemo(ctx, c)
 	if err != nil {
 		return nil, err
+	}
+	if d.Unlisted != nil {
+		if d.Unlisted.Move, err = testbench.RunMove(ctx, c.Progress); err != nil {
+			return nil, errors.Join(fmt.Errorf("demo: %w", err), d.Appliance.Stop())
+		}
 	}
 	return &shownDemo{d.Appliance, d.DemoResult, listDemo(&d.DemoResult), d.Found}, nil
 }
@@ -216,7 +223,22 @@ func describeUnlisted(u *testbench.UnlistedServer) string {
 		return fmt.Sprintf("\nThe C2 server %s, which no feed lists, was NOT found.\n", u.Server)
 	}
 	return fmt.Sprintf("\nThe C2 server %s, which no feed lists, was found. Case %d says:\n  %s\n"+
-		"Its quiet bots move to the infected list with the verdict: flowhound judge %[2]d botnet\n", u.Server, u.Case, u.Says)
+		"Its quiet bots move to the infected list with the verdict: flowhound judge %[2]d botnet\n", u.Server, u.Case, u.Says) + describeMove(u.Move)
+}
+
+// describeMove says what followed from that verdict in a second network. m may be nil.
+func describeMove(m *testbench.Move) string {
+	if m == nil {
+		return ""
+	}
+	text := fmt.Sprintf("\nIn a second, small network, such a case got that verdict. Its bots also mine at the public pool %s.\n", m.Pool)
+	if m.PoolLeftOut != "" {
+		text += "  The case left the pool out, because " + m.PoolLeftOut + ".\n"
+	}
+	text += fmt.Sprintf("  Then the C2 server moved from %s to %s.\n", m.From, m.To)
+	text += "  The case says: " + cmp.Or(m.Event, "nothing, so the botnet was NOT followed") + ".\n"
+	return text + fmt.Sprintf("  Without another decision, %d of %d bots are infected by a flow to the new server, and %d of %d clean miners.\n",
+		m.Followed, m.Bots, m.Accused, m.Miners)
 }
 
 // listDemo lists the first cases beside the truth, and says how much was found.

@@ -62,6 +62,7 @@ func TestDemoTeaches(t *testing.T) {
 		`overlay: a P2P group.*Significance \(gain\) measures.*the botnet was found.*11 of 11 scanners\n +2 of 2 spammers\n +3 of 3 bots that.*` +
 		`0 of 22 quiet bots of the unlisted C2 server; 22 on the watch list.*\s0 of \d+ benign.*` +
 		`which no feed lists, was found.*8 of the 30 customers that use this server on TCP 5976 are scanning TCP 23.*` +
+		`left the pool out.*moved from.*has taken over 30 bots.*30 of 30 bots are infected by a flow to the new server, and 0 of 8 clean miners.*` +
 		`edge sees only 1?\d(\.\d)? % of them`)
 	if code != 0 || !want.MatchString(out.String()) {
 		t.Errorf("exit status %d, want %v in\n%s%s", code, want, out.String(), said.String())
