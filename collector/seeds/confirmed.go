@@ -38,7 +38,8 @@ func (k *Known) UseConfirmed(servers []wire.Seed, p *pseudonym.Permuter, former 
 		hosts.Insert(host)
 		entries = append(entries, Entry{Prefix: host, Role: wire.C2, Port: s.Port})
 	}
-	k.allowlist.useShared(slices.Compact(shared))
+	shared = slices.Compact(shared)
+	k.allowlist.useShared(shared[:min(len(shared), wire.MaxShared)]) // the listed ones come first
 	if len(entries) == 0 {
 		k.confirmed.Store(nil)
 		return

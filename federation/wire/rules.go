@@ -34,7 +34,7 @@ func (r Rules) valid() bool {
 		}
 	}
 	return len(r.Infrastructure) <= MaxSeeds && len(r.Ports) <= MaxPorts && CheckName(r.Collector) == nil &&
-		len(r.Exempt) <= maxKinds && exempt <= MaxSeeds && len(r.Shared) <= MaxConfirmed
+		len(r.Exempt) <= maxKinds && exempt <= MaxSeeds && len(r.Shared) <= MaxShared
 }
 
 // maxKinds bounds the findings in Rules.Exempt.

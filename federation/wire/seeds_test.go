@@ -48,7 +48,7 @@ func TestLargestMessages(t *testing.T) {
 	f(Seeds{Source: name, Hosts: slices.Repeat([]Seed{widest}, limit/widest.Size())}, false)
 	f(Seeds{Source: name, Feeds: []Feed{feeds[0], feeds[0]}}, false)
 	hosts := slices.Repeat([]Host{{host, 255}}, MaxSeeds)
-	f(Rules{name, hosts, slices.Repeat([]Port{{65535, 6}}, MaxPorts), true, map[string][]Host{name: hosts}, hosts[:MaxConfirmed]}, true)
+	f(Rules{name, hosts, slices.Repeat([]Port{{65535, 6}}, MaxPorts), true, map[string][]Host{name: hosts}, hosts[:MaxShared]}, true)
 	f(Rules{Collector: name, Exempt: map[string][]Host{"scan": hosts, "spam": hosts[:1]}}, false)
 }
 

@@ -42,6 +42,8 @@ const (
 	MaxWithout = 1 << 12
 	// MaxConfirmed is the largest number of servers in Close.Confirmed.
 	MaxConfirmed = 1 << 12
+	// MaxShared is the largest number of servers in Rules.Shared, for which the largest Rules message has room.
+	MaxShared = 1 << 11
 	// MaxName is the longest name of a collector, a detector, a source or a feed of
 	// seeds, a verdict or its reason, in bytes.
 	MaxName = 32
