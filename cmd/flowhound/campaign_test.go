@@ -328,6 +328,9 @@ func TestCampaignInConsole(t *testing.T) {
 	x.awaitMove(c, outsider(46, 20))
 	v.look(page, "took over the bots of a listed server", "moved: a new server has taken over 30 bots", "Timeline")
 	v.Await("document.querySelectorAll('#moves circle').length === 3")
+	v.press("#judge-" + number)
+	v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'later waiting'; form.verdict.dispatchEvent(new Event('change'))")
+	v.Await("document.getElementById('judge-effect').innerText.includes('notices are retracted')")
 	if infected := x.desk(x.stateDir).infected; slices.ContainsFunc(miners, func(h netip.Addr) bool { return infected[h].Score > 0 }) {
 		t.Error("a clean miner is infected")
 	}

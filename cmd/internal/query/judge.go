@@ -40,7 +40,7 @@ On a case of shared servers, botnet lists the servers that the case proposes as 
 ` + strconv.Itoa(cases.ListingDays) + ` days, or for --days. From the next epoch, their clients get the finding c2. flowhound case
 shows why the other servers are left out; change that with --list and --leave-out. A new server
 that takes over the bots of a listed one is listed too. Repeat the verdict to renew the
-listing, or to change the servers. Any other verdict ends the listing.
+listing, or to change the servers. Any other verdict ends it, and retracts its notices.
 
 ` + reasonsText(),
 		Example: "  flowhound judge 7 harmless --reason file-sharing\n  flowhound judge 3 5 8-11 harmless --reason file-sharing\n  flowhound judge 8 later --days 14\n  flowhound judge 9 botnet --family pushdo\n  flowhound judge 9 botnet --leave-out p1.1.k5xw2ab7",

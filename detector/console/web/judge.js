@@ -12,6 +12,7 @@ const form = dialog.querySelector("form");
 const fault = form.querySelector("[role=alert]");
 const picked = new Map(); // cases that are to be judged together, by number, as they were when ticked
 let listsServers; // whether a case that is asked about is of shared servers
+let hasListing; // whether the verdict on one lists servers now
 let judged; // of the cases that are asked about, by number, the place of the verdict that was seen
 let seen; // of the same cases, the epoch whose members were shown
 
@@ -71,6 +72,7 @@ function ask(cases) {
   judged = new Map(cases.map((c) => [c.number, place(c)]));
   seen = new Map(cases.map((c) => [c.number, c.seen]));
   listsServers = cases.some((c) => c.kind === "shared-servers");
+  hasListing = cases.some((c) => c.kind === "shared-servers" && isConfirmed(c));
   byId("judge-title").textContent = c ? `Verdict for case ${c.number}` : `Verdict for ${cases.length} cases`;
   form.reset();
   show(byId("judged"), c?.verdict ? ["Current verdict: ", told(c.verdict)] : null);
@@ -111,12 +113,19 @@ const effects = {
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "The chosen servers, or else the proposed ones, are listed as C2 servers for 30 days, and so is any that takes over their bots. From the next epoch, their clients count as infected, and its present members get notices.";
+const listingEffect = "The ticked servers are listed as C2 servers for 30 days, and so is any that takes over their bots. For several cases at once, the proposed ones are. From the next epoch, their clients count as infected, and those who are in the case now get notices.";
+const unlistingEffect = "Its servers are no longer listed, and their clients' notices are retracted. To leave out one server, choose botnet.";
+
+function effectOf(is) {
+  if (is === "botnet" && listsServers) return listingEffect;
+  if (is && hasListing) return unlistingEffect;
+  return effects[is] ?? "";
+}
 
 // choose says what a verdict does. It asks for days only where a case is put off, and for the family of a botnet only.
 function choose() {
   const [is] = form.verdict.value.split(" ");
-  byId("judge-effect").textContent = is === "botnet" && listsServers ? listingEffect : effects[is] ?? "";
+  byId("judge-effect").textContent = effectOf(is);
   reveal(is === "botnet");
   for (const [field, verdict] of [[form.days, "later"], [form.family, "botnet"], [form.future, "botnet"]]) {
     field.disabled = !form.verdict.value.startsWith(verdict);
