@@ -133,3 +133,11 @@ func TestRoutesAndBlocksInPacketsAndFiles(t *testing.T) {
 		})
 	}
 }
+
+func TestNetmaskGivesNoUnspecifiedNetwork(t *testing.T) {
+	var r record
+	prefixes, _ := r.holdings(radius.Attributes{framedAt("0.0.0.1").avp, netmask("255.255.255.248").avp})
+	if got, want := fmt.Sprint(prefixes), "[0.0.0.1/32]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -34,8 +34,9 @@ func (r *record) routes(held holdings, assigned []netip.Prefix, framed netip.Add
 	}
 	for _, value := range held.values(framedNetmask) {
 		bits, ok := maskLength(address(value, 4))
-		if ok && framed.IsValid() && isOwnNetwork(netip.PrefixFrom(framed, bits), held.says(framedProtocol, ppp)) {
-			routes = append(routes, netip.PrefixFrom(framed, bits).Masked())
+		p := netip.PrefixFrom(framed, bits)
+		if ok && isAssigned(p.Masked().Addr()) && isOwnNetwork(p, held.says(framedProtocol, ppp)) {
+			routes = append(routes, p.Masked())
 		}
 	}
 	return routes
