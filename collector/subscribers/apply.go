@@ -62,12 +62,24 @@ func (t *Table) apply(u *Update) {
 	default:
 		t.account(&c, held, released)
 	}
+	if u.Kind == Stop && u.Inside.IsValid() {
+		t.stopLogin(c, u.Name)
+	}
+}
+
+// stopLogin ends what a NAT's session holds under its name. It has such leases from records that did not
+// look like a NAT's, and from releases until 0.6.0.
+func (t *Table) stopLogin(c claim, name string) {
+	c.addr, c.holder = t.subscriber(name)
+	if t.knowsSession(&c) {
+		t.account(&c, nil, nil)
+	}
 }
 
 func (t *Table) claimOf(u *Update) claim {
 	c := claim{kind: u.Kind, name: u.Name, session: u.Session, late: secondOf(u.Time)}
 	c.nas = t.nasOf(nasKey{u.NAS, u.Source.Unmap().WithZone("")})
-	t.findClaimant(&c)
+	t.findClaimant(&c, u.Inside)
 	c.nas = t.routerOf(&c)
 	c.early = c.late
 	if isAccounting := u.Session != "" || u.Kind == Restart; isAccounting {

@@ -2,6 +2,7 @@ package subscribers
 
 import (
 	"net"
+	"net/netip"
 	"strings"
 	"unicode/utf8"
 
@@ -88,8 +89,17 @@ func (t *Table) IsSharedLogin(subscriber flow.Addr) bool {
 	return t.holders[t.findHolder(&subscriber)].flags&sharedLogin != 0
 }
 
-// findClaimant gives a claim its holder. A session without the name of a line has a holder of its own.
-func (t *Table) findClaimant(c *claim) {
+// findClaimant gives a claim its holder. That of a NAT's record is the host with the inside address. A session
+// without the name of a line has a holder of its own.
+func (t *Table) findClaimant(c *claim, inside netip.Addr) {
+	if inside.IsValid() {
+		a := flow.AddrFrom(inside)
+		family, _ := classOf(&a)
+		c.name = ""
+		c.addr = masked(&a, t.longest[family])
+		c.holder = t.findHolder(&c.addr)
+		return
+	}
 	if c.name != "" {
 		c.addr, c.holder = t.subscriber(c.name)
 		isShared := t.holders[c.holder].flags&sharedLogin != 0 && c.session != ""

@@ -33,6 +33,9 @@ type Update struct {
 	Prefixes []netip.Prefix
 	// Ports are its ports of shared addresses.
 	Ports []Ports
+	// Inside is set in the record of a NAT that knows no login. The ports then belong to whoever holds this
+	// address, and Name names nobody.
+	Inside netip.Addr
 
 	// Time is when it happened by the receiver's clock: the arrival less Acct-Delay-Time.
 	Time time.Time

@@ -33,8 +33,8 @@ func (r *record) vendorBlocks(held holdings) []subscribers.Ports {
 	return blocks
 }
 
-// zipBlocks reads the blocks of Huawei and H3C, whose parts belong together by their order. One address may
-// stand for all. It returns none unless all are valid.
+// zipBlocks reads the blocks of Huawei, netElastic and H3C, whose parts belong together by their order. One
+// address may stand for all. It returns none unless all are valid.
 func zipBlocks(addresses, firsts, lasts [][]byte) (blocks []subscribers.Ports, ok bool) {
 	hasAddresses := len(addresses) == 1 || len(addresses) == len(firsts)
 	if !hasAddresses || len(firsts) != len(lasts) {

@@ -43,9 +43,10 @@ const (
 
 // Vendors, by their enterprise numbers.
 const (
-	huawei = 2011
-	nokia  = 6527
-	h3c    = 25506
+	huawei     = 2011
+	nokia      = 6527
+	h3c        = 25506
+	netElastic = 54268
 )
 
 func ofVendor(vendor uint32, sub byte) number { return number{typeVendorSpecific, vendor, sub} }
@@ -85,6 +86,11 @@ var fields = map[string]field{
 	"h3c-nat-end-port":             {ofVendor(h3c, 34), 0, parseInteger, blockLast},
 	"alc-nat-port-range":           {ofVendor(nokia, 121), 0, parseOctets, blockText},
 	"alc-acct-triggered-reason":    {ofVendor(nokia, 163), 0, parseValue("Nat-Free", nokiaFree), nokiaReason},
+
+	"netelastic-nat-public-address":    {ofVendor(netElastic, 161), 0, parseIPv4, blockAddress},
+	"netelastic-nat-start-port":        {ofVendor(netElastic, 162), 0, parseInteger, blockFirst},
+	"netelastic-nat-end-port":          {ofVendor(netElastic, 163), 0, parseInteger, blockLast},
+	"netelastic-nat-port-range-update": {ofVendor(netElastic, 165), 0, parseInteger, huaweiUpdate},
 }
 
 // roles has the fields that have one, by number.

@@ -26,6 +26,7 @@ func saidByVendor(line string, vendor uint32, typ byte, value string) said {
 }
 
 func framedAt(a string) said { return saidIP("Framed-IP-Address", 8, a) }
+func userName(s string) said { return said{"User-Name = " + strconv.Quote(s), attribute(1, s)} }
 func netmask(a string) said  { return saidIP("Framed-IP-Netmask", 9, a) }
 func route(s string) said    { return said{"Framed-Route = " + strconv.Quote(s), attribute(22, s)} }
 func route6(s string) said   { return said{"Framed-IPv6-Route = " + strconv.Quote(s), attribute(99, s)} }
@@ -49,7 +50,9 @@ type heldCase struct {
 	invalid    bool
 }
 
-func (c heldCase) all() []said { return append([]said{framedAt("10.0.0.9")}, c.attributes...) }
+func (c heldCase) all() []said {
+	return append([]said{userName("alice"), framedAt("10.0.0.9")}, c.attributes...)
+}
 
 func (c heldCase) packet() (attributes radius.Attributes) {
 	for _, s := range c.all() {
@@ -97,6 +100,12 @@ var heldCases = map[string]heldCase{
 		saidByVendor("H3C-NAT-Start-Port = 1024", 25506, 33, integer(1024)),
 		saidByVendor("Attr-26.25506.34 = 0x000007ff", 25506, 34, integer(2047)),
 	}, "192.0.2.1:1024-2047", false},
+	"netElastic": {[]said{
+		saidByVendor("NetElastic-NAT-Public-Address = 192.0.2.1", 54268, 161, ip("192.0.2.1")),
+		saidByVendor("NetElastic-NAT-Start-Port = 1024", 54268, 162, integer(1024)),
+		saidByVendor("Attr-26.54268.163 = 0x000007ff", 54268, 163, integer(2047)),
+		saidByVendor("Attr-26.54268.165 = 0x00000001", 54268, 165, integer(1)),
+	}, "-192.0.2.1:1024-2047", false},
 	"Nokia": {[]said{
 		nokiaBlocks("192.0.2.1 1024-2047,4096-5119 router base"), nokiaBlocks("192.0.2.2 1024-1055, 2000-2031 vprn 10-20 pol1"),
 		saidByVendor("Alc-Acct-Triggered-Reason = regular", 6527, 163, integer(1)),

@@ -12,7 +12,8 @@ import (
 
 // Attribute types.
 const (
-	typeNASIPAddress         = 4 // RFC 2865
+	typeUserName             = 1 // RFC 2865
+	typeNASIPAddress         = 4
 	typeFramedProtocol       = 7
 	typeFramedIPAddress      = 8
 	typeFramedIPNetmask      = 9
@@ -96,6 +97,7 @@ func (d *decoder) decode(attributes radius.Attributes, source netip.Addr, arriva
 	u.Name = d.name.first(attributes)
 	u.Elapsed = r.seconds(attributes, typeSessionTime)
 	u.Prefixes, u.Ports = r.holdings(attributes)
+	recogniseNAT(&u, text(attributes.Get(typeUserName)))
 	r.unnamed = u.Name == ""
 	r.updates = []subscribers.Update{u}
 	return r, nil

@@ -101,7 +101,7 @@ func TestHoldings(t *testing.T) {
 		"a port limit is no range":  {attributes: attributes{framed("10.0.0.1"), attribute(241, "\x05"+tlv(2, integer(500)))}, prefixes: prefixes("10.0.0.1/32")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := decodeStart(t, &decoder{}, c.attributes...)
+			r := decodeStart(t, &decoder{}, append(c.attributes, userName("alice").avp)...)
 			if u := r.updates[0]; !slices.Equal(u.Prefixes, c.prefixes) || !slices.Equal(u.Ports, c.ports) || r.invalid != c.invalid {
 				t.Errorf("got %v %v invalid=%t, want %v %v invalid=%t", u.Prefixes, u.Ports, r.invalid, c.prefixes, c.ports, c.invalid)
 			}
