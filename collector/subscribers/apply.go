@@ -24,6 +24,7 @@ type claim struct {
 	holder  holderRef // 0 while it has no lease
 	name    string
 	session string
+	client  client
 	nas     nasRef
 	// It happened between early and late. Without a timestamp both are its arrival, less its stated delay.
 	early, late second
@@ -77,7 +78,7 @@ func (t *Table) stopLogin(c claim, name string) {
 }
 
 func (t *Table) claimOf(u *Update) claim {
-	c := claim{kind: u.Kind, name: u.Name, session: u.Session, late: secondOf(u.Time)}
+	c := claim{kind: u.Kind, name: u.Name, session: u.Session, client: clientOf(u.Client), late: secondOf(u.Time)}
 	c.nas = t.nasOf(nasKey{u.NAS, u.Source.Unmap().WithZone("")})
 	t.findClaimant(&c, u.Inside)
 	c.nas = t.routerOf(&c)

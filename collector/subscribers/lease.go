@@ -107,6 +107,8 @@ type lease struct {
 	olderHere, olderHeld leaseRef
 	nas                  nasRef
 	flags                uint8
+	// client is not stored: the DHCP server's files tell it again after a restart.
+	client client
 }
 
 // Bits of a lease's flags. They are stored.

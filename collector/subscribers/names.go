@@ -9,10 +9,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// maxSessions is how many sessions with different addresses one subscriber may have at a time. A name
-// with more is a login that many lines share.
-const maxSessions = 4
-
 // Canonical returns the spelling by which a name is one subscriber: in lower case, and a MAC address
 // with colons. Twelve digits without a letter or a separator are left alone, as they may be an account's number.
 func Canonical(name string) string {
@@ -110,26 +106,6 @@ func (t *Table) findClaimant(c *claim, inside netip.Addr) {
 	}
 	c.addr = t.namer.Subscriber("\x00" + t.nases[c.nas].name + "\x00" + c.session)
 	c.holder = t.findHolder(&c.addr)
-}
-
-// noteSharedLogin finds out whether the holder of a lease had too many sessions at a time.
-func (t *Table) noteSharedLogin(l *lease, at second) {
-	h := &t.holders[l.holder]
-	if h.leases <= maxSessions || !h.isLine() || l.session == 0 {
-		return
-	}
-	// The services of a session have its addresses, and its other addresses have its id.
-	places, sessions := map[place]bool{l.place: true}, map[string]bool{string(t.textAt(l.session)): true}
-	for _, other := range t.heldBy(l.holder) {
-		isAlike := l.replaces(&other.place) || l.isPorts() && other.isPorts()
-		if isAlike && other.session != 0 && other.began() <= at && at < other.sure {
-			places[other.place] = true
-			sessions[string(t.textAt(other.session))] = true
-		}
-	}
-	if min(len(places), len(sessions)) > maxSessions {
-		h.flags |= sharedLogin
-	}
 }
 
 // spelt names the leases of a holder that have one spelling of its name.

@@ -32,7 +32,7 @@ func (t *Table) insert(c *claim, l lease) {
 	c.holder = t.addHolder(&c.addr, c.name)
 	l.holder = c.holder
 	ref := t.add(l, c.name, c.session)
-	t.noteSharedLogin(&t.all[ref], l.from)
+	t.noteSharedLogin(ref)
 	t.noteHolder(ref)
 	t.save(ref)
 }

@@ -1,6 +1,7 @@
 package subscribers
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 )
@@ -125,7 +126,7 @@ const youngSession = hour
 // leaseFor returns the lease that a claim tells of first. The prefixes in a session's first record are
 // assumed since the session's start. Ports come and go within a session.
 func (ls *leases) leaseFor(c *claim, p place, wasKnown bool) lease {
-	l := lease{place: p, from: c.early, settled: c.late, sure: c.early, holder: c.holder, nas: c.nas}
+	l := lease{place: p, from: c.early, settled: c.late, sure: c.early, holder: c.holder, nas: c.nas, client: c.client}
 	if _, ok := c.began(); ok {
 		l.origin = c.late - c.elapsed
 	}
@@ -174,6 +175,7 @@ func (c *claim) timesFor(l *lease) (early, late second) {
 // extend notes that a claim names the place of a lease.
 func (t *Table) extend(c *claim, ref leaseRef) {
 	l := &t.all[ref]
+	l.client = cmp.Or(c.client, l.client)
 	before := *l
 	early, late := c.timesFor(l)
 	c.noteOrigin(l)
@@ -195,11 +197,11 @@ func (t *Table) extend(c *claim, ref leaseRef) {
 	default:
 		l.nas = c.nas
 		t.learnInterval(c, l, early)
-		t.noteSharedLogin(l, l.sure)
 		l.sure = early
 		l.until = max(late, t.lapse(c, l, late))
 		l.flags &^= yielded
 		t.keepPlace(l)
+		t.noteSharedLogin(ref)
 	}
 	if *l != before {
 		t.save(ref)

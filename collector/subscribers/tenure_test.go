@@ -243,7 +243,7 @@ func TestSharedLogin(t *testing.T) {
 		wantTenures(t, d.read(NewReader(d.path)), home, "5m", want)
 		return d
 	}
-	f(maxSessions, addressOf, "default")
+	f(maxLines, addressOf, "default")
 	f(40, func(int) string { return home }, "default") // the services of one session
 	store := f(40, addressOf, nobody).open()
 	store.Apply(accounting(Start, "Default", "new", "1h", private))

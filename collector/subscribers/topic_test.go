@@ -30,7 +30,7 @@ func TestReadTopic(t *testing.T) {
 	}
 
 	// Only the records of later sessions say that a login is shared.
-	for n := range 2 * maxSessions {
+	for n := range 2 * maxLines {
 		address := fmt.Sprint("198.51.100.", n+1)
 		d.save(store, accounting(Start, "default", address, "0s", address), accounting(Interim, "default", address, "10m", address))
 	}

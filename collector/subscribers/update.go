@@ -25,6 +25,8 @@ type Update struct {
 	Kind Kind
 	// Name is the subscriber's. If it is empty, the addresses have a holder that is not known.
 	Name string
+	// Client identifies the device that has a DHCP lease, empty if that is not known.
+	Client string
 	// Session is the Acct-Session-Id, which is empty for a DHCP lease. NAS is the router in which it is unique.
 	Session, NAS string
 	// Source is the sender of the record, zero if that is not known. It tells apart routers with one name.

@@ -16,6 +16,7 @@ import (
 type binding struct {
 	prefix netip.Prefix
 	name   string // empty if the lease lacks the id
+	client string // the hardware address; empty in DHCPv6, where that is the name
 	state  string
 	// starts is the last renewal. A release moves ends to its own time.
 	starts, ends time.Time
@@ -40,6 +41,7 @@ func (b *binding) isActive() bool { return b.state == "active" || b.state == "bo
 // tell passes on what a binding says. One that has ended still shows its last holder.
 func (b *binding) tell(add func(subscribers.Update)) {
 	u := subscribers.Update{Kind: subscribers.Interim, Name: b.name, Prefixes: []netip.Prefix{b.prefix}, Time: b.starts, Expires: b.ends}
+	u.Client = b.client
 	hasSpan := !b.starts.IsZero() && b.ends.After(b.starts)
 	hasEnded := b.state == "free" || b.state == "expired" || b.state == "released"
 	wasHeld := hasEnded && hasSpan && b.name != "" && !b.ends.Equal(never)

@@ -165,12 +165,12 @@ func (p *dhcpdParser) addIPv4(add func(subscribers.Update)) error {
 		return err
 	}
 	b.prefix = netip.PrefixFrom(a, a.BitLen())
+	_, b.client, _ = strings.Cut(d.values["hardware"], " ") // after its type
 	switch p.name {
 	case RemoteID, CircuitID:
 		b.name = idName(dhcpdBytes(d.values["option agent."+p.name]))
 	default:
-		_, address, _ := strings.Cut(d.values["hardware"], " ") // after its type
-		b.name = hexName(dhcpdBytes(address))
+		b.name = hexName(dhcpdBytes(b.client))
 	}
 	b.tell(add)
 	return nil

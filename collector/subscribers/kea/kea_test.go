@@ -87,6 +87,28 @@ func TestVersions(t *testing.T) {
 	}
 }
 
+func TestRemoteIDOfASwitchIsNoLine(t *testing.T) {
+	// Each takes the number of the address, and that of the client.
+	for head, lease := range map[string]string{
+		old4: `192.0.2.%d,02:00:00:00:00:%02d,,60,1800000060,1,0,0,,0,{ "ISC": { "relay-agent-info": "0x02027377" } }`,
+		old6: `2001:db8:%d::,00:03:%02d,60,1800000060,1,30,2,1,48,0,0,,,0,{ "ISC": { "relays": [ { "options": "0x0025000600000DE97377" } ] } }`,
+		dhcpdHead: "lease 192.0.2.%d {\n starts epoch 1800000000;\n ends epoch 1800000060;\n binding state active;\n" +
+			" hardware ethernet 02:00:00:00:00:%02d;\n option agent.remote-id \"sw\";\n}",
+	} {
+		for clients, want := range map[int]bool{1: false, 8: true} {
+			file := head
+			for n := range 8 {
+				file += fmt.Sprintf(lease+"\n", n+1, n%clients)
+			}
+			table := subscribers.New(pseudonym.Namer{}, 64)
+			table.Apply(read(t, file, RemoteID)...)
+			if got := table.IsSharedLogin(table.Subscriber("sw")); got != want {
+				t.Errorf("%s\ngot shared %v, want %v", file, got, want)
+			}
+		}
+	}
+}
+
 func TestLeaseWithoutTheID(t *testing.T) {
 	agent := func(subOptions string) string { return `{ "ISC": { "relay-agent-info": "0x` + subOptions + `" } }` }
 	for why, context := range map[string]string{

@@ -1,6 +1,7 @@
 package kea
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -29,6 +30,7 @@ const typePrefix = 2
 type row struct {
 	prefix   netip.Prefix
 	name     string // empty if the row lacks the id
+	client   string // the hardware address, or else the DUID
 	state    state
 	renewed  time.Time     // Kea's cltt, the client's last transaction, in whole seconds
 	lifetime time.Duration // 0 if the lease is removed; Kea's "infinite" is 136 years
@@ -36,10 +38,10 @@ type row struct {
 
 // header has the places of the columns, -1 for one that the file lacks. Kea's versions differ in them.
 type header struct {
-	columns                   int
-	address, lifetime, expire int
-	hwaddr, state, context    int
-	leaseType, prefixLen      int // IPv6 only
+	columns                    int
+	address, lifetime, expire  int
+	hwaddr, state, context     int
+	duid, leaseType, prefixLen int // IPv6 only
 }
 
 func parseHeader(line string) (*header, bool) {
@@ -55,6 +57,7 @@ func parseHeader(line string) (*header, bool) {
 		hwaddr:    slices.Index(titles, "hwaddr"),
 		state:     slices.Index(titles, "state"),
 		context:   slices.Index(titles, "user_context"),
+		duid:      slices.Index(titles, "duid"),
 		leaseType: slices.Index(titles, "lease_type"),
 		prefixLen: slices.Index(titles, "prefix_len"),
 	}
@@ -102,6 +105,7 @@ func (h *header) parse(line, name string) (r row, err error) {
 		return row{}, err
 	}
 	r.state = state(s)
+	r.client = cmp.Or(c.text(h.hwaddr), c.text(h.duid))
 	switch name {
 	case RemoteID, CircuitID:
 		r.name = relayName(unescape(unquote(c.text(h.context))), name)

@@ -35,6 +35,7 @@ func (t *timeline) update(r *row) (subscribers.Update, bool) {
 		u.Time = r.renewed.Add(r.lifetime)
 	default:
 		u.Kind = subscribers.Interim
+		u.Client = r.client
 		u.Expires = r.renewed.Add(r.lifetime)
 		t.previous = r.renewed
 	}
