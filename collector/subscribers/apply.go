@@ -19,13 +19,14 @@ const (
 
 // claim is an update in the table's terms.
 type claim struct {
-	kind    Kind
-	addr    flow.Addr // of the holder
-	holder  holderRef // 0 while it has no lease
-	name    string
-	session string
-	client  client
-	nas     nasRef
+	kind     Kind
+	addr     flow.Addr // of the holder
+	holder   holderRef // 0 while it has no lease
+	name     string
+	session  string
+	client   client
+	hasPorts bool
+	nas      nasRef
 	// It happened between early and late. Without a timestamp both are its arrival, less its stated delay.
 	early, late second
 	isStamped   bool
@@ -79,6 +80,7 @@ func (t *Table) stopLogin(c claim, name string) {
 
 func (t *Table) claimOf(u *Update) claim {
 	c := claim{kind: u.Kind, name: u.Name, session: u.Session, client: clientOf(u.Client), late: secondOf(u.Time)}
+	c.hasPorts = len(u.Ports) > 0
 	c.nas = t.nasOf(nasKey{u.NAS, u.Source.Unmap().WithZone("")})
 	t.findClaimant(&c, u.Inside)
 	c.nas = t.routerOf(&c)

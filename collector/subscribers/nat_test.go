@@ -54,3 +54,12 @@ func TestStopOfANATEndsItsFormerLogin(t *testing.T) {
 	wantTenures(t, table, private, "30m", "anna")
 	wantFirstBlock(t, table, "30m", nobody)
 }
+
+func TestLineOutlastsTheSessionOfItsBlock(t *testing.T) {
+	ofBlock := func(kind Kind, when string) Update {
+		return accounting(kind, "anna", "block", when, private).withBlock(0).from("nat")
+	}
+	table := tableOf(t, online("anna", "0s", "0s", private), ofBlock(Start, "5m"), ofBlock(Stop, "10m"))
+	wantFirstBlock(t, table, "7m", "anna")
+	wantHolders(t, table, private, "20m", "anna")
+}

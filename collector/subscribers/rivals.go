@@ -135,8 +135,9 @@ func supersedes(next *lease, nextSource source, former *lease, formerSource sour
 func (t *Table) doubtFormerSessions(c *claim, l *lease) {
 	for ref, former := range t.heldBy(c.holder) {
 		isOtherSession := former.session != 0 && string(t.textAt(former.session)) != c.session
-		// A service has the address of its session, and an Acct-Session-Id of its own.
-		mayBeService := former.place == l.place && t.isOneRouter(former.nas, l.nas)
+		// A service has the address of its session, and an Acct-Session-Id of its own. So has a port block,
+		// whose NAT may be another router.
+		mayBeService := former.place == l.place && (c.hasPorts || t.isOneRouter(former.nas, l.nas))
 		switch {
 		case !isOtherSession || mayBeService || !l.replaces(&former.place):
 		case former.from > l.sure: // the claim is late
