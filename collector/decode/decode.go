@@ -75,9 +75,8 @@ type Decoder struct {
 
 	templateBytes, waitingBytes int // of all exporters
 
-	totals   recent[counted]  // by flowKey
-	insides  recent[inside]   // by peerKey
-	outsides recent[struct{}] // by addressKey: addresses that a NAT puts in place of others
+	totals       recent[counted] // by flowKey
+	translations Translations[*exporter]
 
 	// Where the datagrams that follow come from.
 	sessionID uint64 // 0 for UDP

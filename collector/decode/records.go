@@ -139,7 +139,9 @@ func (s *dataSet) decode(n int) {
 		s.readHeaders(flows)
 	}
 	if s.exporter.translates {
-		s.findInside(flows)
+		for i := range flows {
+			s.translations.FindInside(s.exporter, &flows[i])
+		}
 	}
 	if s.template.HasICMPType() {
 		s.readICMP(flows)

@@ -14,39 +14,58 @@ type inside struct {
 	port              uint16
 }
 
-// undoNAT gives both halves of a translated flow to the customer. A NAT changes his
+// Translations gives both halves of a translated flow to the customer. A NAT changes his
 // address in what he sends, and changes it back in what he gets. Most exporters tell the
 // addresses as they came in, and what the NAT made of them: then the customer is the
 // source as it came in, or the destination as it went out. Where that is not told, what he
 // sent tells it.
+//
+// E tells exporters apart. The zero value is ready, and is not safe for concurrent use.
+type Translations[E comparable] struct {
+	insides  recent[inside]   // by peerKey
+	outsides recent[struct{}] // by addressKey: addresses that a NAT puts in place of others
+}
+
 func (s *dataSet) undoNAT(flows []flow.Record) {
 	made := s.scratch[:len(flows)]
 	s.read(made, s.template.Translated)
 	for i := range flows {
-		r, nat := &flows[i], &made[i]
-		port := cmp.Or(nat.SrcPort, r.SrcPort)
-		changed := nat.Src != r.Src
-		if unspecified(&nat.Src) {
-			nat.Src, changed = flow.Addr{}, port != r.SrcPort
-		}
-		if changed && !unspecified(&r.Src) {
+		if s.translations.Learn(s.exporter, &flows[i], &made[i]) {
 			s.exporter.translates = true
-			s.outsides.put(s.addressKey(&nat.Src), struct{}{})
-			s.insides.put(s.peerKey(&r.Dst, r.DstPort, port, r.Proto), inside{nat.Src, r.Src, r.SrcPort})
 		}
 	}
 	for i := range flows {
-		r, nat := &flows[i], &made[i]
-		if !unspecified(&nat.Dst) && nat.Dst != r.Dst && s.isInside(&nat.Dst, &r.Dst) {
-			r.Dst, r.DstPort = nat.Dst, cmp.Or(nat.DstPort, r.DstPort)
-		}
+		s.translations.Undo(s.exporter, &flows[i], &made[i])
+	}
+}
+
+// Learn notes what a NAT made of the source of a record, and reports whether that differs.
+// made has the translated addresses and ports, zero for those that are not told.
+func (t *Translations[E]) Learn(exporter E, r, made *flow.Record) bool {
+	outside, port := made.Src, cmp.Or(made.SrcPort, r.SrcPort)
+	changed := outside != r.Src
+	if unspecified(&outside) {
+		outside, changed = flow.Addr{}, port != r.SrcPort
+	}
+	if !changed || unspecified(&r.Src) {
+		return false
+	}
+	t.outsides.put(addressKey(exporter, &outside), struct{}{})
+	t.insides.put(peerKey(exporter, &r.Dst, r.DstPort, port, r.Proto), inside{outside, r.Src, r.SrcPort})
+	return true
+}
+
+// Undo gives a record the destination that a NAT made of it, if that is the customer's.
+func (t *Translations[E]) Undo(exporter E, r, made *flow.Record) {
+	if !unspecified(&made.Dst) && made.Dst != r.Dst && t.isInside(exporter, &made.Dst, &r.Dst) {
+		r.Dst, r.DstPort = made.Dst, cmp.Or(made.DstPort, r.DstPort)
 	}
 }
 
 // isInside reports whether a is the customer's address, and not b, which a NAT made of it
 // or it of a. FortiGates tell them the other way round.
-func (s *dataSet) isInside(a, b *flow.Addr) bool {
-	if _, outside := s.outsides.get(s.addressKey(a)); outside {
+func (t *Translations[E]) isInside(exporter E, a, b *flow.Addr) bool {
+	if _, outside := t.outsides.get(addressKey(exporter, a)); outside {
 		return false
 	}
 	return isPrivate(a) || !isPrivate(b)
@@ -61,35 +80,32 @@ func isPrivate(a *flow.Addr) bool {
 
 var carrier = netip.MustParsePrefix("100.64.0.0/10")
 
-// findInside puts the customers in place of the shared addresses that records are sent to,
-// where what they sent told whose they are.
-func (s *dataSet) findInside(flows []flow.Record) {
-	for i := range flows {
-		r := &flows[i]
-		v, ok := s.insides.get(s.peerKey(&r.Src, r.SrcPort, r.DstPort, r.Proto))
-		if ok && (v.outside.IsZero() || v.outside == r.Dst) {
-			r.Dst, r.DstPort = v.customer, v.port
-		}
+// FindInside puts the customer in place of the shared address that a record is sent to,
+// if what he sent told that it is his.
+func (t *Translations[E]) FindInside(exporter E, r *flow.Record) {
+	v, ok := t.insides.get(peerKey(exporter, &r.Src, r.SrcPort, r.DstPort, r.Proto))
+	if ok && (v.outside.IsZero() || v.outside == r.Dst) {
+		r.Dst, r.DstPort = v.customer, v.port
 	}
 }
 
 // addressKey returns a hash of an address of the exporter's network.
-func (s *dataSet) addressKey(a *flow.Addr) uint64 {
+func addressKey[E comparable](exporter E, a *flow.Addr) uint64 {
 	type key struct {
-		exporter *exporter
+		exporter E
 		addr     flow.Addr
 	}
-	return maphash.Comparable(flowSeed, key{s.exporter, *a})
+	return maphash.Comparable(flowSeed, key{exporter, *a})
 }
 
 // peerKey returns a hash of a peer outside and the port behind which a customer talks to
 // it.
-func (s *dataSet) peerKey(peer *flow.Addr, peerPort, port uint16, proto uint8) uint64 {
+func peerKey[E comparable](exporter E, peer *flow.Addr, peerPort, port uint16, proto uint8) uint64 {
 	type key struct {
-		exporter       *exporter
+		exporter       E
 		peer           flow.Addr
 		peerPort, port uint16
 		proto          uint8
 	}
-	return maphash.Comparable(flowSeed, key{s.exporter, *peer, peerPort, port, proto})
+	return maphash.Comparable(flowSeed, key{exporter, *peer, peerPort, port, proto})
 }

@@ -22,6 +22,9 @@ type columns struct {
 	quoted    unquoter
 }
 
+// optionalColumns tell where a flow was observed, and how it was translated. A line is a flow without them.
+var optionalColumns = []column{exporter, input, output, metering, natSource, natDestination, natSourcePort, natDestinationPort}
+
 // values are the fields of one line, nil for those that it lacks.
 type values [numColumns][]byte
 
@@ -63,7 +66,7 @@ func columnsOf(m meaning, separator byte, line []byte) columns {
 	c.of = c.of[:used]
 	for _, of := range slices.Backward(c.of) {
 		unused := of == ignored || of == other && !otherLog
-		if !unused && !slices.Contains(originColumns, of) {
+		if !unused && !slices.Contains(optionalColumns, of) {
 			break
 		}
 		c.optional++

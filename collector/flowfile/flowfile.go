@@ -14,6 +14,7 @@ import (
 	"io"
 	"net/netip"
 
+	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/decode/capture"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -61,6 +62,8 @@ type File struct {
 	unnamed      int64 // see [File.Unnamed]
 	counters     Counters
 	blocks       blocks
+	translations decode.Translations[netip.Addr]
+	translates   bool              // a line has told of a translated source
 	readings     map[reading]int64 // flow records
 
 	flows     int64 // emitted

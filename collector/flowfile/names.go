@@ -31,6 +31,11 @@ const (
 	exporter
 	input  // SNMP index of the interface
 	output // likewise
+	// What a NAT made of the addresses and ports.
+	natSource
+	natDestination
+	natSourcePort
+	natDestinationPort
 
 	// The names of the following mean other things elsewhere, and count only in their own program.
 	state        // what became of the connection
@@ -89,7 +94,11 @@ var (
 		flags: "tcp_flags,flags,tcpControlBits", label: "label",
 		exporter: "exporter,exporter_ip,exporter_address,exporterIPv4Address,exporterIPv6Address,router,router_ip",
 		input:    "ingressInterface,input_snmp,in_if,input_interface", output: "egressInterface,output_snmp,out_if,output_interface",
-		metering: "flowDirection",
+		metering:           "flowDirection",
+		natSource:          "postNATSourceIPv4Address,postNATSourceIPv6Address,xlate_src_addr_ipv4,nat_src_ip",
+		natDestination:     "postNATDestinationIPv4Address,postNATDestinationIPv6Address,xlate_dst_addr_ipv4,nat_dst_ip",
+		natSourcePort:      "postNAPTSourceTransportPort,xlate_src_port,nat_src_port",
+		natDestinationPort: "postNAPTDestinationTransportPort,xlate_dst_port,nat_dst_port",
 	}}
 	// ra(1), and CTU-13's binetflow.
 	argus = &program{name: "Argus", biflow: true, names: names{
@@ -114,7 +123,9 @@ var (
 		sentBytes: "ibyt,byt,bytes,inBytes", answerBytes: "obyt,outBytes", event: "nat_event,event",
 		sentPackets: "ipkt,pkt,packets,inPackets", answerPackets: "opkt,outPackets", ignored: "flows",
 		exporter: "ra,routerIP,ip4_router,ip6_router", input: "in,input,input_snmp", output: "out,output,output_snmp",
-		metering: "dir,direction",
+		metering:  "dir,direction",
+		natSource: "xsa,srcXIP,src4_xlt_ip,src6_xlt_ip", natDestination: "xda,dstXIP,dst4_xlt_ip,dst6_xlt_ip",
+		natSourcePort: "xsp,srcXPort,src_xlt_port", natDestinationPort: "xdp,dstXPort,dst_xlt_port",
 	}}
 	// Events of the types flow and netflow in eve.json.
 	suricata = &program{name: "Suricata", biflow: true, calls: true, names: names{
@@ -138,6 +149,8 @@ var (
 		logged: "timestamp_arrival,stamp_inserted", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate",
 		flags: "tcp_flags", event: "nat_event,fw_event", ignored: "event_type",
 		exporter: "PEER_SRC_IP,peer_ip_src", input: "IN_IFACE,iface_in", output: "OUT_IFACE,iface_out", metering: "sampling_direction",
+		natSource: "POST_NAT_SRC_IP,post_nat_ip_src", natDestination: "POST_NAT_DST_IP,post_nat_ip_dst",
+		natSourcePort: "POST_NAT_SRC_PORT,post_nat_port_src", natDestinationPort: "POST_NAT_DST_PORT,post_nat_port_dst",
 	}}
 	// rwcut(1), which cuts titles to the width of their columns.
 	silk = &program{name: "SiLK", names: names{
@@ -150,6 +163,7 @@ var (
 		source: "SrcAddr", destination: "DstAddr", sourcePort: "SrcPort", destinationPort: "DstPort", protocol: "Proto",
 		logged: "TimeReceived", sentBytes: "Bytes", sentPackets: "Packets", rate: "SamplingRate", flags: "TCPFlags",
 		exporter: "ExporterAddress", metering: "FlowDirection", ignored: "ExporterName",
+		natSource: "SrcAddrNAT", natDestination: "DstAddrNAT", natSourcePort: "SrcPortNAT", natDestinationPort: "DstPortNAT",
 	}}
 	aws = &program{name: "AWS VPC flow log", names: names{
 		source: "srcaddr,pkt-srcaddr", destination: "dstaddr,pkt-dstaddr", sourcePort: "srcport", destinationPort: "dstport",
@@ -187,6 +201,10 @@ var (
 		event: "netflow.nat_event,netflow.firewall_event", kind: "flow.final",
 		exporter: "observer.ip", input: "netflow.ingress_interface", output: "netflow.egress_interface",
 		metering: "netflow.flow_direction", icmpTypeCode: "netflow.icmp_type_code_ipv4,netflow.icmp_type_code_ipv6",
+		natSource:          "source.nat.ip,netflow.post_nat_source_ipv4_address,netflow.post_nat_source_ipv6_address",
+		natDestination:     "destination.nat.ip,netflow.post_nat_destination_ipv4_address,netflow.post_nat_destination_ipv6_address",
+		natSourcePort:      "source.nat.port,netflow.post_napt_source_transport_port",
+		natDestinationPort: "destination.nat.port,netflow.post_napt_destination_transport_port",
 	}}
 )
 

@@ -8,9 +8,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// originColumns tell where a flow was observed. A line is a flow without them.
-var originColumns = []column{exporter, input, output, metering}
-
 // SetDefaultExporter names the exporter of the routers' records for which the file names none.
 // Logs of Zeek, Argus and similar meters, and captures of the traffic itself, have no exporter.
 func (f *File) SetDefaultExporter(address netip.Addr) { f.defaultExporter = address }

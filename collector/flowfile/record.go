@@ -20,6 +20,7 @@ func (f *File) flow(v *values) error {
 	if x.uncounted && endsSession(v[event]) || !f.ports(v, &r, x.direction) {
 		return nil
 	}
+	f.undoNAT(v, &r, from)
 	repeatMS, err := f.times(v, &r)
 	if err != nil {
 		return err
