@@ -66,6 +66,7 @@ func (c *Collector) loader(cfg Config, previous seeds.Loaded) seeds.Loader {
 func (c *Collector) useReports() {
 	cfg := c.reports.cfg
 	network := seeds.Network{Customers: plainPrefixes(cfg.Customers), Exempt: plainPrefixes(cfg.Harmless.Exempt.Prefixes(listedKind))}
+	network.Ignored = plainPrefixes(c.cfg.Ignore)
 	network.Names = c.reports.names
 	if c.cfg.Subscribers.Configured() {
 		network.Table = c.holders.Table

@@ -232,6 +232,22 @@ func TestRowsWithoutSubscribers(t *testing.T) {
 	d.want("198.51.100.1")
 }
 
+// A NAT that logs sessions has its pool in collector.ignore, and no port blocks.
+func TestRowAboutAnIgnoredPool(t *testing.T) {
+	for _, hasSubscribers := range []bool{true, false} {
+		d := newDesk(t)
+		d.network.Ignored = []netip.Prefix{netip.MustParsePrefix("203.0.113.0/28")}
+		if !hasSubscribers {
+			d.network.Table = nil
+		}
+		d.drop("dated.csv", sinkholeHeader+sinkholed("203.0.113.1", 4000, "10h")+sinkholed("203.0.113.99", 4000, "10h"))
+		d.load()
+		if got := d.want("").Feeds[0]; got.NoHolder != 1 || got.NotCustomer != 1 {
+			t.Errorf("subscribers %v: got %+v, want one row without a holder, and one that is no customer's", hasSubscribers, got)
+		}
+	}
+}
+
 // Flows under a reported address are of an unknown holder, once the row has a known one.
 func TestLateAccountingNamesARow(t *testing.T) {
 	d := newDesk(t)

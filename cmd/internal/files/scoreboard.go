@@ -62,6 +62,7 @@ func (f *graphFlags) readReports(cmd *cobra.Command, lists seeds.Lists) error {
 // table may be nil.
 func (f *graphFlags) newScoreboard(table *subscribers.Table) *scoreboard {
 	network := seeds.Network{Customers: f.customers, Exempt: plainPrefixes(f.exempt.Prefixes(c2.Listed.Name)), Table: table}
+	network.Ignored = plainPrefixes(f.collector().Ignore)
 	if len(network.Customers) == 0 { // a report is about one's own network
 		network.Customers = []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")}
 	}

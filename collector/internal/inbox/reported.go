@@ -48,7 +48,8 @@ func (r *Reports) Reported(hostOf func(flow.Addr) flow.Host, g flow.Generation) 
 		s.partial[counts.Feed] = f.isPartial
 		for i := range f.rows {
 			x := &f.rows[i]
-			countsForAddress := x.outcome == noHolder && r.table == nil && x.precision() == wire.ToTheSecond
+			isHost := r.table == nil && !r.ignored.Contains(x.Addr)
+			countsForAddress := x.outcome == noHolder && isHost && x.precision() == wire.ToTheSecond
 			isKept := x.outcome == named || countsForAddress
 			switch {
 			case isKept && !s.add(counts.Feed, x):

@@ -35,7 +35,10 @@ func MayMean(at time.Time, isDate bool) (from, until time.Time) {
 // Network is whose rows a report can be about.
 type Network struct {
 	Customers []netip.Prefix
-	Exempt    []netip.Prefix // from the finding listed
+	// Ignored is as collector.ignore, which has the pool of a NAT that logs sessions. Its rows are about a
+	// customer, but never count for their address.
+	Ignored []netip.Prefix
+	Exempt  []netip.Prefix // from the finding listed
 	// Table is nil without a source of subscribers. Then a dated row counts for its address, as a flow does.
 	Table *subscribers.Table
 	// Names keeps the names of subscribers out of those of the unread files.
@@ -55,6 +58,7 @@ type Reports struct {
 	table             *subscribers.Table
 	names             Names
 	customers, exempt bart.Lite
+	ignored           bart.Lite
 	anyAge            bool
 	feeds             []*feedRows
 }
@@ -114,6 +118,9 @@ func NewReports(n Network, feeds []Feed) *Reports {
 	r := &Reports{table: n.Table, names: n.Names}
 	for _, p := range n.Customers {
 		r.customers.Insert(p)
+	}
+	for _, p := range n.Ignored {
+		r.ignored.Insert(p)
 	}
 	for _, p := range n.Exempt {
 		r.exempt.Insert(p)
@@ -248,7 +255,7 @@ func (r *Reports) customerTest() func(netip.Addr) bool {
 	hasBlocks := r.table != nil && r.table.Len() > 0
 	shared := map[netip.Addr]bool{}
 	return func(a netip.Addr) bool {
-		if r.customers.Contains(a) || shared[a] {
+		if r.customers.Contains(a) || r.ignored.Contains(a) || shared[a] {
 			return true
 		}
 		if hasBlocks && r.table.Shares(a) {
