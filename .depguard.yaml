@@ -111,6 +111,7 @@ pure:
     - "**/internal/parallel/*.go"
     - "**/internal/prefetch/*.go"
     - "**/internal/profile/*.go"
+    - "**/internal/steady/*.go"
     - "**/internal/textfile/*.go"
     - "**/testbench/botnet/*.go"
     - "**/testbench/traffic/*.go"
@@ -141,6 +142,7 @@ pure:
     github.com/flowhound/flowhound/internal/parallel$,
     github.com/flowhound/flowhound/internal/prefetch$,
     github.com/flowhound/flowhound/internal/profile$,
+    github.com/flowhound/flowhound/internal/steady$,
     github.com/flowhound/flowhound/internal/textfile$,
     github.com/flowhound/flowhound/testbench/botnet$,
     github.com/flowhound/flowhound/testbench/traffic$,
