@@ -3,6 +3,8 @@ package subscribers
 import (
 	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // horizon says which leases a store has given up. A record without a holder has it, as from and until.
@@ -16,8 +18,30 @@ func (h *horizon) advance(to horizon) {
 	h.journalFrom = max(h.journalFrom, to.journalFrom)
 }
 
-func (ls *leases) appendHorizon(b []byte) []byte {
-	return ls.appendRecord(b, &lease{from: ls.horizon.keptFrom, until: ls.horizon.journalFrom})
+// limitHorizon takes the horizon back from the future, where a wrong date that was trusted has left it.
+func (t *Table) limitHorizon(now second) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.horizon.keptFrom = min(t.horizon.keptFrom, now)
+	t.horizon.journalFrom = min(t.horizon.journalFrom, now)
+}
+
+// appendHorizon appends the record of the horizon. It also has the state of the store's clock: the trusted
+// date as sure, the highest reading as settled, and an origin of 1 if a date has held.
+func (ls *leases) appendHorizon(b []byte, date steady.State) []byte {
+	l := lease{from: ls.horizon.keptFrom, until: ls.horizon.journalFrom, sure: secondOf(date.Trusted), settled: secondOf(date.Highest)}
+	if date.IsSettled {
+		l.origin = 1
+	}
+	return ls.appendRecord(b, &l)
+}
+
+// takeHorizon takes a record without a holder.
+func (ls *leases) takeHorizon(l *lease) {
+	ls.horizon.advance(horizon{l.from, l.until})
+	if hasDate := l.sure != 0; hasDate {
+		ls.storedDate = steady.State{Trusted: l.sure.time(), Highest: l.settled.time(), IsSettled: l.origin != 0}
+	}
 }
 
 // IsDeleted reports whether a time is older than the holders that are kept.

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // Bounds of a table.
@@ -25,6 +26,8 @@ type leases struct {
 	text    []byte // names and session ids, each after its length
 	nases   []nas
 	horizon horizon
+	// storedDate is the newest that was read from a journal; zero if it is of an earlier release.
+	storedDate steady.State
 
 	seed     uint64
 	byPrefix index[leaseRef] // the newest lease of each prefix

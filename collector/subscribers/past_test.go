@@ -31,11 +31,20 @@ func (d *disk) days() []string {
 	return paths
 }
 
-// after returns a store at a later time, and what a new reader reads then.
+// after returns a store that has run for an hour at a later time, and what a new reader reads then.
 func (d *disk) after(when string) (*Store, *Table) {
 	d.t.Helper()
+	return d.runUntil(when, DefaultKeep), d.read(NewReader(d.path))
+}
+
+// runUntil opens a store an hour before a time, so that it trusts the date by then.
+func (d *disk) runUntil(when string, keep time.Duration) *Store {
+	d.t.Helper()
+	d.nowMS.Store(at(when).Add(-time.Hour).UnixMilli())
+	s := d.openKeeping(keep)
 	d.set(when)
-	return d.open(), d.read(NewReader(d.path))
+	d.save(s)
+	return s
 }
 
 // Whatever has moved to disk, a reader answers as a table does that has forgotten nothing.
@@ -198,11 +207,7 @@ func TestOperatorSetsTheTime(t *testing.T) {
 		t.Helper()
 		d := newDisk(t)
 		d.save(d.open(), visit("anna", 0, home)...)
-		store, err := OpenKeeping(d.path, d.keys.Keys, 1, func() time.Time { return at(now) }, keep)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer store.Close()
+		d.runUntil(now, keep)
 		wantHolders(t, d.read(NewReader(d.path)), home, "30m", want)
 	}
 	f(2*time.Hour, "2h", "anna")

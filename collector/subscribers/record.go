@@ -143,7 +143,7 @@ func (t *Table) put(r *record) {
 	r.nas = t.nasOf(r.atNAS)
 	t.nases[r.nas].adopt(r.nasState)
 	if r.holderAddr.IsZero() {
-		t.horizon.advance(horizon{r.from, r.until})
+		t.takeHorizon(&r.lease)
 		return
 	}
 	r.holder = t.findHolder(&r.holderAddr)

@@ -15,7 +15,7 @@ func (e *FullError) Error() string {
 // Save takes updates, and returns nil when all of them are on disk. The error is a [*FullError], or
 // that of [Store.Sync].
 func (s *Store) Save(updates ...Update) error {
-	refused := s.applyCounting(updates)
+	refused := s.applyCounting(s.dates.redate(updates))
 	if err := s.Sync(); err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // DefaultKeep is how long a store keeps a holder after the end of its lease.
@@ -50,12 +51,13 @@ type Store struct {
 	ciphers    ciphers
 	keep       second
 	large      int // see largeTable
-	now        func() time.Time
+	dates      *dates
 
 	writing   sync.Mutex // guards all below; taken before the table's lock
 	file      *os.File   // nil while the file lacks something that is no longer in unsaved
 	appended  int        // bytes, since the file was written whole
-	compacted second
+	compacted second     // by the trusted date
+	dateSaved steady.State
 	// pastDamage tells of a day file that the compaction under way found damaged.
 	pastDamage error
 
@@ -69,7 +71,7 @@ func Open(path string, keys *pseudonym.Keys, g flow.Generation, now func() time.
 }
 
 // OpenKeeping is [Open] for a store that deletes a holder within an hour after keep has passed since
-// the end of its lease.
+// the end of its lease. After a step of the clock, or a downtime, it first runs for an hour.
 func OpenKeeping(path string, keys *pseudonym.Keys, g flow.Generation, now func() time.Time, keep time.Duration) (*Store, error) {
 	aead, errOwn := keys.Cipher(g)
 	all, errAll := ciphersOf(keys)
@@ -78,7 +80,7 @@ func OpenKeeping(path string, keys *pseudonym.Keys, g flow.Generation, now func(
 	}
 	s := &Store{
 		Table: New(keys.Namer(), keys.IPv6Prefix()), path: path, generation: g, aead: aead, ciphers: all,
-		keep: second(min(max(keep/time.Second, 0), time.Duration(forever))), large: largeTable, now: now, compacted: secondOf(now()),
+		keep: second(min(max(keep/time.Second, 0), time.Duration(forever))), large: largeTable, dates: newDates(now),
 	}
 	if path != "" {
 		if err := s.restore(keys); err != nil {
@@ -86,15 +88,18 @@ func OpenKeeping(path string, keys *pseudonym.Keys, g flow.Generation, now func(
 		}
 	}
 	s.journaled = true
-	s.resume(secondOf(now()))
+	date, state := s.dates.read()
+	s.compacted = secondOf(state.Trusted)
+	s.resume(secondOf(date.Latest))
 	return s, nil
 }
 
 func (s *Store) restore(keys *pseudonym.Keys) error {
 	former, err := readFile(s.Table, s.path, keys)
+	s.dates.clock.State = s.storedDate
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		s.movePast(s.generation, s.compacted)
+		s.movePast(s.generation, 0, 0) // finds the day files, and deletes none: no date has held yet
 		return nil
 	case errors.Is(err, ErrDamaged), errors.Is(err, pseudonym.ErrNoGeneration):
 		s.Damage = err
@@ -165,12 +170,18 @@ func (s *Store) Sync() error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	size := s.Size()
-	isDue := secondOf(s.now()) >= s.compacted+compactEvery || s.appended > max(leastGrowth, 4*fixedSize*size)
+	date, state := s.dates.read()
+	trusted := secondOf(state.Trusted)
+	isTime := trusted >= s.compacted+compactEvery || trusted+compactEvery <= s.compacted
+	hasWrongDates := !date.WrongSince.IsZero()
+	isDue := isTime || hasWrongDates || s.appended > max(leastGrowth, 4*fixedSize*size)
 	lacksFile := s.file == nil && s.path != ""
 	switch {
 	case size == 0 && isDue: // the day files may outlast a journal that was lost
-		s.compacted = secondOf(s.now())
-		s.movePast(s.generation, s.compacted)
+		s.correctDates(date)
+		expiry := secondOf(date.Expiry)
+		s.movePast(s.generation, expiry, expiry)
+		s.compacted = trusted
 	case size > 0 && (isDue || lacksFile):
 		if err := s.compact(s.generation); err != nil {
 			return fmt.Errorf("save subscribers: %w", err)
@@ -187,7 +198,10 @@ func (s *Store) appendUnsaved() error {
 		return nil
 	}
 	records := s.takeUnsaved()
-	if len(records) == 0 || s.path == "" {
+	if s.path == "" {
+		return nil
+	}
+	if records = s.appendNewDate(records); len(records) == 0 {
 		return nil
 	}
 	s.appended += len(records)
@@ -209,18 +223,26 @@ func (t *Table) takeUnsaved() []byte {
 // of generation g. If that is a former one, its archive has the names of the past.
 func (s *Store) compact(g flow.Generation) error {
 	_ = s.closeFile() // all that it has is written again
-	now := secondOf(s.now())
-	s.takeUnsaved() // first, so that a lease which changes after it was shelved stays
-	leasesFrom := s.movePast(g, now)
-	namesFrom := now.minus(max(namesFor, s.keep))
-	if g != s.generation {
+	s.takeUnsaved()   // first, so that a lease which changes after it was shelved stays
+	date, state := s.dates.read()
+	s.correctDates(date)
+	expiry := secondOf(date.Expiry)
+	now := expiry
+	namesFrom := expiry.minus(max(namesFor, s.keep))
+	if isRotated := g != s.generation; isRotated { // what must go with the former key can move only now
+		now = secondOf(date.Now)
 		namesFrom = now
 	}
-	s.dropPast(horizon{(now + compactEvery).minus(s.keep), leasesFrom}, namesFrom)
+	leasesFrom := s.movePast(g, expiry, now)
+	s.dropPast(horizon{(expiry + compactEvery).minus(s.keep), leasesFrom}, namesFrom)
+	if state.IsSettled {
+		s.limitHorizon(secondOf(date.Latest))
+	}
+	s.dateSaved = state
 	if err := s.rewrite(); err != nil {
 		return err
 	}
-	s.appended, s.compacted = 0, now
+	s.appended, s.compacted = 0, secondOf(state.Trusted)
 	return nil
 }
 
@@ -238,9 +260,9 @@ func (t *Table) dropPast(h horizon, namesFrom second) {
 }
 
 // movePast brings the day files up to date, and returns from which end on a lease must stay in memory.
-// A failure stops no accounting: the leases then stay until the next time.
-func (s *Store) movePast(g flow.Generation, now second) (stayFrom second) {
-	keptFrom := now.minus(s.keep)
+// It deletes by expiry, and moves by now. A failure stops no accounting: the leases then stay until the next time.
+func (s *Store) movePast(g flow.Generation, expiry, now second) (stayFrom second) {
+	keptFrom := expiry.minus(s.keep)
 	stayFrom = max(keptFrom, now.minus(s.inMemory()))
 	if s.path == "" {
 		return stayFrom
@@ -294,7 +316,7 @@ func (s *Store) writeTable(w io.Writer) error {
 	appendLease := func(b []byte, ref leaseRef) []byte { return s.appendRecord(b, &s.all[ref]) }
 	write := func(records []byte) error { return writeBlock(w, s.aead, records) }
 	s.mu.RLock()
-	first := s.appendHorizon(nil)
+	first := s.appendHorizon(nil, s.dateSaved)
 	s.mu.RUnlock()
 	if err := write(first); err != nil {
 		return err

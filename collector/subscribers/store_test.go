@@ -42,7 +42,12 @@ func (d *disk) set(when string) { d.nowMS.Store(at(when).UnixMilli()) }
 // open does not close the store before: that is a crash.
 func (d *disk) open() *Store {
 	d.t.Helper()
-	s, err := Open(d.path, d.keys.Keys, d.keys.Newest(), func() time.Time { return time.UnixMilli(d.nowMS.Load()) })
+	return d.openKeeping(DefaultKeep)
+}
+
+func (d *disk) openKeeping(keep time.Duration) *Store {
+	d.t.Helper()
+	s, err := OpenKeeping(d.path, d.keys.Keys, d.keys.Newest(), func() time.Time { return time.UnixMilli(d.nowMS.Load()) }, keep)
 	if err != nil {
 		d.t.Fatal(err)
 	}

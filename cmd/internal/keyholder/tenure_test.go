@@ -31,8 +31,10 @@ func TestParseAt(t *testing.T) {
 func TestLookUpAtATime(t *testing.T) {
 	const fiveDays = 5 * 24 * 60
 	l := newLines(t)
-	store, err := subscribers.Open(l.beside("subscribers"), l.keys.Keys, 1, time.Now)
+	now := time.Now()
+	store, err := subscribers.Open(l.beside("subscribers"), l.keys.Keys, 1, func() time.Time { return now })
 	l.check(err)
+	now = now.Add(time.Hour) // the date has held
 	erin := subscribers.Update{
 		Name: "erin", Session: "e1", Time: l.ago(fiveDays + 60), Prefixes: []netip.Prefix{netip.MustParsePrefix("192.0.2.2/32")},
 		Ports: []subscribers.Ports{{Addr: netip.MustParseAddr("198.51.100.1"), First: 2000, Last: 2999}},

@@ -215,9 +215,10 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n.account(subscribers.Start, "alice", 66, 66, "198.51.100.2/32")
 		n.must(n.store.Close())
 		var err error
-		later := func() time.Time { return n.at(30 * 24 * 60) }
-		n.store, err = subscribers.Open(n.deps.SubscribersFile, n.keys.Keys, n.keys.Newest(), later)
+		later := n.at(30*24*60 - 60)
+		n.store, err = subscribers.Open(n.deps.SubscribersFile, n.keys.Keys, n.keys.Newest(), func() time.Time { return later })
 		n.must(err)
+		later = later.Add(time.Hour) // the date has held
 		n.account(subscribers.Start, "alice", 30*24*60, 30*24*60, "198.51.100.3/32")
 		n.idle(2)
 	})
