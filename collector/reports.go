@@ -55,7 +55,11 @@ func (c *Collector) openReports(ctx context.Context, keys *pseudonym.Keys) (err 
 
 // loader returns what reads the feeds of cfg. The caller holds the lock of the reports.
 func (c *Collector) loader(cfg Config, previous seeds.Loaded) seeds.Loader {
-	loader := cfg.loader(c.deps.Now(), previous, c.warnOfFeed)
+	// By a clock that is behind, every report would be from the future, and refused for good.
+	expiry, latest := c.holders.Dates()
+	loader := cfg.loader(latest, previous, c.warnOfFeed)
+	loader.Expiry = expiry
+	c.reports.discredited.Expiry = expiry
 	loader.Settle = c.cfg.Flush
 	loader.Names = c.reports.names
 	loader.Discredited = &c.reports.discredited

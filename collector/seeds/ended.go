@@ -32,7 +32,8 @@ type revision struct {
 
 // ended returns those entries of a feed that were in force, and have ended since.
 func (l Loader) ended(name string, role wire.Role, r revision) (ended []Entry) {
-	previous := l.Previous.inForce(name, role, l.Now.Add(-l.Window-endedLasts))
+	expiry := cmp.Or(l.Expiry, l.Now)
+	previous := l.Previous.inForce(name, role, expiry.Add(-l.Window-endedLasts))
 	if len(previous) == 0 {
 		return nil
 	}

@@ -110,3 +110,23 @@ func TestEndedEntryIsWithdrawn(t *testing.T) {
 		d.feeds["f"] = Feed{Path: d.feeds["f"].Path, Role: wire.Infected, URL: d.feeds["f"].URL}
 	})
 }
+
+func TestEndedEntryGoesByTheExpiry(t *testing.T) {
+	const day = 24 * time.Hour
+	begin := time.Date(2026, 12, 10, 12, 0, 0, 0, time.UTC)
+	d := newDirectory(t)
+	var loaded Loaded
+	f := func(text string, now, expiry time.Duration, want int) {
+		t.Helper()
+		d.write("f", wire.C2, text)
+		d.feeds["f"] = Feed{Path: d.feeds["f"].Path, Role: wire.C2, URL: "https://feed.example/"}
+		loaded = Loader{Now: begin.Add(now), Expiry: begin.Add(expiry), Window: day, Previous: loaded, Warn: func(error) {}}.Load(d.feeds)
+		if got := len(loaded.Lists["f"]); got != want {
+			t.Errorf("at %v, by %v: got %d entries, want %d", now, expiry, got, want)
+		}
+	}
+	f("203.0.113.1\n", 0, 0, 1)
+	f("203.0.113.2\n", 0, 0, 2)
+	f("203.0.113.2\n", 40*day, 0, 2)
+	f("203.0.113.2\n", 40*day, 40*day, 1)
+}

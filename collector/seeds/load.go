@@ -44,7 +44,9 @@ type Loaded struct {
 
 // Loader reads feeds.
 type Loader struct {
-	Now       time.Time
+	Now time.Time
+	// Expiry is the date by which ended entries are forgotten; zero means Now.
+	Expiry    time.Time
 	Customers []netip.Prefix
 	// Warn is told of lines that were skipped, and of entries that cannot be what the feed says.
 	Warn func(error)

@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"errors"
 	"net/netip"
 	"slices"
@@ -16,6 +17,8 @@ import (
 // the feed's zone gives it another time. The nil value remembers nothing.
 type Discredited struct {
 	Rows []reportfile.Row // in the order in which they were found
+	// Expiry is the date by which rows are forgotten; zero means that of [Discredited.Check].
+	Expiry time.Time
 }
 
 // Check returns the report of a file, or its refusal if the file is discredited.
@@ -23,7 +26,8 @@ func (d *Discredited) Check(report abuse.Report, now time.Time) abuse.Report {
 	if d == nil {
 		return report
 	}
-	d.Rows = slices.DeleteFunc(d.Rows, func(r reportfile.Row) bool { return now.Sub(r.Time) > wire.ReportLasts+day })
+	expiry := cmp.Or(d.Expiry, now)
+	d.Rows = slices.DeleteFunc(d.Rows, func(r reportfile.Row) bool { return expiry.Sub(r.Time) > wire.ReportLasts+day })
 	type sighting struct {
 		addr netip.Addr
 		time int64

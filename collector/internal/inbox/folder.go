@@ -26,6 +26,8 @@ type Folder struct {
 	path  string
 	zone  string
 	files map[string]*file // by their paths in the folder
+	// oldest is the time before which rows were dropped.
+	oldest time.Time
 	// changing says since when each file is being written, without having been read.
 	changing map[string]time.Time
 	// missing has the files that the last listing lacked for the first time.
@@ -63,6 +65,7 @@ func (r Reader) Read(ctx context.Context, path string, previous *Folder) (*Folde
 	if isFirst {
 		previous = new(Folder)
 	}
+	wasClockAhead := next.oldest.Before(previous.oldest)
 	listed, err := r.list(path)
 	if err != nil {
 		return nil, err
@@ -74,10 +77,11 @@ func (r Reader) Read(ctx context.Context, path string, previous *Folder) (*Folde
 			since = r.Now
 		}
 		isGrowing := r.Now.Sub(entry.modified()).Abs() < r.Settle
+		mayLackRows := wasClockAhead && known != nil && known.tooOld > 0
 		switch {
 		case entry.err != nil:
 			known = r.failed(name, entry, known)
-		case known != nil && !known.isDue(entry.version, r.Now):
+		case known != nil && !known.isDue(entry.version, r.Now) && !mayLackRows:
 		case isGrowing && !isFirst && r.Now.Sub(since) < growsAfter*r.Settle:
 			next.changing[name] = since
 		default:
@@ -95,7 +99,10 @@ func (r Reader) Read(ctx context.Context, path string, previous *Folder) (*Folde
 }
 
 func (r Reader) newFolder(path string) *Folder {
-	return &Folder{path: path, zone: r.Zone.String(), files: map[string]*file{}, changing: map[string]time.Time{}, missing: map[string]bool{}}
+	return &Folder{
+		path: path, zone: r.Zone.String(), oldest: r.oldestRow(),
+		files: map[string]*file{}, changing: map[string]time.Time{}, missing: map[string]bool{},
+	}
 }
 
 // keepMissing keeps the files of a subfolder that cannot be listed. It keeps any other file for one more
