@@ -131,10 +131,7 @@ func (h *history) nextRoster(e *epoch.Epoch, known *cases.Cases) roster.Roster {
 	ruled := known.Copy()
 	ruled.Rule(e.Rules)
 	lists := score.Compute(&e.Result, ruled)
-	now := roster.At(e.End(e.Slice))
-	next := lists.FollowJoins(known.Roster).Step(now, h.window, lists.Records(ruled, e.End))
-	next.Board = next.Board.Step(now, lists.News())
-	return next
+	return lists.FollowJoins(known.Roster).Advance(h.dateOf(e), h.window, lists.Records(ruled, e.End), lists.News())
 }
 
 // judged returns the cases as they are with the decisions that the next epoch gives them.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // boardKeeps is for how long a board remembers a finding or a report.
@@ -32,6 +33,9 @@ func (s Span) within(seconds, now Time) Span {
 	}
 	return s
 }
+
+// upTo returns the span without times after latest, which a clock that was ahead has left.
+func (s Span) upTo(latest Time) Span { return Span{min(s.First, latest), min(s.Last, latest)} }
 
 // Mark says when FlowHound has found a customer, and when outside reports had it.
 type Mark struct {
@@ -61,8 +65,12 @@ func (b Board) HasReported(p flow.Pseudonym) bool {
 	return isKnown && b[i].Reported != Span{}
 }
 
-// Step returns the board after an epoch that ends now. The news have each customer once.
-func (b Board) Step(now Time, news []News) Board {
+// Step returns the board after an epoch that ends now. The news have each customer once. It trusts that date.
+func (b Board) Step(now Time, news []News) Board { return b.step(date{now, now, now}, news) }
+
+func (b Board) step(d date, news []News) Board {
+	// The times of flows and reports may be a little after the end of their epoch.
+	latest := d.latest + Time(steady.Settle.Seconds())
 	next := slices.Clone(b)
 	for _, n := range news {
 		i, isKnown := slices.BinarySearchFunc(b, n.Mark, compareMarks)
@@ -74,8 +82,8 @@ func (b Board) Step(now Time, news []News) Board {
 	}
 	for i := range next {
 		m := &next[i]
-		m.Found = m.Found.within(boardKeeps, now)
-		m.Reported = m.Reported.within(boardKeeps, now)
+		m.Found = m.Found.upTo(latest).within(boardKeeps, d.expiry)
+		m.Reported = m.Reported.upTo(latest).within(boardKeeps, d.expiry)
 	}
 	next = slices.DeleteFunc(next, func(m Mark) bool { return m.last() == 0 })
 	if len(next) > maxRecords {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 const (
@@ -45,6 +46,11 @@ func (t Time) UTC() time.Time {
 
 // since returns the seconds since another time, 0 if that is later.
 func (t Time) since(before Time) Time { return t - min(t, before) }
+
+// date is a [steady.Date].
+type date struct{ now, expiry, latest Time }
+
+func dateOf(d steady.Date) date { return date{At(d.Now), At(d.Expiry), At(d.Latest)} }
 
 // Record is a customer that is on the infected list, or was lately.
 type Record struct {
@@ -74,17 +80,31 @@ type Roster struct {
 
 // Step returns the roster after an epoch that ends now and has a window of some length. listed are
 // its infected customers, each once, with First, Last and Case as that epoch knows them.
+// It trusts that date.
 func (r Roster) Step(now Time, window time.Duration, listed []Record) Roster {
-	next := Roster{At: now, Idle: Time(min(time.Hour, window/2) / time.Second), Trend: extend(r.Trend, Point{now, len(listed)})}
+	return r.step(date{now, now, now}, window, listed)
+}
+
+// Advance is [Roster.Step] and [Board.Step] for an epoch whose date may be wrong.
+func (r Roster) Advance(end steady.Date, window time.Duration, listed []Record, news []News) Roster {
+	next := r.step(dateOf(end), window, listed)
+	next.Board = next.Board.step(dateOf(end), news)
+	return next
+}
+
+func (r Roster) step(d date, window time.Duration, listed []Record) Roster {
+	now := d.now
+	next := Roster{At: now, Idle: Time(min(time.Hour, window/2) / time.Second), Trend: extend(r.Trend, d, len(listed))}
 	next.Board = r.Board
 	stays := make([]bool, len(r.Records))
 	for _, l := range listed {
-		l.First, l.Since, l.Until = min(cmp.Or(l.First, now), cmp.Or(l.Last, now)), now, now
+		l.First = min(cmp.Or(l.First, d.latest), cmp.Or(l.Last, d.latest))
+		l.Since, l.Until = d.latest, d.latest
 		if i, known := slices.BinarySearchFunc(r.Records, l, compare); known {
 			old := r.Records[i]
 			stays[i], l.First = true, min(l.First, old.First)
 			if !r.Quiet(old) {
-				l.Since = old.Since
+				l.Since = min(old.Since, d.latest)
 			}
 		} else if r.At == 0 { // the cases of an earlier release know since when
 			l.Since = l.First
@@ -92,8 +112,8 @@ func (r Roster) Step(now Time, window time.Duration, listed []Record) Roster {
 		next.Records = append(next.Records, l)
 	}
 	for i, old := range r.Records {
-		if !stays[i] && now.since(old.Until) <= keep {
-			old.Until = min(old.Until, now-1) // the clock may have been set back
+		if !stays[i] && d.expiry.since(old.Until) <= keep {
+			old.Until = min(old.Until, d.latest-1) // the clock may have been ahead
 			next.Records = append(next.Records, old)
 		}
 	}
