@@ -1,11 +1,13 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // clockError is how far a flow's corrected time may be ahead of its arrival.
@@ -61,6 +63,22 @@ func (o Outage) lastActivity(slice time.Duration) time.Time {
 		return time.Time{}
 	}
 	return o.Since.Add(slice + clockError)
+}
+
+// dates is the service's view of the system clock. It is not stored, so nothing is forgotten in the first hour
+// of a run.
+type dates struct {
+	started    time.Time
+	clock      steady.Clock
+	wrongSince time.Time // until the corrected state is on disk
+}
+
+func (d *dates) read() steady.Date {
+	now := time.Now()
+	date := d.clock.Read(now, now.Sub(d.started))
+	d.wrongSince = cmp.Or(d.wrongSince, date.WrongSince)
+	date.WrongSince = d.wrongSince
+	return date
 }
 
 // clock measures the time in which the appliance received flows: only in that is a customer quiet.

@@ -60,6 +60,7 @@ type Service struct {
 	group  *lifecycle.Group
 	news   again.News          // of the goroutine that follows the list
 	lines  *subscribers.Reader // likewise
+	dates  *dates              // likewise
 }
 
 // New validates the configuration and reads the outputs' secrets.
@@ -73,6 +74,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	names := slices.Sorted(maps.Keys(cfg.Outputs))
 	s := &Service{cfg: cfg, deps: deps, metrics: NewMetrics(names...), news: again.News{}}
 	s.lines = subscribers.NewReader(deps.SubscribersFile)
+	s.dates = &dates{started: time.Now()}
 	s.SetAutomatic(cfg.Automatic)
 	for _, name := range names {
 		out, err := output.New(cfg.Outputs[name])
@@ -174,6 +176,7 @@ func (s *Service) poll(ctx context.Context) error {
 	cfg.Automatic = *s.automatic.Load()
 	var p progress
 	err := s.update(func(st *state, keys *keyring) (err error) {
+		st.UseDate(s.dates.read())
 		// The list is read under the lock: it must be newer than a verdict that preceded a resume.
 		if p, err = advance(ctx, st, keys, cfg, s.deps.Appliance, *s.customers.Load(), s.lines); err != nil {
 			return err
@@ -189,6 +192,7 @@ func (s *Service) poll(ctx context.Context) error {
 		_ = s.update(func(*state, *keyring) error { return nil })
 		return err
 	}
+	s.dates.wrongSince = time.Time{}
 	s.metrics.count(p)
 	for _, e := range p.events {
 		s.deps.Logger.Debug("event queued", "id", e.ID, "type", e.Type, "host", e.Pseudonym)

@@ -69,6 +69,8 @@ type State struct {
 	// Moved has the newest flow of each address whose incident became a subscriber's. Findings up to that
 	// time stay on the list, and must not open another incident.
 	Moved map[string]time.Time `json:"moved,omitempty"`
+
+	expiry time.Time // see [State.UseDate]
 }
 
 // Outcome is the result of a step.
@@ -98,7 +100,7 @@ func (s *State) Step(v View, r Rules) Outcome {
 	}
 	maps.DeleteFunc(s.Moved, func(name string, at time.Time) bool {
 		_, isListed := v.Hosts[name]
-		return !isListed && v.Now.Sub(at) >= r.ForgetAfter
+		return !isListed && s.expiryAt(&v).Sub(at) >= r.ForgetAfter
 	})
 	t := &step{State: s, view: &v, rules: r, sighted: map[string][]score.Part{}, loose: map[string][]*Claim{}}
 	t.attribute()
@@ -136,7 +138,7 @@ func (t *step) advance(name string, c *Customer) {
 		isListed := t.screen(name, in)
 		in.countReports(t.view, t.rules)
 		t.schedule(in.due(name, t.rules))
-		if isListed || !in.isForgettable(t.view.Now, t.rules) {
+		if isListed || !in.isForgettable(t.expiryAt(t.view), t.rules) {
 			remembered = append(remembered, in)
 		}
 	}

@@ -1,0 +1,43 @@
+package notice
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/flowhound/flowhound/internal/steady"
+)
+
+// UseDate makes the next steps forget by a date that has held. If the clock was ahead, it takes back the
+// times that would keep an incident, or count against the limit, until that date comes.
+func (s *State) UseDate(d steady.Date) {
+	s.expiry = d.Expiry
+	if d.WrongSince.IsZero() {
+		return
+	}
+	now := d.Now.UTC().Truncate(time.Second)
+	takeBack := func(t time.Time) time.Time {
+		if t.After(d.Now) {
+			return now
+		}
+		return t
+	}
+	for i, at := range s.Opened {
+		s.Opened[i] = takeBack(at)
+	}
+	for name, at := range s.Moved {
+		s.Moved[name] = takeBack(at)
+	}
+	for _, c := range s.Customers {
+		for _, in := range c.Incidents {
+			in.First = takeBack(in.First)
+			in.Latest = takeBack(in.Latest)
+			in.Active = takeBack(in.Active)
+			if in.Last != nil {
+				in.Last.Created = takeBack(in.Last.Created)
+			}
+		}
+	}
+}
+
+// expiryAt returns the date by which a step forgets. Without [State.UseDate] it is that of the view.
+func (s *State) expiryAt(v *View) time.Time { return cmp.Or(s.expiry, v.Now) }
