@@ -108,6 +108,7 @@ pure:
     - "**/internal/bitset/*.go"
     - "**/internal/cover/*.go"
     - "**/internal/flow/*.go"
+    - "**/internal/packed/*.go"
     - "**/internal/parallel/*.go"
     - "**/internal/prefetch/*.go"
     - "**/internal/profile/*.go"
@@ -138,6 +139,7 @@ pure:
     github.com/flowhound/flowhound/internal/bitset$,
     github.com/flowhound/flowhound/internal/cover$,
     github.com/flowhound/flowhound/internal/flow$,
+    github.com/flowhound/flowhound/internal/packed$,
     github.com/flowhound/flowhound/internal/huge$, # its one system call is advice on pages
     github.com/flowhound/flowhound/internal/parallel$,
     github.com/flowhound/flowhound/internal/prefetch$,

@@ -3,15 +3,13 @@ package collector
 import (
 	"bytes"
 	"context"
-	"time"
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/wire"
-	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// tellTenures answers the questions of the newest Close: which subscribers held the addresses that have
-// findings. The publisher calls it before a commit that ends a slice, so the epoch of that slice knows them.
+// tellTenures answers the questions of the newest Close: whose the evidence flows of the findings are.
+// The publisher calls it before a commit that ends a slice, so the epoch of that slice knows them.
 func (c *Collector) tellTenures(ctx context.Context) {
 	if c.closeAt == 0 || !c.holders.InUse() { // the answers from before a restart stay until a Close is read
 		return
@@ -41,31 +39,9 @@ func (c *Collector) replace(ctx context.Context, m wire.Message, isEmpty bool) e
 	return err
 }
 
-// tenures returns the answers that the table has. It names subscribers by the generation in use.
+// tenures returns the answers that the table has, as far as a message has room for them.
 func (c *Collector) tenures(questions wire.Questions) wire.Tenures {
-	current := c.permuter.Clone()
-	permuters := map[flow.Generation]*pseudonym.Permuter{current.Generation(): current}
-	for _, p := range c.formerPermuters() {
-		permuters[p.Generation()] = p
-	}
-	answers := wire.Tenures{Collector: c.cfg.Name}
-	for _, q := range questions {
-		p := permuters[q.Host.Generation]
-		if p == nil {
-			continue
-		}
-		address, err := p.Reveal(q.Host.Pseudonym)
-		if host := flow.AddrFrom(address); err != nil || host.IsSubscriber() { // a detector cannot tell
-			continue
-		}
-		span, ok := c.holders.SpanAround(address, q.Proto, q.Port, time.Unix(int64(q.At), 0))
-		if !ok {
-			continue
-		}
-		answers.Held = append(answers.Held, wire.Tenure{
-			Question: q, Subscriber: wire.Host{Host: current.Host(span.Subscriber), Generation: current.Generation()},
-			From: uint32(span.From.Unix()), Until: uint32(span.Until.Unix()), Shared: span.Shared, Private: span.Private,
-		})
-	}
-	return answers
+	permuters := append([]*pseudonym.Permuter{c.permuter.Clone()}, c.formerPermuters()...)
+	held := c.holders.Answer(questions, c.deps.Now(), permuters...)
+	return wire.Tenures{Collector: c.cfg.Name, Held: held[:min(len(held), wire.MaxTenures)]}
 }

@@ -117,7 +117,7 @@ func TestDemoAtTheEdge(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if h := table.Holder(customersOf(whole)[0], 0, 0, began); h.Certainty != subscribers.Confirmed {
+	if h := table.AttributeAddress(customersOf(whole)[0], began); h.Proof != flow.Proven {
 		t.Errorf("the first customer: got %+v, want a confirmed name", h)
 	}
 	links, bots := 0, 0

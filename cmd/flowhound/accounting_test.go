@@ -138,7 +138,7 @@ func TestAccountingSurvivesKill(t *testing.T) {
 	}
 	for _, u := range acknowledged {
 		for _, p := range u.Prefixes {
-			if h := saved.Holder(p.Addr(), 0, 0, time.Now()); h.Name != u.Name || h.Session != u.Session {
+			if h := saved.AttributeAddress(p.Addr(), time.Now()); h.Name != u.Name || h.Session != u.Session {
 				t.Fatalf("%v: got %+v, want the acknowledged %s", p, h, u.Name)
 			}
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/gaissmai/bart"
 
-	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -27,7 +26,7 @@ type holder struct {
 // time. One without a time lists a subscriber only if the table knows no other holder.
 func (x *Index) SubscriberSeeds(table *subscribers.Table) map[flow.Addr][]wire.Seed {
 	seeds := map[flow.Addr][]wire.Seed{}
-	for _, h := range x.holders(table, soleHolders{}) {
+	for _, h := range x.holders(table, soleHolders{}, time.Now()) {
 		seeds[h.subscriber] = canonical(append(seeds[h.subscriber], h.seed))
 	}
 	return seeds
@@ -56,7 +55,7 @@ func (s soleHolders) of(addresses netip.Prefix, listed *bart.Table[[]subscribers
 }
 
 // holders returns the subscribers that the entries list, each once for a listing. It adds to sole.
-func (x *Index) holders(table *subscribers.Table, sole soleHolders) []holder {
+func (x *Index) holders(table *subscribers.Table, sole soleHolders, now time.Time) []holder {
 	if !x.listsHolders {
 		return nil
 	}
@@ -84,7 +83,7 @@ func (x *Index) holders(table *subscribers.Table, sole soleHolders) []holder {
 				if l.seed.Since == 0 {
 					subscriber, ok = sole.of(common, &listed)
 				} else {
-					subscriber, ok = holderAt(time.Unix(int64(l.seed.Since), 0), common, &listed, table)
+					subscriber, ok = holderAt(time.Unix(int64(l.seed.Since), 0), common, &listed, table, now)
 				}
 				if ok {
 					found[holder{subscriber, l}] = true
@@ -96,13 +95,16 @@ func (x *Index) holders(table *subscribers.Table, sole soleHolders) []holder {
 }
 
 // holderAt returns the subscriber that alone can have held some addresses at the time of an entry.
-func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscribers.Lease], table *subscribers.Table) (subscriber flow.Addr, ok bool) {
-	holding := table.Holder(addresses.Addr(), 0, 0, at)
-	if holding.Certainty != subscribers.Confirmed && !holding.Assumed { // a session whose Stop was lost seems to go on
+func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscribers.Lease], table *subscribers.Table, now time.Time) (subscriber flow.Addr, ok bool) {
+	entry := subscribers.Sighting{Addr: addresses.Addr(), Time: at, IsReport: true}
+	if isDate := at.Truncate(24 * time.Hour).Equal(at); isDate {
+		entry.Precision = wire.ToTheDay
+	}
+	holding := table.Attribute(entry, now)
+	if holding.Proof < flow.Assumed {
 		return flow.Addr{}, false
 	}
-	isDate := at.Truncate(24 * time.Hour).Equal(at)
-	from, until := inbox.MayMean(at, isDate)
+	from, until := entry.Span(now)
 	isRival := func(l subscribers.Lease) bool {
 		return l.Subscriber != holding.Subscriber && !l.Until.Before(from) && !l.From.After(until)
 	}
@@ -150,8 +152,9 @@ func (k *Known) listHolders() {
 		return !whole.table.OverlapsPrefix(addresses) && !watched.table.OverlapsPrefix(addresses)
 	})
 	var held []heldSeed
+	now := k.allowlist.subscribers.Now()
 	holders := map[flow.Addr]bool{}
-	for _, h := range slices.Concat(whole.holders(k.subscribers, k.sole), watched.holders(k.subscribers, k.sole)) {
+	for _, h := range slices.Concat(whole.holders(k.subscribers, k.sole, now), watched.holders(k.subscribers, k.sole, now)) {
 		s := heldSeed{h.seed, h.priority()}
 		s.Host = p.Host(h.subscriber)
 		s.Generation = p.Generation()

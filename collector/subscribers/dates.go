@@ -120,6 +120,7 @@ func (t *Table) takeBack(since, now second) {
 		n.since = min(n.since, now)
 		n.heard = min(n.heard, now)
 		n.resumed = min(n.resumed, now)
+		n.stretches = slices.DeleteFunc(n.stretches, func(s stretch) bool { return s.until > now })
 		n.skew = skew{}
 	}
 	t.lastGuess.Store(min(t.lastGuess.Load(), uint32(now)))

@@ -144,6 +144,7 @@ func (x *excerpt) table() *Table {
 		x.whole.refresh(&r)
 		if t.isValid(&r.place) {
 			t.put(&r)
+			t.nases[r.nas].stretches = slices.Clone(x.whole.nases[x.whole.byName[r.atNAS]].stretches)
 		}
 	}
 	return t

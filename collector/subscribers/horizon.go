@@ -52,7 +52,7 @@ func (t *Table) IsDeleted(at time.Time) bool {
 }
 
 // Remembers reports whether the table still has the holders that it knew for a time. It is false before
-// the holders that are kept, and for those that went with an erased key. What [Table.Holder] says of such
+// the holders that are kept, and for those that went with an erased key. What [Table.Attribute] says of such
 // a time disproves no earlier answer.
 func (t *Table) Remembers(at time.Time) bool {
 	t.mu.RLock()

@@ -43,9 +43,10 @@ type nasState struct {
 type nas struct {
 	nasKey
 	nasState
-	address netip.Addr // that its name spells, if any
-	same    nasRef     // the same router, heard through another proxy; 0 if none is known
-	skew    skew
+	address   netip.Addr // that its name spells, if any
+	same      nasRef     // the same router, heard through another proxy; 0 if none is known
+	skew      skew
+	stretches []stretch // before resumed, the oldest first
 }
 
 // nasOf returns the NAS of a key. Beyond 65,535 keys the others count as one.
@@ -110,7 +111,7 @@ func (t *Table) hear(ref nasRef, at second) {
 		return
 	}
 	if n.isSilent(at) {
-		n.resumed = at - 1
+		t.interrupt(ref, at, at-1)
 	}
 	n.heard = at
 	t.saveNAS(ref)
@@ -129,9 +130,13 @@ func (n *nas) isSilent(at second) bool {
 func (t *Table) resume(now second) {
 	t.settleFormat12(now)
 	t.noteGuess(now)
+	stopped := now // a journal of release 0.6.0 does not say
+	if !t.storedDate.Highest.IsZero() {
+		stopped = min(now, secondOf(t.storedDate.Highest)+minute)
+	}
 	for ref := 1; ref < len(t.nases); ref++ {
 		n := &t.nases[ref]
-		n.resumed = max(n.resumed, now)
+		t.interrupt(nasRef(ref), stopped, now)
 		if isOnProbation := n.heard < n.since+probation; isOnProbation {
 			n.since = now
 		}

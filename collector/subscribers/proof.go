@@ -58,7 +58,10 @@ func (ls *leases) due(l *lease, at second) second {
 	case at < l.settled:
 		return l.settled + ls.patience(l)
 	}
-	return max(l.sure, n.resumed) + ls.patience(l)
+	if due := l.sure + ls.patience(l); n.hasNoGap(l.sure, due) {
+		return due
+	}
+	return n.resumed + ls.patience(l)
 }
 
 // mayAssume reports whether a lease stands for a time without proof: no update will come, and nothing
@@ -66,7 +69,7 @@ func (ls *leases) due(l *lease, at second) second {
 func (ls *leases) mayAssume(l *lease, at second) bool {
 	n := &ls.nases[l.nas]
 	hasRecords := l.source() == fromSession || l.isPorts()
-	isAfterGap := l.sure <= n.resumed || n.isSilent(at)
+	isAfterGap := !n.hasNoGap(l.sure, at) || n.isSilent(at)
 	endIsUnknown := l.flags&yielded != 0 || l.flags&(ended|stopped) == ended
 	switch {
 	case !hasRecords || at < l.settled || at > l.until || isAfterGap || endIsUnknown:

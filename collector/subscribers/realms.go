@@ -10,7 +10,7 @@ import (
 // Several routers can each give out one private address. Where the flows of a router show that, the table
 // divides the address by a lease without a name. While that lasts, a flow gets a subscriber only by
 // [Table.ResolveOf], from the sessions of the router that exported it, and all others count for the address.
-// So whoever knows the subscriber that a flow got also knows its router, see [Table.HolderFor].
+// So whoever knows the subscriber that a flow got also knows its router, see [Table.holding].
 
 const (
 	// dividedFor is how long an address stays divided after a flow has shown the need.

@@ -17,7 +17,8 @@ import (
 //
 // Each of the four texts follows its length:u8; source has the 0, 4 or 16 bytes of an address. A record
 // replaces an earlier one with the same holder, place, session, from and name of the NAS. So reading needs
-// none of the rules by which leases change. A record without a holder tells only of its NAS and the [horizon].
+// none of the rules by which leases change. A record without a holder tells only of its NAS, and of the
+// [horizon] or a [stretch].
 const (
 	placeEnd  = 16 + 16 + 8
 	leaseEnd  = placeEnd + 5*4
@@ -142,6 +143,10 @@ func (t *Table) load(b []byte) (err error) {
 func (t *Table) put(r *record) {
 	r.nas = t.nasOf(r.atNAS)
 	t.nases[r.nas].adopt(r.nasState)
+	if r.holderAddr.IsZero() && r.flags&ended != 0 {
+		t.nases[r.nas].addStretch(stretch{r.settled, r.origin})
+		return
+	}
 	if r.holderAddr.IsZero() {
 		t.takeHorizon(&r.lease)
 		return

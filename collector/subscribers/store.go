@@ -316,7 +316,7 @@ func (s *Store) writeTable(w io.Writer) error {
 	appendLease := func(b []byte, ref leaseRef) []byte { return s.appendRecord(b, &s.all[ref]) }
 	write := func(records []byte) error { return writeBlock(w, s.aead, records) }
 	s.mu.RLock()
-	first := s.appendHorizon(nil, s.dateSaved)
+	first := s.appendStretches(s.appendHorizon(nil, s.dateSaved))
 	s.mu.RUnlock()
 	if err := write(first); err != nil {
 		return err

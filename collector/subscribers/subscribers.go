@@ -93,7 +93,8 @@ const (
 	Confirmed
 )
 
-// Holding says who held an address. With Unknown and Ambiguous it names nobody.
+// Holding is what the leases say of an address, from which [Table.Attribute] decides. With Unknown and Ambiguous
+// it names nobody.
 type Holding struct {
 	Certainty  Certainty
 	Subscriber flow.Addr
@@ -117,25 +118,33 @@ type Holding struct {
 	Static bool
 }
 
-// Holder returns who held a port of an address at a time; port 0 asks for the whole address. It follows
-// the port block of a NAT to the holder of the inside address, and is as sure as the weaker of the two.
+// Holder returns who held a port of an address at a time; port 0 asks for the whole address.
+//
+// Deprecated: use [Table.Attribute].
 func (t *Table) Holder(a netip.Addr, proto uint8, port uint16, at time.Time) Holding {
-	return t.HolderFor(flow.Addr{}, a, proto, port, at)
+	return t.holding(Sighting{Addr: a, Proto: proto, Port: port, Time: at})
 }
 
-// HolderFor is [Table.Holder] for a flow that the collector has attributed to a host. Where several routers
-// use the address, the collector has chosen by the flow's exporter, so the accused subscriber's router
-// decides. An accused address, or the zero Addr, gets a lasting conflict there.
+// HolderFor is [Table.Holder] for a flow that the collector has logged under a host.
+//
+// Deprecated: use [Table.Attribute].
 func (t *Table) HolderFor(accused flow.Addr, a netip.Addr, proto uint8, port uint16, at time.Time) Holding {
-	t, _ = t.At(a, port, at) // a file that cannot be read counts as lost accounting
-	addr, second := flow.AddrFrom(a), secondOf(at)
+	return t.holding(Sighting{Host: accused, Addr: a, Proto: proto, Port: port, Time: at})
+}
+
+// holding follows the port block of a NAT to the holder of the inside address, and is as sure as the weaker of the
+// two. Where several routers use the address, the collector has chosen by the flow's exporter, so the router of the
+// sighting's host decides. Without a subscriber as its host, a sighting gets a lasting conflict there.
+func (t *Table) holding(s Sighting) Holding {
+	t, _ = t.At(s.Addr, s.Port, s.Time) // a file that cannot be read counts as lost accounting
+	addr, second := flow.AddrFrom(s.Addr), secondOf(s.Time)
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	found := t.subscriberAt(&addr, proto, port, second)
+	found := t.subscriberAt(&addr, s.Proto, s.Port, second)
 	if !found.lasting {
 		return t.holdingOf(found, second)
 	}
-	own, divider := t.inRealmOf(&accused, t.wholeAddress(found, &addr), second)
+	own, divider := t.inRealmOf(&s.Host, t.wholeAddress(found, &addr), second)
 	if divider == 0 {
 		return t.holdingOf(found, second)
 	}

@@ -151,7 +151,7 @@ func (c Close) valid() bool {
 }
 
 // Message implements Control.
-func (c Close) Message() Message { return encode(closeKey, c) }
+func (c Close) Message() Message { return encode(closeKey, newCloseMessage(c)) }
 
 func encode(key string, v any) Message {
 	b, err := json.Marshal(v)
@@ -208,8 +208,7 @@ func ReadControl(m Message) (Control, error) {
 		return read(m, &l, func() bool { return l.valid() })
 	}
 	if m.Key == closeKey {
-		c := Close{}
-		return read(m, &c, func() bool { return c.valid() })
+		return readClose(m)
 	}
 	return nil, nil
 }

@@ -7,22 +7,28 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/packed"
 )
 
-// MaxQuestions is the largest number of questions in a Close, and of tenures in a Tenures message,
-// which then stays below the log's message limit.
-const MaxQuestions = 1 << 15
+const (
+	// MaxQuestions is the largest number of questions in a Close.
+	MaxQuestions = 1 << 15
+	// MaxTenures is the largest number of answers that stay below the log's message limit.
+	MaxTenures = 20_000
+)
 
-// Question asks the collectors which subscriber held a host's address at some time.
+// Question asks the collectors whose a flow of a host is.
 type Question struct {
-	Host Name   `json:"host"`
-	At   uint32 `json:"at"` // Unix seconds
+	Host Name `json:"host"`
+	// Source is the address that the flow came from, or else Host. It is zero in a question of release 0.6.0.
+	Source Name   `json:"source,omitzero"`
+	At     uint32 `json:"at"` // Unix seconds
 	// Proto and Port decide if several customers share the address. Port is 0 if it is not known.
 	Proto uint8  `json:"proto,omitempty"`
 	Port  uint16 `json:"port,omitempty"`
 }
 
-// Questions are packed in JSON: each Close repeats them.
+// Questions are packed in JSON, without their sources: each Close repeats them.
 type Questions []Question
 
 // questionBytes is the size of a packed question: pseudonym generation:u8 at:u32 proto:u8 port:u16.
@@ -63,11 +69,45 @@ func (qs *Questions) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Tenure answers a question: one subscriber alone held the address from one time to another.
+// closeMessage is a Close as it is written. Release 0.6.0 reads no longer rows of questions, and skips Sources.
+type closeMessage struct {
+	Close
+	Sources packed.Rows[Name] `json:"sources,omitempty"`
+}
+
+func newCloseMessage(c Close) closeMessage {
+	m := closeMessage{Close: c}
+	for _, q := range c.Questions {
+		if q.Source != (Name{}) { // all have one, or none
+			m.Sources = append(m.Sources, q.Source)
+		}
+	}
+	return m
+}
+
+func readClose(m Message) (Control, error) {
+	var c closeMessage
+	if _, err := read(m, &c, func() bool { return c.valid() && len(c.Sources) <= len(c.Questions) }); err != nil {
+		return nil, err
+	}
+	for i, source := range c.Sources {
+		c.Questions[i].Source = source
+	}
+	return c.Close, nil
+}
+
+// Tenure answers a question. Without one, a flow is its host's.
 type Tenure struct {
 	Question
-	Subscriber Host `json:"subscriber"`
-	// From and Until are Unix seconds, both included. The subscriber may have held the address for longer.
+	// Subscriber is the host for which the flow counts. Below [flow.Awaited] that is its address, and so it is if
+	// no holder is known.
+	Subscriber Host       `json:"subscriber"`
+	Proof      flow.Proof `json:"proof,omitempty"`
+	// Presumed is the subscriber who fits, if the proof is overdue.
+	Presumed Host `json:"presumed,omitzero"`
+	// OfSubscriber says that the question's host is a subscriber.
+	OfSubscriber bool `json:"of_subscriber,omitempty"`
+	// From is when the lease began, and Until how long later flows have the same answer: Unix seconds, both included.
 	From  uint32 `json:"from"`
 	Until uint32 `json:"until"`
 	// Shared says that the subscriber held only the question's port.
@@ -79,11 +119,15 @@ type Tenure struct {
 // Has reports whether a time, in Unix seconds, lies in the tenure.
 func (t Tenure) Has(at uint32) bool { return t.From <= at && at <= t.Until }
 
-// Answers reports whether the tenure answers a question, which need not be its own.
+// Answers reports whether the tenure answers a question: its own, or one about a later flow.
 func (t Tenure) Answers(q Question) bool {
+	hasSource := t.Source == q.Source || t.Source == Name{}
 	hasPort := !t.Shared || t.Proto == q.Proto && t.Port == q.Port
-	return t.Host == q.Host && t.Has(q.At) && hasPort
+	return t.Host == q.Host && hasSource && hasPort && t.At <= q.At && q.At <= t.Until
 }
+
+// IsOwn reports whether the answer leaves the flow with its host.
+func (t Tenure) IsOwn() bool { return t.Subscriber.Host.Pseudonym == t.Host.Pseudonym }
 
 // Tenures replaces the answers of one collector. It has those to the questions of the newest Close.
 type Tenures struct {
@@ -95,6 +139,6 @@ type Tenures struct {
 func (t Tenures) Message() Message { return encode(TenuresKey(t.Collector), t) }
 
 func (t Tenures) valid() bool {
-	isWrong := func(x Tenure) bool { return !x.Has(x.At) || x.Subscriber.Host.Pseudonym == x.Host.Pseudonym }
+	isWrong := func(x Tenure) bool { return !x.Has(x.At) }
 	return len(t.Held) <= MaxQuestions && CheckName(t.Collector) == nil && !slices.ContainsFunc(t.Held, isWrong)
 }

@@ -18,6 +18,7 @@ func TestBoundsOfTenures(t *testing.T) {
 		Subscriber: Host{flow.Host{Pseudonym: flow.Pseudonym{2}, Shard: 255}, 255},
 		From:       most, Until: most, Shared: true, Private: true,
 	}
+	widest.Source, widest.Presumed, widest.Proof, widest.OfSubscriber = widest.Host, widest.Subscriber, flow.Overdue, true
 	f := func(what string, c Control, isValid bool) {
 		t.Helper()
 		m := c.Message()
@@ -26,16 +27,14 @@ func TestBoundsOfTenures(t *testing.T) {
 		}
 	}
 	repeated := func(x Tenure, n int) Tenures { return Tenures{"pop-1", slices.Repeat([]Tenure{x}, n)} }
-	f("the most tenures", repeated(widest, MaxQuestions), true)
+	f("the most tenures", repeated(widest, MaxTenures), true)
 	f("one more", repeated(widest, MaxQuestions+1), false)
-	f("the most questions", Close{Questions: make(Questions, MaxQuestions)}, true)
+	f("the most questions", Close{Questions: slices.Repeat(Questions{widest.Question}, MaxQuestions)}, true)
 	f("one more", Close{Questions: make(Questions, MaxQuestions+1)}, false)
 	f("no collector", Tenures{}, false)
-	early, itself := widest, widest
+	early := widest
 	early.At--
-	itself.Subscriber.Host.Pseudonym = itself.Host.Pseudonym
 	f("a time outside the tenure", repeated(early, 1), false)
-	f("its own subscriber", repeated(itself, 1), false)
 	if Check(Message{CloseKey, []byte(`{"slice":1,"questions":"AAAA"}`)}) == nil {
 		t.Error("a part of a question was read")
 	}

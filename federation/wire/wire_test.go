@@ -112,9 +112,14 @@ func goldens() []golden {
 		{name: "rules", c: Rules{
 			Collector: "pop-1", Infrastructure: []Host{{Host: host, Generation: 1}}, Ports: []Port{{179, 6}, {123, 17}}, FileSharing: true,
 		}},
-		{name: "close-questions", c: Close{Slice: 1, Questions: Questions{{Name{host.Pseudonym, 1}, 1_790_000_000, 6, 40_000}}}},
+		{name: "close-questions", c: Close{Slice: 1, Questions: Questions{{Host: Name{host.Pseudonym, 1}, At: 1_790_000_000, Proto: 6, Port: 40_000}}}},
+		{name: "close-sources", c: Close{Slice: 1, Questions: Questions{{Host: Name{host.Pseudonym, 1}, Source: Name{flow.Pseudonym{1}, 1}, At: 1_790_000_000}}}},
+		{name: "tenures-overdue", c: Tenures{"pop-1", []Tenure{{
+			Question:   Question{Host: Name{host.Pseudonym, 1}, Source: Name{flow.Pseudonym{1}, 1}, At: 1_790_000_000},
+			Subscriber: Host{flow.Host{Pseudonym: flow.Pseudonym{1}}, 1}, Proof: flow.Overdue, Presumed: Host{host, 1}, OfSubscriber: true, Until: 1_790_003_600,
+		}}}},
 		{name: "tenures", c: Tenures{"pop-1", []Tenure{{
-			Question:   Question{Name{flow.Pseudonym{1}, 1}, 1_790_000_000, 6, 40_000},
+			Question:   Question{Host: Name{flow.Pseudonym{1}, 1}, At: 1_790_000_000, Proto: 6, Port: 40_000},
 			Subscriber: Host{host, 2}, From: 1_789_990_000, Until: 1_790_003_600, Shared: true, Private: true,
 		}}}},
 		{name: "reports", c: Reports{

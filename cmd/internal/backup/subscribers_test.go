@@ -76,7 +76,7 @@ func TestNewerTableIsKept(t *testing.T) {
 				t.Helper()
 				table, err := subscribers.NewReader(m.subscribers()).Read(keysOf(t, m).Keys)
 				must(t, err)
-				if got := table.Holder(address.Addr(), 0, 0, noon.Add(2*time.Hour)).Name; got != want {
+				if got := table.AttributeAddress(address.Addr(), noon.Add(2*time.Hour)).Name; got != want {
 					t.Errorf("got the holder %q, want %s", got, want)
 				}
 			}

@@ -3,6 +3,7 @@ package files
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
@@ -96,7 +97,7 @@ func (n *names) account(host flow.Addr) account {
 	found := account{Subscriber: n.table.Name(host)}
 	f := n.evidence[host]
 	if a, ok := addressIn(f); ok {
-		answer := holder.Check(n.table, host.NetIP(), a.NetIP(), f)
+		answer := holder.Check(n.table, host.NetIP(), a.NetIP(), f, time.Time{})
 		found.Session = answer.Session
 		found.Attribution = answer.Verdict
 	}

@@ -104,28 +104,28 @@ func (g register) routable(h *revealedHost) (prefixes []netip.Prefix, whyNot str
 // targets returns prefixes with their present holders.
 func (g register) targets(prefixes []netip.Prefix) (targets []target) {
 	for _, p := range prefixes {
-		targets = append(targets, target{p, g.Table.Holder(p.Addr(), 0, 0, g.Now).Subscriber})
+		targets = append(targets, target{p, g.Table.AttributeAddress(p.Addr(), g.Now).Subscriber})
 	}
 	return targets
 }
 
 // hasMoved reports whether a route may no longer block the one for whom it was announced.
 func (g register) hasMoved(r route) bool {
-	now := g.Table.Holder(r.prefix.Addr(), 0, 0, g.Now)
+	now := g.Table.AttributeAddress(r.prefix.Addr(), g.Now)
 	holder := r.holder
 	if holder.IsZero() { // the accounting may have come after the route
-		holder = g.Table.Holder(r.prefix.Addr(), 0, 0, r.Announced).Subscriber
+		holder = g.Table.AttributeAddress(r.prefix.Addr(), r.Announced).Subscriber
 	}
-	return now.Certainty == subscribers.Ambiguous || now.Subscriber != holder
+	return now.Holders > 1 || now.Subscriber != holder
 }
 
 // changedHands reports whether an address may now be another subscriber's than at the time of its evidence.
 func (g register) changedHands(h *revealedHost) bool {
-	now := g.Table.Holder(h.Address, 0, 0, g.Now)
+	now := g.Table.AttributeAddress(h.Address, g.Now)
 	at := h.LastContact
 	if h.Flow != nil {
 		at = h.Flow.Time
 	}
-	then := g.Table.Holder(h.Address, 0, 0, at)
-	return now.Certainty == subscribers.Ambiguous || then.Certainty == subscribers.Ambiguous || now.Subscriber != then.Subscriber
+	then := g.Table.AttributeAddress(h.Address, at)
+	return now.Holders > 1 || then.Holders > 1 || now.Subscriber != then.Subscriber
 }

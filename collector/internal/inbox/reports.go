@@ -14,23 +14,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-const (
-	// clockError is by how much the clock of a reporter's sensor may differ from that of the accounting.
-	clockError = time.Minute
-
-	day = 24 * time.Hour
-	// The time zones reach from UTC+14 to UTC−12.
-	mostAhead, mostBehind = 14 * time.Hour, 12 * time.Hour
-)
-
-// MayMean returns the times that the time of a row may stand for. A date is read as midnight UTC, and may be any
-// time of that day in any zone.
-func MayMean(at time.Time, isDate bool) (from, until time.Time) {
-	if isDate {
-		return at.Add(-mostAhead), at.Add(day + mostBehind)
-	}
-	return at.Add(-clockError), at.Add(clockError)
-}
+const day = 24 * time.Hour
 
 // Network is whose rows a report can be about.
 type Network struct {
@@ -238,11 +222,12 @@ func (r *Reports) Name(now time.Time) error {
 	}
 	queries := make([]subscribers.Query, len(open))
 	for i, x := range open {
-		queries[i] = x.query(now)
+		queries[i] = subscribers.Query{Addr: x.Addr, Port: x.port()}
+		queries[i].From, queries[i].Until = x.sighting().Span(now)
 	}
 	table, err := r.table.For(queries)
-	for i, x := range open {
-		x.name(table, queries[i], now)
+	for _, x := range open {
+		x.name(table, now)
 		if x.outcome == noHolder && r.table.IsDeleted(x.time()) {
 			x.outcome = tooOld
 		}
@@ -275,53 +260,29 @@ func (r *row) port() uint16 {
 	return r.Port
 }
 
-// query asks for all times that the row's time may stand for.
-func (r *row) query(now time.Time) subscribers.Query {
-	q := subscribers.Query{Addr: r.Addr, Port: r.port()}
-	q.From, q.Until = MayMean(r.time(), r.IsDate)
-	if r.IsDate && q.Until.After(now) { // a report tells of the past
-		q.Until = now
-	}
-	return q
+func (r *row) sighting() subscribers.Sighting {
+	return subscribers.Sighting{Addr: r.Addr, Proto: r.Proto, Port: r.port(), Time: r.time(), IsReport: true, Precision: r.precision()}
 }
 
-// name gives the row to the subscriber that alone can have held its address and port.
-func (x *followed) name(table *subscribers.Table, q subscribers.Query, now time.Time) {
-	held := table.Holder(q.Addr, x.Proto, q.Port, x.time())
-	isProven := held.Certainty == subscribers.Confirmed
-	isAssumed := held.Static || held.Assumed && !now.Before(held.Due)
-	if !isProven && !isAssumed || x.isUndated && !held.Static {
-		x.lack = x.lackOf(held, table)
-		return
-	}
-	for _, edge := range []time.Time{q.From, q.Until} {
-		other := table.Holder(q.Addr, x.Proto, q.Port, edge)
-		// Over a day, the same session must have lasted: the address may have had any holder in a gap.
-		isSame := other.Subscriber == held.Subscriber && (!x.IsDate || other.From.Equal(held.From))
-		isFree := other.Certainty == subscribers.Unknown && !x.IsDate
-		if !isSame && !isFree {
-			x.lack = severalHolders
-			return
-		}
-	}
-	x.outcome = named
-	x.holder = held.Subscriber
-	x.isFinal = isProven && now.Sub(x.time()) > lateRecords
-}
-
-// lackOf returns why a row does not name the holder that the table gives.
-func (r *row) lackOf(held subscribers.Holding, table *subscribers.Table) lack {
+// name gives the row to its subscriber, if that is at least assumed.
+func (x *followed) name(table *subscribers.Table, now time.Time) {
+	a := table.Attribute(x.sighting(), now)
 	switch {
-	case r.isUndated:
-		return noTime
-	case r.port() == 0 && table.Shares(r.Addr):
-		return noPort
-	case held.Certainty == subscribers.Unknown:
-		return noSession
-	case held.Certainty == subscribers.Ambiguous:
-		return severalHolders
+	case a.Proof >= flow.Assumed:
+		x.outcome = named
+		x.holder = a.Subscriber
+		x.isFinal = a.Proof == flow.Proven && now.Sub(x.time()) > lateRecords
+	case x.isUndated:
+		x.lack = noTime
+	case x.port() == 0 && table.Shares(x.Addr):
+		x.lack = noPort
+	case a.Holders == 0:
+		x.lack = noSession
+	case a.Holders > 1:
+		x.lack = severalHolders
+	default:
+		x.lack = noProof
 	}
-	return noProof
 }
 
 // lateRecords is for how long after a row's time a record may still show that its address had a second holder.

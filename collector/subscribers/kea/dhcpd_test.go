@@ -135,8 +135,8 @@ func TestDhcpdHolders(t *testing.T) {
 		table := subscribers.New(pseudonym.Namer{}, 64)
 		for pass := range 2 { // as after a restart
 			table.Apply(read(t, c.file, c.name)...)
-			got := table.Holder(netip.MustParseAddr(c.address), 0, 0, at(0).Add(time.Duration(c.minute)*time.Minute))
-			if got.Name != c.want || got.Certainty == subscribers.Ambiguous {
+			got := table.AttributeAddress(netip.MustParseAddr(c.address), at(0).Add(time.Duration(c.minute)*time.Minute))
+			if got.Name != c.want || got.Holders > 1 {
 				t.Errorf("pass %d, %s of %s at minute %d: got %+v, want %q", pass, c.name, c.address, c.minute, got, c.want)
 			}
 		}

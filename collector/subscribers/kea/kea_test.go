@@ -162,8 +162,8 @@ func TestHolders(t *testing.T) {
 	for range 2 {
 		table.Apply(read(t, file, HWAddress)...)
 		for second, want := range map[int64]string{-10: "", 100: "01", 350: "01", 450: "01", 600: "", 800: "02", 1400: "", 2050: "03", 2200: ""} {
-			holding := table.Holder(netip.MustParseAddr("192.0.2.1"), 0, 0, at(1000*second))
-			if got := strings.TrimPrefix(holding.Name, "02:00:00:00:00:"); got != want || holding.Certainty == subscribers.Ambiguous {
+			holding := table.AttributeAddress(netip.MustParseAddr("192.0.2.1"), at(1000*second))
+			if got := strings.TrimPrefix(holding.Name, "02:00:00:00:00:"); got != want || holding.Holders > 1 {
 				t.Errorf("second %d: got %+v, want %q", second, holding, want)
 			}
 		}

@@ -1,7 +1,6 @@
 package holder
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math/bits"
@@ -31,7 +30,7 @@ type Match struct {
 	Addr       flow.Addr    // that the pseudonym stands for
 	Pseudonym  string
 
-	holding subscribers.Holding // of a subscriber that was found by its address
+	holding subscribers.Attribution // of a subscriber that was found by its address
 }
 
 // Found is what a search stands for.
@@ -112,7 +111,7 @@ func (g Register) findHosts(prefix netip.Prefix, port uint16) (Found, error) {
 		return found, err
 	}
 	found.Several = len(hosts) > 1
-	var ofPort subscribers.Holding
+	var ofPort subscribers.Attribution
 	if !found.Several {
 		public := hosts[0]
 		hasBlocks := g.Table.Shares(public.Addr())
@@ -135,11 +134,11 @@ func (g Register) findHosts(prefix netip.Prefix, port uint16) (Found, error) {
 	seen := map[flow.Addr]bool{}
 	for _, host := range hosts {
 		found.Matches = append(found.Matches, Match{Host: host, Addr: flow.AddrFrom(host.Addr())})
-		h := g.Table.Holder(host.Addr(), 0, 0, g.Now)
+		h := g.Table.AttributeAddress(host.Addr(), g.Now)
 		if found.Translated { // it is no surer than the port block
 			h = ofPort
 		}
-		if h.Certainty == subscribers.Ambiguous && !found.Several {
+		if h.Holders > 1 && !found.Several {
 			found.Ambiguous = true
 		}
 		if h.Name != "" && !seen[h.Subscriber] {
@@ -151,8 +150,13 @@ func (g Register) findHosts(prefix netip.Prefix, port uint16) (Found, error) {
 }
 
 // holderOfPort returns the holder of a port for TCP, or else for UDP.
-func (g Register) holderOfPort(a netip.Addr, port uint16) subscribers.Holding {
-	return cmp.Or(g.Table.Holder(a, finding.TCP, port, g.Now), g.Table.Holder(a, finding.UDP, port, g.Now))
+func (g Register) holderOfPort(a netip.Addr, port uint16) subscribers.Attribution {
+	s := subscribers.Sighting{Addr: a, Proto: finding.TCP, Port: port, Time: g.Now}
+	if held := g.Table.Attribute(s, time.Time{}); held.Holders > 0 {
+		return held
+	}
+	s.Proto = finding.UDP
+	return g.Table.Attribute(s, time.Time{})
 }
 
 // behindPort returns the host that a collector takes a port of a NAT's address for: a subscriber, an

@@ -4,13 +4,15 @@
 package holder
 
 import (
+	"cmp"
 	"net/netip"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Verdict says whether a flow is that of a host.
+// Verdict is the printed form of a [flow.Proof], as it bears on one host.
 type Verdict string
 
 // The verdicts, as reveal prints them.
@@ -40,32 +42,39 @@ func IsSubscriber(host netip.Addr) bool {
 }
 
 // Check returns whose flow f is, which host is said to have sent from the address source. The
-// host is a subscriber or an address.
-func Check(t *subscribers.Table, host, source netip.Addr, f *flow.Evidence) Answer {
+// host is a subscriber or an address, and now is as for [subscribers.Table.Attribute].
+func Check(t *subscribers.Table, host, source netip.Addr, f *flow.Evidence, now time.Time) Answer {
 	accused := flow.AddrFrom(host)
-	h := t.HolderFor(accused, source, f.Proto, f.SrcPort, f.Time)
+	a := t.Attribute(SightingOf(accused, source, f), now)
+	isAnothers := accused.IsSubscriber() && cmp.Or(a.Subscriber, a.Customer) != accused
+	staysWithAddress := a.Proof == flow.Overdue && !accused.IsSubscriber()
 	switch {
-	case h.Lasting && !accused.IsSubscriber(): // a conflict counts for the address
+	case a.Proof == flow.Disputed || isAnothers:
+		return Answer{Verdict: Disputed}
+	case a.Subscriber.IsZero() || staysWithAddress:
 		return Answer{}
-	case h.Certainty == subscribers.Ambiguous:
-		return Answer{Verdict: Disputed}
-	case h.Certainty == subscribers.Unknown && accused.IsSubscriber() && t.Name(accused) != "":
-		return Answer{Verdict: Disputed}
-	case h.Certainty == subscribers.Unknown:
-		return Answer{}
-	case accused.IsSubscriber() && h.Subscriber != accused:
-		return Answer{Verdict: Disputed}
-	case h.Certainty == subscribers.Unconfirmed:
-		return Answer{Unconfirmed, h.Subscriber, h.Name, h.Session}
 	}
-	return Answer{Confirmed, h.Subscriber, h.Name, h.Session}
+	return Answer{verdictOf(a.Proof), a.Subscriber, a.Name, a.Session}
+}
+
+// verdictOf returns the verdict on a subscriber who fits.
+func verdictOf(p flow.Proof) Verdict {
+	if p == flow.Proven {
+		return Confirmed
+	}
+	return Unconfirmed
+}
+
+// SightingOf returns an evidence flow of a host, from the address source, as the table takes it.
+func SightingOf(host flow.Addr, source netip.Addr, f *flow.Evidence) subscribers.Sighting {
+	return subscribers.Sighting{Host: host, Addr: source, Proto: f.Proto, Port: f.SrcPort, Time: f.Time}
 }
 
 // Inside returns the subscriber's address behind a NAT if flow f came from a port of the shared address
 // source, and the zero Addr if the subscriber held all of source. Without a known inside address it returns source.
 func Inside(t *subscribers.Table, subscriber flow.Addr, source netip.Addr, f *flow.Evidence) netip.Addr {
-	holdsPort := t.HolderFor(subscriber, source, f.Proto, f.SrcPort, f.Time).Subscriber == subscriber
-	holdsAddress := t.HolderFor(subscriber, source, 0, 0, f.Time).Subscriber == subscriber
+	holdsPort := t.Attribute(SightingOf(subscriber, source, f), time.Time{}).Subscriber == subscriber
+	holdsAddress := t.Attribute(subscribers.Sighting{Host: subscriber, Addr: source, Time: f.Time}, time.Time{}).Subscriber == subscriber
 	if !holdsPort || holdsAddress {
 		return netip.Addr{}
 	}

@@ -33,13 +33,30 @@ func TestCheckInPoolOfTwoRouters(t *testing.T) {
 	table.ResolveOf(table.RouterOf(subscribers.Exporter{Name: "south"}, atMS), records, atMS)
 
 	ben := records[0].Src
-	if got := Check(table, ben.NetIP(), public, f); got.Verdict != Confirmed || got.Name != "ben" {
+	if got := Check(table, ben.NetIP(), public, f, f.Time); got.Verdict != Confirmed || got.Name != "ben" {
 		t.Errorf("for the subscriber: got %+v, want ben confirmed", got)
 	}
-	if got := Check(table, inside, public, f); got != (Answer{}) {
+	if got := Check(table, inside, public, f, f.Time); got != (Answer{}) {
 		t.Errorf("for the address: got %+v, want nobody", got)
 	}
 	if got := Inside(table, ben, public, f); got != inside {
 		t.Errorf("got the inside address %v, want %v", got, inside)
+	}
+}
+
+// The list has a flow that no record has proven in time under its address, and so has reveal.
+func TestOverdueFlowNamesNobody(t *testing.T) {
+	address := netip.MustParseAddr("198.51.100.7")
+	began := time.Date(2026, 12, 17, 10, 0, 0, 0, time.UTC)
+	table := subscribers.New(pseudonym.Namer{}, 64)
+	for _, when := range []time.Time{began, began.Add(5 * time.Minute)} {
+		table.Apply(subscribers.Update{Kind: subscribers.Interim, Name: "anna", Session: "1", Prefixes: []netip.Prefix{netip.PrefixFrom(address, 32)}, Time: when})
+	}
+	f := &flow.Evidence{Time: began.Add(10 * time.Minute)}
+	if got := Check(table, address, address, f, f.Time); got.Verdict != Unconfirmed || got.Name != "anna" {
+		t.Errorf("at once: got %+v, want anna unconfirmed", got)
+	}
+	if got := Check(table, address, address, f, f.Time.Add(time.Hour)); got != (Answer{}) {
+		t.Errorf("an hour later: got %+v, want nobody", got)
 	}
 }

@@ -87,7 +87,7 @@ func (g Register) identify(host netip.Addr, f *flow.Evidence) Identity {
 	id := Identity{Host: HostOf(g.Keys, host), Public: public, Flow: f}
 	hasSource := f != nil && (f.Public == "" || public.IsValid())
 	if hasSource {
-		id.Answer = Check(g.Table, id.Host.Addr(), cmp.Or(public, id.Host.Addr()), f)
+		id.Answer = Check(g.Table, id.Host.Addr(), cmp.Or(public, id.Host.Addr()), f, g.Now)
 		id.Added = id.Subscriber
 	}
 	return id
@@ -114,7 +114,7 @@ func (g Register) identifySubscriber(host, source netip.Addr, f *flow.Evidence) 
 	if !source.IsValid() { // without its address the flow would seem to be one of the present address
 		return g.presentIdentity(named)
 	}
-	id := Identity{Host: HostOf(g.Keys, source), Flow: f, Named: named, Answer: Check(g.Table, host, source, f)}
+	id := Identity{Host: HostOf(g.Keys, source), Flow: f, Named: named, Answer: Check(g.Table, host, source, f, g.Now)}
 	if inside := Inside(g.Table, named, source, f); inside.IsValid() {
 		id.Host = HostOf(g.Keys, inside)
 		id.Public = source

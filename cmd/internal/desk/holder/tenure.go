@@ -2,8 +2,6 @@ package holder
 
 import (
 	"time"
-
-	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
 // Tenure says for which time a subscriber held an address or a port block.
@@ -24,10 +22,7 @@ func (m Match) Tenure(now time.Time) *Tenure {
 	if h.Name == "" {
 		return nil
 	}
-	t := &Tenure{Session: h.Session, Attribution: Unconfirmed, From: h.From}
-	if h.Certainty == subscribers.Confirmed {
-		t.Attribution = Confirmed
-	}
+	t := &Tenure{Session: h.Session, Attribution: verdictOf(h.Proof), From: h.From}
 	if h.EndIsProven || h.Until.Before(now) {
 		t.Until = h.Until
 	}

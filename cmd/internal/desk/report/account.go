@@ -8,7 +8,6 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
-	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/reportfile"
 )
@@ -54,11 +53,11 @@ func (h holders) accountOf(e, last *notice.Event) account {
 	subscriber := flow.AddrFrom(host)
 	f := e.Flow()
 	source := h.keys.address(f.Public)
-	if a := holder.Check(h.table, host, source, &f); a.Subscriber == subscriber {
+	if a := holder.Check(h.table, host, source, &f, h.now); a.Subscriber == subscriber {
 		inside := holder.Inside(h.table, subscriber, source, &f)
 		return account{Name: a.Name, Session: a.Session, Inside: inside, Unconfirmed: a.Verdict != holder.Confirmed}
 	}
-	isAnothers := h.table.Holder(source, f.Proto, f.SrcPort, f.Time).Certainty != subscribers.Unknown
+	isAnothers := h.table.Attribute(holder.SightingOf(flow.Addr{}, source, &f), h.now).Holders > 0
 	if isAnothers {
 		return account{}
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/asn"
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
-	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
 )
 
@@ -70,6 +69,5 @@ func (c *call) mayBeCustomer(a netip.Addr) bool {
 	if isInPrefixes || c.Table.Shares(a) {
 		return true
 	}
-	holding := c.Table.Holder(a, 0, 0, c.Now)
-	return holding.Name != "" || holding.Certainty == subscribers.Ambiguous
+	return c.Table.AttributeAddress(a, c.Now).Holders > 0
 }
