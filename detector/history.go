@@ -13,7 +13,6 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/ingest"
-	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -92,6 +91,7 @@ func (h *history) take(b []byte, seq uint64, err error) error {
 // first, it goes on from that one's cases. An epoch that the cases have had changes
 // nothing. After an error of the store, the cases are ahead of it until the next epoch.
 func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) error {
+	h.attribute(e)
 	for e.Slice > h.Cases.At {
 		next := h.Cases.Copy()
 		for _, v := range told.verdicts {
@@ -103,7 +103,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 		next.Dismiss(told.dismissals)
 		next.UseShared(e.Rules)
 		next.Advance(&e.Result)
-		next.Roster = h.nextRoster(e, next)
+		h.remember(e, next)
 		saved := next.Save()
 		seq, err := h.log.Save(ctx, casesCheckpoint, h.seq, saved)
 		if errors.Is(err, wire.ErrConflict) {
@@ -112,6 +112,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 			// In a ring, the others usually have the same cases, and these need no decoding.
 			if isSame := err == nil && bytes.Equal(theirs, saved); !isSame {
 				if err = h.take(theirs, seq, err); err == nil {
+					h.attribute(e)
 					continue
 				}
 			}
@@ -126,12 +127,19 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 	return nil
 }
 
-// nextRoster returns the roster after an epoch, which the cases have had.
-func (h *history) nextRoster(e *epoch.Epoch, known *cases.Cases) roster.Roster {
+// attribute gives the findings of an epoch to their customers, by the trails that the cases have.
+func (h *history) attribute(e *epoch.Epoch) {
+	e.Trails = h.Cases.Trails
+	e.Attribute(e.Tenures)
+}
+
+// remember notes the lists of an epoch in the cases that have had it.
+func (h *history) remember(e *epoch.Epoch, known *cases.Cases) {
 	ruled := known.Copy()
 	ruled.Rule(e.Rules)
 	lists := score.Compute(&e.Result, ruled)
-	return lists.FollowJoins(known.Roster).Advance(h.dateOf(e), h.window, lists.Records(ruled, e.End), lists.News())
+	known.Roster = lists.FollowJoins(known.Roster).Advance(h.dateOf(e), h.window, lists.Records(ruled, e.End), lists.News())
+	known.Findings = lists.Remembered()
 }
 
 // judged returns the cases as they are with the decisions that the next epoch gives them.

@@ -105,6 +105,10 @@ paths:
           in: query
           description: Return only hosts that joined the infected list in the last 24 hours.
           schema: {type: boolean, default: false}
+        - name: ended
+          in: query
+          description: Add `ended` and `harmless_cases`, of the same epoch as the list. No filter applies to them.
+          schema: {type: boolean, default: false}
         - name: case
           in: query
           description: Return only hosts with a finding in this case.
@@ -1495,10 +1499,41 @@ components:
           description: For each feed with the role `infected`, the times at which its newest reports about bots begin. The list has their rows.
           type: object
           additionalProperties: {type: array, items: {type: string, format: date-time}}
+        ended:
+          description: The findings that have convicted within the last window and no longer do, and all that `/api/v1/withdrawn` has. Omitted without `ended=true`.
+          type: array
+          items: {$ref: "#/components/schemas/Ending"}
+        harmless_cases:
+          description: The numbers of the harmless cases. Omitted without `ended=true`.
+          type: array
+          items: {type: integer, format: int64}
         hosts:
           description: The hosts on this page.
           type: array
           items: {$ref: "#/components/schemas/ListedHost"}
+
+    Ending:
+      description: Why a kind of finding does not convict a customer any more.
+      type: object
+      required: [pseudonym, kind, by]
+      properties:
+        pseudonym:
+          description: The pseudonym of the customer.
+          type: string
+        kind:
+          description: The kind of finding.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        by:
+          description: The reason. `verdict` also stands for a verdict `botnet` that was taken back. `feed` says that its entries are gone or doubted, `evidence` that its traffic is only a hint, and `attribution` that its flows are another customer's. `expired` says that its traffic has left the window, or was not found again.
+          type: string
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, expired]
+        seen:
+          description: The time of the hint that the finding has become.
+          type: string
+          format: date-time
+        holder:
+          description: The pseudonym of the subscriber who has all such findings of this address now.
+          type: string
 
     Tally:
       description: Counts of infected customers.
@@ -2801,7 +2836,7 @@ components:
           type: array
           items: {type: string}
         listed_as:
-          description: The host that has the finding, if late accounting has given its flow to this customer. Dismiss the finding there.
+          description: The host that has the finding, if the list does not have it under this customer yet. Dismiss the finding there.
           type: string
         state:
           description: The state of the ticket.

@@ -34,7 +34,11 @@ type Infected struct {
 	FeedWarning string `json:"feed_warning,omitempty"`
 	// Issues has, for each feed with the role infected, when its newest reports about bots begin. The list is no older.
 	Issues map[string][]time.Time `json:"issues,omitempty"`
-	Hosts  []ListedHost           `json:"hosts"` // the highest score first, unless another order was asked for
+	// Ended says why findings no longer convict, and HarmlessCases has the numbers of the cases that convict nobody.
+	// Both are left out unless they were asked for.
+	Ended         []Ending     `json:"ended,omitempty"`
+	HarmlessCases []uint32     `json:"harmless_cases,omitempty"`
+	Hosts         []ListedHost `json:"hosts"` // the highest score first, unless another order was asked for
 }
 
 // ListedHost is a host on one of the lists.
@@ -63,17 +67,32 @@ func (a *API) getInfected(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) renderInfected(w http.ResponseWriter, s selection) error {
-	e, recent := a.detector.Epoch()
+	e, recent, all := a.oneEpoch()
 	if e == nil {
 		return errNoEpoch
 	}
-	answer := a.customers().page(s)
+	answer := all.page(s)
+	if s.withEnded {
+		answer.Ended, answer.HarmlessCases = all.endings(), all.harmlessCases()
+	}
 	answer.Epoch = recent[0]
 	answer.Issues = e.Issues
 	answer.FeedWarning = a.detector.Feeds().Warning
 	w.Header().Set("Content-Type", "application/json")
 	_ = answer.write(w) // a reader that went away is no error of ours
 	return nil
+}
+
+// oneEpoch returns the newest epoch with its customers. It reads both again if an epoch or a decision came in between.
+func (a *API) oneEpoch() (e *epoch.Epoch, recent []epoch.Summary, all customers) {
+	for {
+		version := a.detector.Version()
+		e, recent = a.detector.Epoch()
+		all = a.customers()
+		if a.detector.Version() == version {
+			return e, recent, all
+		}
+	}
 }
 
 // write encodes the page host by host: the reader gets the first bytes at once, and the

@@ -22,7 +22,7 @@ const maxSearch = 200
 // selection is the part of a list that a request asks for. Zero fields select everything.
 type selection struct {
 	list, state, kind, order string
-	onlyNew                  bool
+	onlyNew, withEnded       bool
 	inCase                   uint32
 	words                    []string // in lower case
 	offset, top              int
@@ -31,7 +31,7 @@ type selection struct {
 func readSelection(r *http.Request) (s selection, err error) {
 	var watch bool
 	var number int
-	var errs [8]error
+	var errs [9]error
 	watch, errs[0] = boolParam(r, "watch")
 	s.onlyNew, errs[1] = boolParam(r, "new")
 	s.state, errs[2] = choiceParam(r, "state", States)
@@ -39,6 +39,7 @@ func readSelection(r *http.Request) (s selection, err error) {
 	number, errs[4] = intParam(r, "case", 0, 1, math.MaxInt32)
 	s.offset, errs[5] = intParam(r, "offset", 0, 0, math.MaxInt32)
 	s.top, errs[6] = intParam(r, "top", defaultTop, 0, maxTop)
+	s.withEnded, errs[8] = boolParam(r, "ended")
 	search := r.URL.Query().Get("search")
 	s.order, s.inCase, s.words = r.URL.Query().Get("sort"), uint32(number), strings.Fields(strings.ToLower(search))
 	switch {

@@ -82,7 +82,7 @@ type Ticket struct {
 	// SourceOf are those of addresses that its evidence flows came from.
 	Matches  []string `json:"matches,omitempty"`
 	SourceOf []string `json:"source_of,omitempty"`
-	// ListedAs is the host that has the finding, if late accounting has given its flow to this customer.
+	// ListedAs is the host that has the finding, if the list does not have it under this customer yet.
 	ListedAs string `json:"listed_as,omitempty"`
 
 	State string    `json:"state"`

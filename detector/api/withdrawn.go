@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -75,6 +77,50 @@ func (c customers) withdrawals() []Withdrawal {
 		return cmp.Or(cmp.Compare(a.Pseudonym, b.Pseudonym), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.By, b.By), cmp.Compare(a.Case, b.Case))
 	})
 	return slices.Compact(list)
+}
+
+// Ending says why a kind of finding no longer convicts a customer.
+type Ending struct {
+	Pseudonym string `json:"pseudonym"`
+	Kind      string `json:"kind"`
+	By        string `json:"by"` // as in a [Withdrawal], or in a [score.Ending]
+	// Seen and Holder are as in a [score.Ending].
+	Seen   time.Time `json:"seen,omitzero"`
+	Holder string    `json:"holder,omitempty"`
+}
+
+// EndingOf returns an ending of the lists as the API has it.
+func EndingOf(e score.Ending) Ending {
+	ending := Ending{Pseudonym: e.Customer.Pseudonym.Text(e.Customer.Generation), Kind: e.Kind, By: e.By, Seen: e.Seen}
+	if e.Holder != (wire.Name{}) {
+		ending.Holder = e.Holder.Pseudonym.Text(e.Holder.Generation)
+	}
+	return ending
+}
+
+// endings returns one ending for each customer and kind. A dismissal or an exemption comes before a verdict, which
+// covers one case only, and any withdrawal before the other reasons.
+func (c customers) endings() (list []Ending) {
+	for _, w := range c.withdrawals() {
+		list = append(list, Ending{Pseudonym: w.Pseudonym, Kind: w.Kind, By: w.By})
+	}
+	for _, e := range c.lists.Ended {
+		list = append(list, EndingOf(e))
+	}
+	bySubject := func(a, b Ending) int {
+		return cmp.Or(cmp.Compare(a.Pseudonym, b.Pseudonym), cmp.Compare(a.Kind, b.Kind))
+	}
+	slices.SortStableFunc(list, bySubject)
+	return slices.CompactFunc(list, func(a, b Ending) bool { return bySubject(a, b) == 0 })
+}
+
+func (c customers) harmlessCases() (numbers []uint32) {
+	for i := range c.known.Known {
+		if x := &c.known.Known[i]; x.State() == cases.Harmless {
+			numbers = append(numbers, x.Number)
+		}
+	}
+	return numbers
 }
 
 // withdrawnOf returns the withdrawn findings of a host by its newest name, with the exemptions last.

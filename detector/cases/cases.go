@@ -7,9 +7,11 @@ package cases
 import (
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/packed"
 )
 
 // Bounds of all cases together, the gone ones included. The groups of one epoch
@@ -28,7 +30,7 @@ const keepDays = 90
 type Cases struct {
 	day   flow.Slice
 	names names
-	rules map[string]wire.Rules // by collector, as [Cases.Rule] got them
+	rules map[string]wire.Rules // by collector, as [Cases.UseShared] got them
 	state
 }
 
@@ -44,10 +46,29 @@ type state struct {
 	LeftOut int
 	// Roster is the history of the infected list, which follows from the cases.
 	Roster roster.Roster `json:",omitzero"`
+	// Trails and Findings are what the next epoch needs to tell whose a finding is, and why one has ended. They are
+	// never changed, only replaced.
+	Trails   result.Trails            `json:",omitempty"`
+	Findings packed.Rows[PastFinding] `json:",omitempty"`
 	// Dismissals are those in force, ascending by host and kind. They are never changed, only replaced.
 	// DismissedAt is the place in the log of the newest one that was taken.
 	Dismissals  []Dismissal `json:",omitempty"`
 	DismissedAt uint64      `json:",omitempty"`
+	// FormerDismissedAt is DismissedAt as release 0.6.0 has left it. See [Cases.CoversNextHolder].
+	FormerDismissedAt uint64 `json:",omitempty"`
+}
+
+// PastFinding is a kind of finding as it last convicted a customer.
+type PastFinding struct {
+	Customer  wire.Name
+	Kind      uint32 // the CRC-32 of its name
+	Case      uint32
+	Confirmed bool           // by the verdict botnet
+	Server    flow.Pseudonym // that a feed or a verdict listed, if any
+	Port      uint16
+	Time      roster.Time // of its newest evidence
+	Searched  flow.Slice  // whose search the last convicting epoch had
+	Seen      flow.Slice  // the last epoch in which it was at least a hint
 }
 
 // New returns no cases. A day is the number of slices in 24 hours.

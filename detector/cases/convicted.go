@@ -32,9 +32,11 @@ func (c *Cases) convictedGroups(r *result.Result) map[uint32]Group {
 				continue
 			}
 			m := Member{Host: subject.Host, Generation: subject.Generation, Customer: subject.Customer, Contact: min(f.Slice, r.At), Flow: f.Flow}
-			m = c.names.now(m.as(r.JoinOf(subject.Host, f)))
-			if x, stands := c.OfListing(f.Listing); stands {
-				convictions[x.Number] = append(convictions[x.Number], conviction{m, c.names.newest(f.Listing.Server).Pseudonym})
+			x, stands := c.OfListing(f.Listing)
+			for _, j := range r.JoinsOf(subject.Host, f) {
+				if stands && j.IsEvidence() {
+					convictions[x.Number] = append(convictions[x.Number], conviction{c.names.now(m.as(j)), c.names.newest(f.Listing.Server).Pseudonym})
+				}
 			}
 		}
 	}

@@ -8,10 +8,9 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// A line whose accounting came late is in the graph as an address and as a subscriber. The result says what
-// of the address is the subscriber's, and a case has it under the subscriber alone.
+// The result says whose the findings of a host are, and a case has them under these customers alone.
 
-// as returns a member as the subscriber of a join, which may be nil.
+// as returns a member as the customer of a join, which may be nil.
 func (m Member) as(j *result.Join) Member {
 	if j != nil {
 		m.Host, m.Generation = j.Subscriber.Host, j.Subscriber.Generation
@@ -20,7 +19,7 @@ func (m Member) as(j *result.Join) Member {
 	return m
 }
 
-// withSubscribers returns the group with other hosts, by their places. Two that are one subscriber count once.
+// withSubscribers returns the group with other hosts, by their places. Two that are one customer count once.
 func (g Group) withSubscribers(named Members) Group {
 	hosts := g.Hosts
 	if centre := slices.IndexFunc(g.Members, func(m Member) bool { return m.Host.Pseudonym == g.Centre }); centre >= 0 {
@@ -38,30 +37,61 @@ func (g Group) joinMembers(members []result.Member) Group {
 	if !slices.ContainsFunc(members, func(m result.Member) bool { return m.Join() != nil }) {
 		return g
 	}
-	named := make(Members, len(g.Members))
+	named := slices.Clone(g.Members)
 	for i, m := range g.Members {
-		named[i] = m.as(members[i].Join())
+		joins := members[i].Joins()
+		named[i] = m.as(joins[0])
+		for _, j := range joins[1:] {
+			named = append(named, m.as(j))
+		}
+	}
+	further := named[len(g.Members):]
+	g.Hosts += len(further)
+	if g.Customers != nil {
+		g.SetCustomers(*g.Customers + further.customers())
 	}
 	return g.withSubscribers(named)
 }
 
-// behaviour is a kind of finding at an address, by its newest name.
+// withoutUnaccused leaves out of the groups of rules the members whose flows are disputed, or those of an exempt
+// subscriber. The rules have examined only the host.
+func (c *Cases) withoutUnaccused(groups []result.Group) (rest []result.Group) {
+	exempt := map[behaviour]bool{}
+	for name, kind := range c.Exempt() {
+		exempt[behaviour{name.Pseudonym, kind}] = true
+	}
+	accuses := func(j *result.Join) bool {
+		return j == nil || j.Proof != flow.Disputed && !exempt[behaviour{c.names.host(j.Subscriber.Host).Pseudonym, j.Kind}]
+	}
+	isUnaccused := func(m result.Member) bool { return !slices.ContainsFunc(m.Joins(), accuses) }
+	for _, g := range groups {
+		if g.IsRule() && slices.ContainsFunc(g.Members, isUnaccused) {
+			g = withoutMembers(g, isUnaccused)
+		}
+		if hasBot := slices.ContainsFunc(g.Members, func(m result.Member) bool { return m.Pseudonym != g.Centre }); hasBot || !g.IsRule() {
+			rest = append(rest, g)
+		}
+	}
+	return rest
+}
+
+// behaviour is a kind of finding of a host, by its newest name.
 type behaviour struct {
-	address flow.Pseudonym
-	kind    string
+	host flow.Pseudonym
+	kind string
 }
 
 func (c *Cases) behaviourOf(j *result.Join, kind string) behaviour {
 	return behaviour{c.names.newest(j.Host).Pseudonym, kind}
 }
 
-// followJoins gives subscribers the places that their addresses have in the cases, so that they are no
+// followJoins gives customers the places that the hosts of their findings have in the cases, so that they are no
 // newcomers in the groups of the next epoch.
 func (c *Cases) followJoins(groups []result.Group) {
 	joins := map[behaviour][]*result.Join{}
 	for _, g := range groups {
 		for i := range g.Members {
-			if j := g.Members[i].Join(); j != nil {
+			if j := g.Members[i].Join(); j != nil && !j.IsOwn() {
 				b := c.behaviourOf(j, g.Kind)
 				joins[b] = append(joins[b], j)
 			}
@@ -93,7 +123,8 @@ func (c *Cases) followJoinsIn(x *Case, joins map[behaviour][]*result.Join) {
 			named = slices.Clone(x.Members)
 		}
 		named[i] = c.names.now(m.as(j))
-		if x.hasReviewed(m.Host.Pseudonym) && j.Since <= x.Verdict.Since { // else the person saw an earlier holder
+		sawAnother := j.OfSubscriber || j.Since > x.Verdict.Since
+		if x.hasReviewed(m.Host.Pseudonym) && !sawAnother {
 			shown = append(shown, named[i])
 		}
 	}
@@ -106,6 +137,12 @@ func (c *Cases) followJoinsIn(x *Case, joins map[behaviour][]*result.Join) {
 		_, isMember := find(x.Members, m.Host)
 		return isMember
 	})
+}
+
+// CoversNextHolder reports whether a subscriber's dismissal of a kind is one of release 0.6.0. That listed a finding
+// under the former holder, and took the dismissal there for the true holder's.
+func (c *Cases) CoversNextHolder(p flow.Pseudonym, kind string) bool {
+	return slices.ContainsFunc(c.DismissalsOf(p), func(d Dismissal) bool { return d.Kind == kind && d.At <= c.FormerDismissedAt })
 }
 
 // passDismissals gives subscribers the dismissals of their findings at addresses. One from before a tenure

@@ -20,10 +20,12 @@ func (c *Cases) Advance(r *result.Result) {
 
 	found, joined := joinServers(r)
 	if r.At > c.At {
+		c.Trails = r.Trails
 		c.followJoins(found)
 		c.passDismissals(r.Joins)
 		c.follow(r)
 	}
+	found = c.withoutUnaccused(found)
 	found = slices.DeleteFunc(found, func(g result.Group) bool { return c.IsKnown(&g) })
 	groups := make([]Group, len(found))
 	var listed []flow.Host

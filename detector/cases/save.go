@@ -15,11 +15,13 @@ type checkpoint struct {
 	state
 	// HasShown is false if an earlier release saved it, which has no [Case.Shown].
 	HasShown bool
+	// HasTrails is false if release 0.6.0 or an earlier one saved it.
+	HasTrails bool
 }
 
 // Save returns the state: the same bytes for the same state.
 func (c *Cases) Save() []byte {
-	s := checkpoint{state: c.state, HasShown: true}
+	s := checkpoint{state: c.state, HasShown: true, HasTrails: true}
 	s.Known = slices.Clone(s.Known)
 	for i := range s.Known {
 		s.Known[i].packContacts()
@@ -59,6 +61,9 @@ func (c *Cases) Restore(b []byte) error {
 		return errors.New("cases: the dismissals are out of order")
 	}
 	c.state = s.state
+	if !s.HasTrails {
+		c.FormerDismissedAt = c.DismissedAt
+	}
 	if !s.HasShown {
 		c.showPresentMembers()
 	}

@@ -149,11 +149,31 @@ func pairsAround(g *result.Group, services map[flow.Host]finding.Service) (pairs
 // withoutClientsOf returns the group that the clients of several servers are folded into, without the
 // clients of some of these servers.
 func withoutClientsOf(r *result.Result, folded result.Group, servers map[flow.Pseudonym]bool) result.Group {
-	rest := folded
-	rest.Members = slices.DeleteFunc(slices.Clone(folded.Members), func(m result.Member) bool {
+	return withoutMembers(folded, func(m result.Member) bool {
 		f, _ := r.FindingOf(&folded, m.Host)
 		return servers[f.Target]
 	})
+}
+
+// withoutMembers returns a group without some of its members, and without their pairs.
+func withoutMembers(g result.Group, leaves func(result.Member) bool) result.Group {
+	rest := g
+	rest.Members, rest.Pairs = nil, nil
+	places := make([]uint32, len(g.Members)) // in rest
+	for i, m := range g.Members {
+		places[i] = uint32(len(rest.Members))
+		if !leaves(m) {
+			rest.Members = append(rest.Members, m)
+		}
+	}
+	for _, p := range g.Pairs {
+		first, second := p.Members[0], p.Members[1]
+		if !leaves(g.Members[first]) && !leaves(g.Members[second]) {
+			p.Members = [2]uint32{places[first], places[second]}
+			rest.Pairs = append(rest.Pairs, p)
+		}
+	}
+	rest.Links -= len(g.Pairs) - len(rest.Pairs)
 	recount(&rest)
 	return rest
 }

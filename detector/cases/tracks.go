@@ -148,8 +148,9 @@ func (c *Cases) Asked() []wire.Seed {
 // collectors get it with the end of the next slice, and answer in the slice after that.
 func isAnswered(asked, now flow.Slice) bool { return asked > 0 && now >= asked+2 }
 
-// UseShared takes the answers of all collectors to [Cases.Asked].
+// UseShared takes the answers of all collectors to [Cases.Asked], and their exemptions.
 func (c *Cases) UseShared(sources map[string]wire.Rules) {
+	c.rules = sources
 	isShared := map[flow.Host]bool{}
 	for _, s := range sources {
 		for _, h := range s.Shared {

@@ -28,6 +28,7 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 	e.in.Activity, e.in.End, e.in.Exempt, e.in.Feeds = e.Activity, e.End, e.Rules, e.feeds
 	e.in.Families, e.in.Verdicts, e.Families, e.Verdicts = e.Families, e.Verdicts, nil, finding.Verdicts{}
 	e.in.Witnesses, e.Witnesses = e.Witnesses, nil
+	e.in.Holders = finding.HoldersOf(e.Tenures)
 	applied, err := finding.Apply(sortedRules(), &e.in)
 	if err == nil {
 		e.Botnets, err = succession.Observe(&e.in)

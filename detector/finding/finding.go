@@ -47,6 +47,7 @@ type Window struct {
 	Verdicts Verdicts // as far as this node knows them
 	// Witnesses are the hosts at which reporters saw bots, as far as this node knows them.
 	Witnesses Witnesses
+	Holders   Holders // as far as this node knows them
 
 	// The nodes have agreed on these.
 	Hosts   int             // on all nodes

@@ -8,155 +8,260 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Join says that a finding of an address, or its part in a group, is a subscriber's: the flows were logged
-// before the accounting came. The cases and the lists show it under the subscriber. See
-// docs/decisions/0034-joins.md.
+// Join says for which customer a finding of a host, or its part in a group, counts. A nil Join stands for the host
+// itself, with its newest flow. See docs/decisions/0034-joins.md.
 type Join struct {
 	wire.Tenure
 	Since flow.Slice // in which the tenure begins
 	Kind  string     // of the finding or group
-	// Sole says that no other customer has a finding of this kind at the address.
+	// Sole says that the host is an address, at which no other customer has a finding of this kind.
 	Sole bool
+
+	flow flow.OwnFlow // as the host has it
 }
 
-// Flow returns a flow of the address as a subscriber has it: with the address that it was sent from. A nil
-// Join returns f.
+// asLogged are the joins of a finding that no answer bears on.
+var asLogged = []*Join{nil}
+
+// Flow returns the customer's evidence flow, which has its address unless that is the customer. A nil Join returns f.
 func (j *Join) Flow(f flow.OwnFlow) flow.OwnFlow {
-	if j != nil && f.Known() && !f.Translated {
-		f.Translated = true
-		f.Public = j.Host.Pseudonym
-		f.Generation = j.Host.Generation
+	if j == nil || !j.flow.Known() {
+		return f
 	}
+	source := aboutFlow(j.Host, j.flow).Source
+	if source.Pseudonym == j.Subscriber.Host.Pseudonym {
+		f = flow.OwnFlow{LastFlow: j.flow.LastFlow}
+		f.Translated = false
+		return f
+	}
+	f = flow.OwnFlow{LastFlow: j.flow.LastFlow, Public: source.Pseudonym, Generation: source.Generation}
+	f.Translated = true
 	return f
 }
 
-// Join returns whose a member's part in its group is, nil if it is the host's own.
-func (m *Member) Join() *Join { return m.join }
-
-// findingID tells the findings of a result apart.
-type findingID struct {
-	host, target flow.Pseudonym
-	kind, key    string
+// IsEvidence reports whether the lists have the finding by this join. They do not if its flow is disputed, or if it
+// only repeats a finding of the subscriber who is presumed.
+func (j *Join) IsEvidence() bool {
+	return j == nil || j.Proof != flow.Disputed && j.Subscriber != j.Presumed
 }
 
-func idOf(h flow.Host, f *finding.Finding) findingID {
-	return findingID{h.Pseudonym, f.Target, f.Kind, f.Key}
+// NamesSubscriber reports whether the customer is a subscriber.
+func (j *Join) NamesSubscriber() bool {
+	return j.Proof != flow.Disputed && j.Subscriber.Host.Pseudonym != aboutFlow(j.Host, j.flow).Source.Pseudonym
 }
 
-// JoinOf returns whose a finding of a host is, nil if it is the host's own.
-func (r *Result) JoinOf(h flow.Host, f *finding.Finding) *Join { return r.joined[idOf(h, f)] }
+// Joins returns at least one join of a member's part in its group. The host's own comes first.
+func (m *Member) Joins() []*Join {
+	if m.joins == nil {
+		return asLogged
+	}
+	return m.joins
+}
 
-// Attribute sets the joins that follow from some tenures. It is the last step of an epoch.
+// Join returns the first of the [Member.Joins].
+func (m *Member) Join() *Join { return m.Joins()[0] }
+
+// JoinsOf is [Member.Joins] for a finding of a host.
+func (r *Result) JoinsOf(h flow.Host, f *finding.Finding) []*Join {
+	if joins := r.joined[findingID{h.Pseudonym, f.Target, f.Kind, f.Key}]; joins != nil {
+		return joins
+	}
+	return asLogged
+}
+
+// JoinOf returns the first of [Result.JoinsOf].
+func (r *Result) JoinOf(h flow.Host, f *finding.Finding) *Join { return r.JoinsOf(h, f)[0] }
+
+// Attribute gives each finding to the holders of its evidence flows, by the answers of the collectors. It is the last
+// step of an epoch.
 func (r *Result) Attribute(tenures []wire.Tenure) {
-	if len(tenures) == 0 || r.EndOf == nil {
+	if r.EndOf == nil {
 		return
 	}
-	a := attribution{Result: r, tenures: byHost(tenures), owners: map[behaviour]flow.Pseudonym{}}
-	r.joined = map[findingID]*Join{}
+	a := attribution{Result: r, tenures: map[wire.Name][]wire.Tenure{}, trails: r.openTrails(), weights: map[charge]int{}}
+	for _, t := range tenures {
+		a.tenures[t.Host] = append(a.tenures[t.Host], t)
+	}
+	r.joined, r.Joins, r.trailed = map[findingID][]*Join{}, nil, nil
 	for i := range r.Subjects {
 		a.joinFindings(&r.Subjects[i])
 	}
 	for i := range r.Groups {
-		a.joinMembers(&r.Groups[i])
+		a.joinMembers(i)
 	}
-	for _, j := range r.Joins {
-		j.Sole = !j.Shared && a.owners[behaviour{j.Host, j.Kind}] == j.Subscriber.Host.Pseudonym
-	}
+	a.settle()
+	r.Trails = a.trails.close()
 }
 
 // attribution finds the joins of a result.
 type attribution struct {
 	*Result
-	tenures map[wire.Name][]wire.Tenure
-	owners  map[behaviour]flow.Pseudonym // the subscriber of all its findings; zero if there is no such one
+	tenures  map[wire.Name][]wire.Tenure
+	trails   *trails
+	answered []accusation   // those whose hosts have tenures
+	weights  map[charge]int // the greatest of each
 }
 
-// behaviour is a kind of finding at an address.
-type behaviour struct {
-	address wire.Name
-	kind    string
+// accusation is a finding, or a part in a group, while it is attributed.
+type accusation struct {
+	id       findingID
+	group    int // the place of a search's group
+	weight   int // positive, and comparable among those of one case
+	host     wire.Host
+	question wire.Question // about its newest flow, or else its time
+	flow     flow.OwnFlow
+	joins    []*Join
 }
 
-func byHost(tenures []wire.Tenure) map[wire.Name][]wire.Tenure {
-	index := make(map[wire.Name][]wire.Tenure, len(tenures))
-	for _, t := range tenures {
-		index[t.Host] = append(index[t.Host], t)
-	}
-	return index
+// charge is what an accusation holds against a customer.
+type charge struct {
+	findingID
+	group int
+}
+
+func (x *accusation) against(customer wire.Host) charge {
+	c := charge{x.id, x.group}
+	c.host = customer.Host.Pseudonym
+	return c
 }
 
 func (a *attribution) joinFindings(s *finding.Subject) {
 	for i := range s.Findings {
 		f := &s.Findings[i]
-		hasItToo := func(subscriber flow.Host) bool {
-			own, found := a.Finding(f.Kind, subscriber)
-			return found && own.Key == f.Key && own.Target == f.Target && own.Weight >= f.Weight
-		}
-		if j := a.join(a.aboutFinding(s, f), f.Kind, f.Flow, hasItToo); j != nil {
-			a.joined[idOf(s.Host, f)] = j
+		x := accusation{id: findingID{s.Pseudonym, f.Target, f.Kind, f.Key}, weight: f.Weight, question: a.aboutFinding(s, f), flow: f.Flow}
+		x.host = wire.Host{Host: s.Host, Generation: s.Generation}
+		if joins := a.join(x, f.Key != ""); joins != nil {
+			a.joined[x.id] = joins
 		}
 	}
 }
 
-func (a *attribution) joinMembers(g *Group) {
+func (a *attribution) joinMembers(place int) {
+	g := &a.Groups[place]
 	for i := range g.Members {
 		m := &g.Members[i]
 		if g.IsRule() {
 			if f, found := a.FindingOf(g, m.Host); found {
-				m.join = a.JoinOf(m.Host, &f)
+				m.joins = a.JoinsOf(m.Host, &f)
 			}
-			continue
-		}
-		hasItToo := func(subscriber flow.Host) bool {
-			place, found := slices.BinarySearchFunc(g.Members, subscriber, func(m Member, h flow.Host) int { return m.Compare(h) })
-			return found && g.Members[place].isAsAccused(m)
-		}
-		if q, ok := a.aboutMember(g, m); ok {
-			m.join = a.join(q, g.Kind, m.Flow, hasItToo)
+		} else if q, mayBeBot := a.aboutMember(g, m); mayBeBot {
+			x := accusation{id: findingID{host: m.Pseudonym, target: g.Centre, kind: g.Kind}, group: place, weight: m.weight(), question: q, flow: m.Flow}
+			x.host = wire.Host{Host: m.Host, Generation: m.Generation}
+			m.joins = a.join(x, true)
 		}
 	}
 }
 
-// isAsAccused reports whether the group holds as much against a member as against a bot of it.
-func (m *Member) isAsAccused(bot *Member) bool {
-	return m.Role == bot.Role && m.Peering == bot.Peering && m.Rank.Surprise >= bot.Rank.Surprise
+// weight grows with what a group holds against a bot: its partners, and then a rank.
+func (m *Member) weight() int {
+	if m.Rank.Surprise > 0 {
+		return 2*int(m.Peering) + 2
+	}
+	return 2*int(m.Peering) + 1
 }
 
-// join returns the join of a finding, nil if it stays the address's. Without an evidence flow its time is
-// vague, so it joins only a subscriber of whom hasItToo says that it adds nothing to the accusation.
-func (a *attribution) join(q wire.Question, kind string, f flow.OwnFlow, hasItToo func(subscriber flow.Host) bool) *Join {
-	tenures := a.tenures[q.Host]
-	if len(tenures) == 0 {
+// join returns the joins of an accusation, nil if no tenure is about its host. One without a case needs no trail.
+func (a *attribution) join(x accusation, hasCase bool) []*Join {
+	var trail []*Join
+	if hasCase && x.flow.Known() {
+		trail = a.follow(&x)
+	} else {
+		trail = []*Join{a.answer(&x, x.question, x.flow)}
+	}
+	x.joins = customersOf(trail)
+	for _, j := range x.joins {
+		if c := x.against(j.Subscriber); j.IsEvidence() && len(a.tenures) > 0 {
+			a.weights[c] = max(a.weights[c], x.weight)
+		}
+	}
+	if len(a.tenures[x.question.Host]) == 0 {
 		return nil
 	}
-	t, ok := answer(tenures, q)
-	if !ok || !f.Known() && !hasItToo(t.Subscriber.Host) {
-		a.noteOwner(behaviour{q.Host, kind}, flow.Pseudonym{})
-		return nil
+	a.answered = append(a.answered, x)
+	return x.joins
+}
+
+// follow returns whose the flows in the trail of an accusation are, the oldest first.
+func (a *attribution) follow(x *accusation) (trail []*Join) {
+	for _, f := range a.trails.with(x.id, x.flow) {
+		trail = append(trail, a.answer(x, aboutFlow(x.question.Host, f), f))
 	}
-	a.noteOwner(behaviour{q.Host, kind}, t.Subscriber.Host.Pseudonym)
-	j := &Join{Tenure: t, Since: flow.LastFlow{Second: t.From}.Slice(a.EndOf, a.At), Kind: kind}
-	a.Joins = append(a.Joins, j)
+	for _, f := range a.trails.keep(x.id, trail) {
+		a.trailed = append(a.trailed, aboutFlow(x.question.Host, f))
+	}
+	return trail
+}
+
+// answer returns whose a flow is. The tenure about the closest flow decides, unless collectors disagree.
+func (a *attribution) answer(x *accusation, q wire.Question, f flow.OwnFlow) *Join {
+	j := &Join{Kind: x.id.kind, flow: f}
+	isAgreed := false
+	for _, t := range a.tenures[q.Host] {
+		switch {
+		case !t.Answers(q) || t.At < j.At:
+		case t.At > j.At:
+			j.Tenure, isAgreed = t, true
+		case t.Subscriber != j.Subscriber:
+			isAgreed = false
+		}
+	}
+	switch {
+	case !isAgreed:
+		j.Tenure = wire.Tenure{Question: q, Subscriber: x.host}
+	case !f.Known() && !j.IsOwn(): // the time is too vague to prove a holder
+		j.Subscriber, j.Presumed, j.Proof = x.host, j.Subscriber, flow.Overdue
+	}
 	return j
 }
 
-func (a *attribution) noteOwner(b behaviour, subscriber flow.Pseudonym) {
-	if other, known := a.owners[b]; known && other != subscriber {
-		subscriber = flow.Pseudonym{}
-	}
-	a.owners[b] = subscriber
-}
-
-// answer returns the tenure that answers a question. It returns false if none does, or if collectors disagree.
-func answer(tenures []wire.Tenure, q wire.Question) (found wire.Tenure, ok bool) {
-	for _, t := range tenures {
+// customersOf returns the newest join of each customer whom a trail accuses, the host's own first. If all flows are
+// disputed, it returns the newest one.
+func customersOf(trail []*Join) (joins []*Join) {
+	isOwn := func(j *Join) bool { return j.IsOwn() && j.IsEvidence() }
+	for i, j := range slices.Backward(trail) {
+		// The rule has judged the sum of a subscriber's flows, so those of the next holder may be harmless.
+		followsOwn := j.OfSubscriber && !j.IsOwn() && slices.ContainsFunc(trail[:i], isOwn)
+		hasNewer := slices.ContainsFunc(joins, func(other *Join) bool { return other.Subscriber == j.Subscriber })
 		switch {
-		case !t.Answers(q):
-		case !ok:
-			found, ok = t, true
-		case t.Subscriber != found.Subscriber:
-			return wire.Tenure{}, false
+		case !j.IsEvidence() || followsOwn || hasNewer:
+		case j.IsOwn():
+			joins = slices.Insert(joins, 0, j)
+		default:
+			joins = append(joins, j)
 		}
 	}
-	return found, ok
+	if joins == nil {
+		return trail[len(trail)-1:]
+	}
+	return joins
+}
+
+// settle completes the joins. A flow without proof goes to the subscriber who fits it, if that one is accused as much
+// by other flows.
+func (a *attribution) settle() {
+	type behaviour struct {
+		host wire.Name
+		kind string
+	}
+	owners := map[behaviour]wire.Host{} // zero for several
+	for _, x := range a.answered {
+		for _, j := range x.joins {
+			if j.Proof == flow.Overdue && a.weights[x.against(j.Presumed)] >= x.weight {
+				j.Subscriber = j.Presumed
+			}
+			owner, isKnown := owners[behaviour{j.Host, j.Kind}]
+			if isKnown && owner != j.Subscriber {
+				owners[behaviour{j.Host, j.Kind}] = wire.Host{}
+			} else {
+				owners[behaviour{j.Host, j.Kind}] = j.Subscriber
+			}
+			if !j.IsOwn() {
+				a.Joins = append(a.Joins, j)
+			}
+		}
+	}
+	for _, j := range a.Joins {
+		j.Since = flow.LastFlow{Second: j.From}.Slice(a.EndOf, a.At)
+		j.Sole = !j.Shared && !j.OfSubscriber && owners[behaviour{j.Host, j.Kind}] == j.Subscriber
+	}
 }

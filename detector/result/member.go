@@ -18,7 +18,7 @@ type Member struct {
 	Rank group.Rank
 	Observed
 
-	join *Join // see [Member.Join]
+	joins []*Join // see [Member.Joins]
 }
 
 // Observed is what the links of a host show. Package epoch sets the fields in members.go, where each

@@ -10,16 +10,17 @@ import (
 )
 
 // Questions returns what the collectors must answer for [Result.Attribute], at most [wire.MaxQuestions].
-// Findings that convict come first, then the bots of groups, then hints. The questions of known tenures
-// come last, so that a finding that misses an epoch keeps its subscriber. A zero Result asks only these.
+// Findings that convict come first, then the bots of groups, the trails of both, and hints. The questions of known
+// tenures come last, so that a finding that misses an epoch keeps its subscriber. A zero Result asks only these.
 func (r *Result) Questions(known []wire.Tenure) wire.Questions {
 	convicting, hints := r.aboutFindings()
 	list := questionList{asked: map[wire.Name][]wire.Question{}}
-	for _, q := range slices.Concat(convicting, r.aboutMembers(), hints) {
+	for _, q := range slices.Concat(convicting, r.aboutMembers(), r.trailed, hints) {
 		list.add(q)
 	}
 	for _, t := range known {
-		if !slices.ContainsFunc(list.asked[t.Host], t.Answers) {
+		staysWithSubscriber := t.OfSubscriber && t.IsOwn()
+		if !staysWithSubscriber && !slices.ContainsFunc(list.asked[t.Host], t.Answers) {
 			list.add(t.Question)
 		}
 	}
@@ -77,7 +78,7 @@ func (r *Result) aboutFinding(s *finding.Subject, f *finding.Finding) wire.Quest
 	case f.Flow.Known():
 		return aboutFlow(host, f.Flow)
 	case isListedItself && f.Listing.Since != 0:
-		return wire.Question{Host: host, At: f.Listing.Since}
+		return wire.Question{Host: host, Source: host, At: f.Listing.Since}
 	case !f.Last.IsZero():
 		return aboutTime(host, f.Last)
 	}
@@ -99,13 +100,13 @@ func (r *Result) aboutMember(g *Group, m *Member) (wire.Question, bool) {
 }
 
 func aboutFlow(host wire.Name, f flow.OwnFlow) wire.Question {
-	q := wire.Question{Host: host, At: f.Second}
-	if !f.Translated { // else the port is one of the NAT's address
-		q.Proto, q.Port = f.Proto, f.SrcPort
+	q := wire.Question{Host: host, Source: host, At: f.Second, Proto: f.Proto, Port: f.SrcPort}
+	if f.Translated {
+		q.Source = wire.Name{Pseudonym: f.Public, Generation: f.Generation}
 	}
 	return q
 }
 
 func aboutTime(host wire.Name, at time.Time) wire.Question {
-	return wire.Question{Host: host, At: uint32(at.Unix())}
+	return wire.Question{Host: host, Source: host, At: uint32(at.Unix())}
 }

@@ -47,14 +47,17 @@ type Result struct {
 	Botnets []succession.Observed
 	// Popular are the listed and the proposed servers that customers use like legitimate ones, in canonical order.
 	Popular []flow.Host
-	// Joins say which findings and members of groups are a subscriber's, although their host is an address.
+	// Joins say which findings and members of groups are another customer's than their host's.
 	Joins []*Join
+	// Trails are those of the epoch before, until [Result.Attribute] has added the flows of this one.
+	Trails Trails
 	// Reports are what outside reports say of customers, in the window or not. Issues has, for each feed with
 	// the role infected, when its newest reports about bots begin.
 	Reports []wire.Report
 	Issues  map[string][]time.Time
 
-	joined map[findingID]*Join // those of findings
+	joined  map[findingID][]*Join // those of findings
+	trailed []wire.Question       // about the flows in Trails
 }
 
 // Group is a set of hosts that a search or a rule put together.

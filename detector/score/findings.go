@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -14,28 +15,41 @@ func (s *scorer) addFindings() {
 	for _, subject := range s.Subjects {
 		for _, f := range subject.Findings {
 			x, holds := s.caseOf(subject.Host, &f, byKey)
-			j := s.JoinOf(subject.Host, &f)
-			if !holds || s.isExempt(j) {
-				continue
-			}
-			ev := s.ofJoined(subject.Host, subject.Generation, j)
-			p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count, Flow: j.Flow(f.Flow).Evidence()}
-			p.setListing(f.Listing)
-			p.setCase(s.known, x, ev.host.Pseudonym)
-			part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
-			restsOnCampaign := f.Listing.IsConfirmed() && !f.Listing.HasFeed()
-			part.standsAlone = f.Weight >= finding.Convicts && !restsOnCampaign
-			switch dismissal := s.dismissedAs(ev, subject.Pseudonym, f.Kind, f.Target); {
-			case isHarmless(x):
-				ev.withdraw(part, "")
-				ev.cleared = true
-			case dismissal != "":
-				ev.withdraw(part, dismissal)
-				ev.cleared = ev.cleared || f.Key != "" // a hint explains no other hint
-			default:
-				ev.add(part)
+			for _, j := range s.JoinsOf(subject.Host, &f) {
+				if holds && j.IsEvidence() && !s.isExempt(j) {
+					s.addFinding(&subject, &f, x, j)
+				}
 			}
 		}
+	}
+}
+
+// addFinding adds a finding to the evidence of the customer of a join. Its case and the join may be nil.
+func (s *scorer) addFinding(subject *finding.Subject, f *finding.Finding, x *cases.Case, j *result.Join) {
+	ev := s.ofJoined(subject.Host, subject.Generation, j)
+	p := Part{Kind: f.Kind, Text: f.Text, Weight: f.Weight, Time: f.Last.UTC(), Count: f.Count}
+	p.setFlow(j.Flow(f.Flow))
+	p.setListing(f.Listing)
+	p.setCase(s.known, x, ev.host.Pseudonym)
+	part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
+	restsOnCampaign := f.Listing.IsConfirmed() && !f.Listing.HasFeed()
+	part.standsAlone = f.Weight >= finding.Convicts && !restsOnCampaign
+	switch dismissal := s.dismissedAs(ev, j, f.Kind, f.Target); {
+	case isHarmless(x):
+		ev.withdraw(part, "")
+		ev.cleared = true
+	case dismissal != "":
+		ev.withdraw(part, dismissal)
+		ev.cleared = ev.cleared || f.Key != "" // a hint explains no other hint
+	default:
+		ev.add(part)
+	}
+}
+
+// setFlow gives a part an evidence flow and its time, if the flow is known.
+func (p *Part) setFlow(f flow.OwnFlow) {
+	if f.Known() {
+		p.Flow, p.Time = f.Evidence(), f.Time()
 	}
 }
 

@@ -81,8 +81,10 @@ func (g *searched) peering(m *result.Member) result.Peering {
 func (s *scorer) clear(g *searched) {
 	for i := range g.Members {
 		if m := &g.Members[i]; g.mayBeCustomer(m) {
-			ev := s.ofJoined(m.Host, m.Generation, m.Join())
-			ev.harmless = append(ev.harmless, g.known)
+			for _, j := range m.Joins() {
+				ev := s.ofJoined(m.Host, m.Generation, j)
+				ev.harmless = append(ev.harmless, g.known)
+			}
 		}
 	}
 }
@@ -106,24 +108,25 @@ func (s *scorer) addBots(g *searched) {
 		hint.Case = g.known.Number
 	}
 	for i := range g.Members {
-		if m := &g.Members[i]; g.mayBeCustomer(m) && s.isBot(g, m) {
-			s.addBot(g, m, hint, convicts)
+		m := &g.Members[i]
+		for _, j := range m.Joins() {
+			if g.mayBeCustomer(m) && s.isBot(g, m) && j.IsEvidence() {
+				s.addBot(g, m, j, hint, convicts)
+			}
 		}
 	}
 }
 
-// addBot adds the parts of one bot. p is the hint that every bot of the group gets, and groupConvicts
+// addBot adds the parts of one bot to the customer of a join. p is the hint that every bot of the group gets, and groupConvicts
 // says whether the group needs no verdict to convict it.
-func (s *scorer) addBot(g *searched, m *result.Member, p Part, groupConvicts func(*evidence) bool) {
-	p.Flow = m.Join().Flow(m.Flow).Evidence()
-	if p.HasFlow() {
-		p.Time = p.Flow.Time
-	} else if m.LastSent > 0 && s.EndOf != nil {
+func (s *scorer) addBot(g *searched, m *result.Member, j *result.Join, p Part, groupConvicts func(*evidence) bool) {
+	if m.LastSent > 0 && s.EndOf != nil {
 		p.Time = s.EndOf(m.LastSent).UTC()
 	}
-	ev := s.ofJoined(m.Host, m.Generation, m.Join())
+	p.setFlow(j.Flow(m.Flow))
+	ev := s.ofJoined(m.Host, m.Generation, j)
 	isRanked := m.Rank.Surprise > 0
-	dismissal := s.dismissedAs(ev, m.Pseudonym, g.Kind, g.Centre)
+	dismissal := s.dismissedAs(ev, j, g.Kind, g.Centre)
 	if isRanked && dismissal == "" && !isHarmless(g.known) {
 		ev.add(sourced{Part: rankPart(m.Rank, p), inGroup: true, name: m.Pseudonym})
 	}

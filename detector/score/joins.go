@@ -11,7 +11,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// ofJoined returns the evidence that a part of a host belongs to: that of the subscriber, if j is not nil.
+// ofJoined returns the evidence that a part of a host belongs to: that of the join's customer, if j is not nil.
 func (s *scorer) ofJoined(h flow.Host, g flow.Generation, j *result.Join) *evidence {
 	if j != nil {
 		return s.of(j.Subscriber.Host, j.Subscriber.Generation)
@@ -19,10 +19,18 @@ func (s *scorer) ofJoined(h flow.Host, g flow.Generation, j *result.Join) *evide
 	return s.of(h, g)
 }
 
-// dismissedAs is [cases.Cases.DismissedAs] for a part of a host that belongs to some evidence. A dismissal
-// of the address and one of its subscriber both cover it.
-func (s *scorer) dismissedAs(ev *evidence, host flow.Pseudonym, kind string, target flow.Pseudonym) string {
-	return cmp.Or(s.known.DismissedAs(ev.host.Pseudonym, kind, target), s.known.DismissedAs(host, kind, target))
+// dismissedAs is [cases.Cases.DismissedAs] for a part that belongs to some evidence by a join, which may be nil. A
+// dismissal of its host covers it too, unless that is another subscriber.
+func (s *scorer) dismissedAs(ev *evidence, j *result.Join, kind string, target flow.Pseudonym) string {
+	own := s.known.DismissedAs(ev.host.Pseudonym, kind, target)
+	if j == nil {
+		return own
+	}
+	isAnothers := j.OfSubscriber && j.NamesSubscriber()
+	if isAnothers && !s.known.CoversNextHolder(j.Host.Pseudonym, kind) {
+		return own
+	}
+	return cmp.Or(own, s.known.DismissedAs(j.Host.Pseudonym, kind, target))
 }
 
 // exemption says that a host, by its newest name, is spared a kind of finding.
@@ -54,7 +62,7 @@ type joined struct {
 	subscriber wire.Name
 }
 
-// listJoins notes the joins by all names of their addresses, the newest join first.
+// listJoins notes the joins by all names of their hosts, the newest join first.
 func (s *scorer) listJoins(l *Lists) {
 	l.joins = make(map[flow.Pseudonym][]joined, len(s.Joins))
 	newestFirst := func(a, b *result.Join) int { return cmp.Compare(b.At, a.At) }
@@ -71,7 +79,7 @@ func (s *scorer) listJoins(l *Lists) {
 // several subscribers it is the last one. kinds is nil if there is none, or if the address has an entry of its own.
 func (l *Lists) ListedAs(address flow.Pseudonym) (subscriber wire.Name, kinds []string) {
 	joins := l.joins[address]
-	if len(joins) == 0 || l.entries[address] != nil {
+	if len(joins) == 0 || joins[0].OfSubscriber || l.entries[address] != nil {
 		return subscriber, nil
 	}
 	subscriber = joins[0].subscriber
@@ -119,8 +127,8 @@ func (l *Lists) withdrawnOfAddress(address flow.Pseudonym) (findings []Withdrawn
 	return findings
 }
 
-// FollowJoins returns a roster in which subscribers have the records of their addresses, so that they are
-// not new, and no address seems to be quiet again. An address that is still infected keeps its record.
+// FollowJoins returns a roster in which customers have the records of the hosts of their findings, so that they are
+// not new, and no host seems to be quiet again. A host that is still infected keeps its record.
 func (l *Lists) FollowJoins(history roster.Roster) roster.Roster {
 	return history.Rename(func(r roster.Record) roster.Record {
 		if own := l.entries[r.Pseudonym]; own != nil && own.List() == Infected {

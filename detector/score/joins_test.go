@@ -64,10 +64,12 @@ func (w line) epoch(ofAddress, ofSubscriber []finding.Finding, tenures ...wire.T
 // attribute ends an epoch as a detector does.
 func (w line) attribute(tenures ...wire.Tenure) *Lists {
 	w.At = w.known.At + 1
+	w.Trails = w.known.Trails
 	w.Attribute(tenures)
 	w.step()
 	l := Compute(&w.Result, w.known)
 	w.known.Roster = l.FollowJoins(w.known.Roster).Step(roster.At(w.EndOf(w.At)), 24*time.Hour, l.Records(w.known, w.EndOf))
+	w.known.Findings = l.Remembered()
 	return l
 }
 
@@ -181,6 +183,7 @@ func TestJoinAfterAnEarlierHolder(t *testing.T) {
 		w.epoch(one(sent(telnet, 500)), nil)
 		w.known.At = 11
 		w.epoch(one(sent(telnet, lastBefore)), nil)
+		w.known.Trails = nil // the earlier holder's flows have left the window
 		w.epoch(one(sent(telnet, 3800)), nil, tenure())
 		r, _ := w.known.Roster.Of(host(subscriber).Pseudonym)
 		if joined := w.known.Find(1).Joined(host(subscriber)); joined != wantJoined || r.First != wantFirst || r.Since < heldFrom {
@@ -230,9 +233,12 @@ func TestJoinOfAnExemptSubscriber(t *testing.T) {
 	w := newLine(t)
 	w.known.Rule(map[string]wire.Rules{"pop": {Exempt: map[string][]wire.Host{"scan": {{Host: host(subscriber)}}}}})
 	w.wantRows(w.epoch(one(sent(telnet, 3500)), nil, tenure()))
+	if got := w.known.All(); len(got) > 0 {
+		t.Errorf("got the cases %+v, want none", got)
+	}
 }
 
-// Behind a NAT the question is for the inside address alone, and the flow keeps its public address.
+// Behind a NAT the question has the public address and its port, and the flow keeps them.
 func TestJoinBehindNAT(t *testing.T) {
 	w := newLine(t)
 	f := sent(telnet, 3500)
@@ -241,7 +247,7 @@ func TestJoinBehindNAT(t *testing.T) {
 	if got := w.want(subscriber, "85 scan").Parts[0].Flow; got.Public != host(7).Pseudonym.Text(0) {
 		t.Errorf("got %+v, want the NAT's address", got)
 	}
-	if got, want := w.Questions(nil), (wire.Questions{{Host: nameOf(address), At: 3500}}); !slices.Equal(got, want) {
+	if got, want := w.Questions(nil), (wire.Questions{{Host: nameOf(address), Source: nameOf(7), At: 3500, Proto: 6, Port: 4711}}); !slices.Equal(got, want) {
 		t.Errorf("got the questions %+v, want %+v", got, want)
 	}
 }
@@ -251,7 +257,7 @@ func TestQuestions(t *testing.T) {
 	w.find(address, address, sent(telnet, 3500))
 	unasked := tenure()
 	unasked.Host = nameOf(5)
-	want := wire.Questions{{Host: nameOf(address), At: 3500, Proto: 6, Port: 4711}, unasked.Question}
+	want := wire.Questions{{Host: nameOf(address), Source: nameOf(address), At: 3500, Proto: 6, Port: 4711}, unasked.Question}
 	if got := w.Questions([]wire.Tenure{tenure(), unasked}); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/roster"
@@ -65,14 +66,17 @@ type Lists struct {
 	CustomersKnown bool
 	// Cleared are the hosts with withdrawn findings, in canonical order.
 	Cleared []Cleared
+	// Ended are the findings that have convicted within the last window, and no longer do.
+	Ended []Ending
 
 	entries map[flow.Pseudonym]*Entry // by all names
 	kinds   map[[2]string]int         // hosts by list and kind
 	feeds   map[string]int            // infected hosts by the feeds that convict them
 
 	withdrawn map[flow.Pseudonym][]Withdrawn // by all names
-	joins     map[flow.Pseudonym][]joined    // by all names of the addresses
+	joins     map[flow.Pseudonym][]joined    // by all names of their hosts
 	news      []roster.News
+	past      []cases.PastFinding
 }
 
 // Of returns the entry of a host by any of its names, the zero Entry if its score is 0. For an address
@@ -155,5 +159,6 @@ func (s *scorer) lists() *Lists {
 	s.listJoins(l)
 	s.listNews(l)
 	l.Infected, l.Watch = entries[:infected:infected], entries[infected:]
+	s.listEndings(l)
 	return l
 }

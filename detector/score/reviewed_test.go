@@ -217,7 +217,7 @@ func TestReviewFollowsJoins(t *testing.T) {
 			later := one(sent(telnet, 4100))
 			w.epoch(later, nil)
 			held := tenure()
-			held.From, held.At = from, 4100
+			held.From, held.At = from, from
 			e := w.epoch(later, nil, held).Of(host(subscriber).Pseudonym)
 			if len(e.Parts) != 1 || e.Parts[0].Reviewed != want {
 				t.Errorf("got %+v, want one finding that is reviewed: %t", e.Parts, want)

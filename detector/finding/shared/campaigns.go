@@ -18,23 +18,38 @@ func (h *neighbourhood) group(c *campaign.Campaign, o origin) group.Group {
 		Clients: len(c.Clients), Bots: len(c.Bots), Expected: c.Expected, AllBots: c.AllBots,
 		Along: h.countWithAttack(c), Flooding: h.countFlooding(c), IsLead: c.IsLead(),
 	}
-	for _, client := range c.Clients {
-		g.Members = append(g.Members, h.users[client].Member)
+	clients := h.hostsIn(c)
+	for _, u := range clients {
+		g.Members = append(g.Members, u.Member)
 	}
 	for server := range c.Classes {
 		g.Members = append(g.Members, h.servers[server].Member)
 	}
 	setMembers(&g)
-	for _, client := range c.Clients {
-		for _, l := range h.users[client].Links {
+	for _, u := range clients {
+		for _, l := range u.Links {
 			if class, isNamed := c.Classes[l.Server]; isNamed && class != group.SharedServer {
-				addPair(&g, h.users[client].Host, h.servers[l.Server].Host, l.Service)
+				addPair(&g, u.Host, h.servers[l.Server].Host, l.Service)
 			}
 		}
 	}
 	setPairs(&g)
 	g.Expected = float64(g.Links) * float64(c.Size) / float64(max(c.Size, h.customers))
 	return g
+}
+
+// hostsIn returns the hosts by which the clients of a campaign use its servers.
+func (h *neighbourhood) hostsIn(c *campaign.Campaign) (hosts []user) {
+	isInCampaign := func(l userLink) bool { return has(c.Servers, l.Server) }
+	for _, client := range c.Clients {
+		own := h.users[client].eachHost()
+		for _, u := range own {
+			if len(own) == 1 || slices.ContainsFunc(u.Links, isInCampaign) {
+				hosts = append(hosts, u)
+			}
+		}
+	}
+	return hosts
 }
 
 // linksIn returns the links of a user to the servers of a campaign.

@@ -31,6 +31,7 @@ type edge struct {
 	feed     []wire.Seed
 	verdicts finding.Verdicts
 	reports  []wire.Report
+	tenures  []wire.Tenure
 }
 
 // program is what some customers run.
@@ -138,7 +139,7 @@ func (e *edge) compute(nodes int) []*epoch.Epoch {
 		g := graph.Of(owned[self], graph.DefaultConfig())
 		g.Apply(1, slices.DeleteFunc(slices.Clone(halves), func(c flow.Contact) bool { return !owned[self][c.Local.Shard] }))
 		w := epoch.Window{Slice: 1000, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s), 0) }, Verdicts: e.verdicts}
-		w.Witnesses = finding.WitnessesOf(e.reports)
+		w.Witnesses, w.Tenures = finding.WitnessesOf(e.reports), e.tenures
 		if nodes > 1 {
 			w.Ring = epoch.Ring{Members: make([]wire.Member, nodes), Owners: owners, Self: self, Round: exchange(wires, self)}
 		}

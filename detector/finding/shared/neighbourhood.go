@@ -8,6 +8,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // neighbourhood is what the leader sees of the graph around the known bots. Users, servers and ports are in
@@ -16,6 +17,7 @@ type neighbourhood struct {
 	asked request
 	usage
 	customers int
+	holders   finding.Holders
 
 	users   []user
 	servers []server
@@ -56,10 +58,47 @@ func (h *neighbourhood) join(sights []sight) error {
 			return errors.New("a customer has two owners")
 		}
 	}
+	h.mergeHosts()
 	h.dropServed()
 	h.ports = h.portsOfBots()
 	h.twins = h.twinServers()
 	return nil
+}
+
+// mergeHosts makes one user of the hosts of one subscriber.
+func (h *neighbourhood) mergeHosts() {
+	if len(h.holders) == 0 {
+		return
+	}
+	places := map[flow.Pseudonym]int{}
+	var merged []user
+	for _, u := range h.users {
+		customer := h.holders.Of(u.Host).Pseudonym
+		if place, isKnown := places[customer]; isKnown {
+			merged[place] = merged[place].with(u)
+			continue
+		}
+		places[customer] = len(merged)
+		merged = append(merged, u)
+	}
+	h.users = merged
+}
+
+// with returns a user that has the links and origins of another host too.
+func (u user) with(other user) user {
+	u.hosts = append(u.eachHost(), other)
+	u.Origins = slices.Concat(u.Origins, other.Origins)
+	u.Links = distinctLinks(slices.Concat(u.Links, other.Links))
+	u.Flood = cmp.Or(u.Flood, other.Flood)
+	return u
+}
+
+// eachHost returns the hosts that a user is in the graph.
+func (u user) eachHost() []user {
+	if u.hosts == nil {
+		return []user{u}
+	}
+	return u.hosts
 }
 
 // distinctLinks orders links by their server, and keeps the first to each. A link to a listed web server

@@ -2,6 +2,7 @@ package shared
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
@@ -87,6 +88,18 @@ func newKnownBots(w *finding.Window, subjects []finding.Subject) knownBots {
 		}
 	}
 	return bots
+}
+
+// countOnce removes the bots whose subscriber is one too, on any node. A group would have that one twice.
+func (bots knownBots) countOnce(w *finding.Window, subjects []finding.Subject) {
+	isBot := map[flow.Host]bool{}
+	for _, subject := range subjects {
+		isBot[subject.Host] = slices.ContainsFunc(subject.Findings, func(f finding.Finding) bool { return f.Weight >= finding.Convicts })
+	}
+	maps.DeleteFunc(bots, func(x graph.Vertex, _ *knownBot) bool {
+		holder, hasHolder := w.Holders[w.View.Host(x).Pseudonym]
+		return hasHolder && isBot[holder]
+	})
 }
 
 func ownCustomer(w *finding.Window, h flow.Host) (graph.Vertex, bool) {

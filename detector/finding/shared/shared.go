@@ -50,6 +50,7 @@ func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
 	if s.campaigns, err = own.walk(); err != nil {
 		return fmt.Errorf("shared servers: %w", err)
 	}
+	own.bots.countOnce(w, subjects) // the walk has merged them
 	near, err := own.near()
 	if err != nil {
 		return err

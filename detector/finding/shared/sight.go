@@ -54,6 +54,8 @@ type user struct {
 	Origins []origin
 	Links   []userLink
 	Flood   raid // zero if it has no such finding
+
+	hosts []user // those of which the leader has made it, if they are several
 }
 
 // raid is a flood of one victim in one slice.

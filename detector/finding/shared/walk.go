@@ -96,7 +96,7 @@ func (n *node) look(asked request, all usage) (*neighbourhood, error) {
 	if err := round.CheckOthers(n.Ring, sights, sight.check); err != nil {
 		return nil, err
 	}
-	h := &neighbourhood{asked: asked, usage: all, customers: n.Customers()}
+	h := &neighbourhood{asked: asked, usage: all, customers: n.Customers(), holders: n.Holders}
 	return h, h.join(sights)
 }
 
