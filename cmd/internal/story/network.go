@@ -155,7 +155,11 @@ func (w *world) session(c *call) error {
 }
 
 func (w *world) disconnect(c *call) error {
-	return w.changeSessions(c, func(l *line, _ *session) { w.network.end(l, time.Now()) })
+	isSilent := c.flag("silent")
+	return w.changeSessions(c, func(l *line, s *session) {
+		s.isSilent = s.isSilent || isSilent
+		w.network.end(l, time.Now())
+	})
 }
 
 // update sends an interim update now. For a silent session, the delayed Start comes first.

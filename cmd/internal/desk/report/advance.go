@@ -32,7 +32,7 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	if err != nil {
 		return p, err
 	}
-	listed, skipped := keys.customers(r.list.Hosts, customers)
+	listed, skipped := keys.customers(r.list.Hosts, customers, table)
 	if keys.err != nil {
 		return p, keys.err // the hosts that it cannot name would seem quiet
 	}
@@ -40,10 +40,9 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 		Now: time.Now(), Slice: r.slice, WindowStart: r.list.Epoch.End.Add(-r.window),
 		Hosts: listed, Holders: holders{keys, table, r.list.Epoch.End}, Issues: r.list.Issues,
 	}
-	w := withdrawals{a, keys, &v}
-	w.addHints(r.list.Hosts)
-	if err := w.read(ctx, &st.State); err != nil {
-		return p, err
+	v.Ended, v.Harmless = keys.endings(r.list.Ended), map[uint32]bool{}
+	for _, number := range r.list.HarmlessCases {
+		v.Harmless[number] = true
 	}
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	v.Outage = r.outage.lastActivity(r.slice)

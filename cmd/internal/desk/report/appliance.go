@@ -12,7 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 )
 
-// Appliance is the HTTP API of a detector. The error for a route that it lacks is [fs.ErrNotExist].
+// Appliance is the HTTP API of a detector.
 type Appliance interface {
 	// Get decodes the JSON answer for a path into v.
 	Get(ctx context.Context, path string, v any) error
@@ -55,7 +55,7 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	r := &reading{slice: time.Duration(d.SliceSeconds * float64(time.Second)), contacts: d.Contacts}
 	r.window = time.Duration(d.WindowSeconds * float64(time.Second))
 	var err error
-	if r.list, err = readList(ctx, a, infectedList); err != nil {
+	if r.list, err = readList(ctx, a); err != nil {
 		return nil, err
 	}
 	if !r.list.CustomersKnown && slices.ContainsFunc(r.list.Hosts, mayBeOutside) {

@@ -20,95 +20,52 @@ type holders struct {
 // IsSubscriber implements [notice.Holders].
 func (h holders) IsSubscriber(name string) bool { return holder.IsSubscriber(h.keys.address(name)) }
 
-// Of implements [notice.Holders]. A flow that no record proves counts for its address once no proof is
-// expected any more, as it would without accounting.
+// Of implements [notice.Holders].
 func (h holders) Of(cl *notice.Claim, customer string) notice.Holder {
-	f, origin := cl.Finding.Flow, cl.Origin(customer)
+	origin := cl.Origin(customer)
 	if h.IsSubscriber(origin) { // the flow has no address
 		return notice.Holder{}
 	}
-	host := flow.AddrFrom(h.keys.address(cl.Host))
-	held := h.table.HolderFor(host, h.keys.address(origin), f.Proto, f.SrcPort, f.Time)
-	if held.Static && cl.Finding.Report != nil { // the first reports are older than the list of lines
-		held.Assumed = true
-	}
-	if h.stillHolds(cl, customer, held) {
-		return notice.Holder{Customer: customer, Proof: max(cl.Proof, h.proofOf(held))}
-	}
-
-	byAddress := notice.Holder{Customer: cl.Host} // behind a NAT, that is the inside address
-	if host.IsSubscriber() {
-		byAddress.Customer = origin
-	}
-	// The finding of a shared login may be the sum of clean lines, so it passes to nobody else.
-	isSum := h.table.IsSharedLogin(host)
+	s := holder.SightingOf(flow.AddrFrom(h.keys.address(cl.Host)), h.keys.address(origin), cl.Finding.Flow)
+	s.IsReport = cl.Finding.Report != nil
+	a := h.table.Attribute(s, h.now)
 	switch {
-	case isSum && held.Subscriber != host:
+	case h.stillHolds(cl, customer, a):
+		return notice.Holder{Customer: customer, Proof: max(cl.Proof, namedProof(a))}
+	case a.Proof == flow.Disputed:
 		return notice.Holder{}
-	case held.Lasting:
-		return byAddress
-	case held.Certainty == subscribers.Ambiguous: // a handover
-		return notice.Holder{}
-	case held.Certainty == subscribers.Unknown:
-		return h.withoutHolder(cl, host, byAddress)
+	case a.Proof == flow.Overdue:
+		return notice.Holder{Customer: h.keys.name(a.Customer), Presumed: h.keys.name(a.Subscriber)}
 	}
-
-	subscriber := h.keys.name(held.Subscriber)
-	if proof := h.proofOf(held); proof != notice.Awaited {
-		return notice.Holder{Customer: subscriber, Proof: proof}
+	held := notice.Holder{Customer: h.keys.name(a.Customer), Proof: a.Proof}
+	if a.Proof == flow.Awaited {
+		held.Tenure = fmt.Sprint(origin, " ", a.Session, " ", s.Time.After(a.LastRecord))
 	}
-	unproven := byAddress
-	if isSum || h.now.Before(held.Due) {
-		unproven = notice.Holder{Customer: subscriber, Proof: notice.Awaited}
-	}
-	if held.Awaited {
-		unproven.Tenure = fmt.Sprint(origin, " ", held.Session)
-	}
-	unproven.Presumed = subscriber
-	unproven.InSession = held.Session != "" && f.Time.Before(held.LastRecord.Add(notice.SameEpisode))
-	return unproven
+	return held
 }
 
-// proofOf returns how sure a holder is.
-func (h holders) proofOf(held subscribers.Holding) notice.Proof {
-	switch {
-	case held.Certainty == subscribers.Confirmed:
-		return notice.Proven
-	case held.Assumed && !h.now.Before(held.Due):
-		return notice.Assumed
+// namedProof returns the proof of a flow if that can name its subscriber, and else the least one that a claim has.
+func namedProof(a subscribers.Attribution) flow.Proof {
+	if a.Proof < flow.Assumed {
+		return flow.Awaited
 	}
-	return notice.Awaited
+	return a.Proof
 }
 
 // stillHolds reports whether a claim that was proven, or sent with a name, stays with its subscriber. Only
 // records take it away: a table that has forgotten the flow's time, or was lost, disproves nothing.
-func (h holders) stillHolds(cl *notice.Claim, customer string, held subscribers.Holding) bool {
+func (h holders) stillHolds(cl *notice.Claim, customer string, a subscribers.Attribution) bool {
 	subscriber := flow.AddrFrom(h.keys.address(customer))
-	isSettled := cl.Stage == notice.Sent || cl.Proof == notice.Proven
+	isSettled := cl.Stage == notice.Sent || cl.Proof == flow.Proven
 	if !isSettled || !subscriber.IsSubscriber() {
 		return false
 	}
-	if held.Certainty != subscribers.Unknown {
-		return held.Subscriber == subscriber
+	if a.Holders > 0 {
+		// Without updates, a session whose Stop turns out to be lost may have ended at any time.
+		isUnfounded := cl.Proof == flow.Assumed && a.Proof == flow.Overdue && !a.Until.IsZero() && !a.EndIsProven
+		return a.Subscriber == subscriber && !isUnfounded
 	}
-	return cl.Proof != notice.Assumed || !h.knowsSessions(subscriber, cl.Finding.Flow.Time)
-}
-
-// knowsSessions reports whether the table knows a subscriber's sessions of a time. If none of them has a flow
-// that was assumed to be the subscriber's, a late record has ended the session before it.
-func (h holders) knowsSessions(subscriber flow.Addr, at time.Time) bool {
-	return h.table.Remembers(at) && h.table.Name(subscriber) != ""
-}
-
-// withoutHolder returns for whom a flow counts that the table has no holder for.
-func (h holders) withoutHolder(cl *notice.Claim, host flow.Addr, byAddress notice.Holder) notice.Holder {
-	switch {
-	case !host.IsSubscriber():
-		return byAddress
-	case h.table.Name(host) == "": // another collector has the accounting
-		return notice.Holder{Customer: cl.Host}
-	case h.now.Before(cl.Finding.Flow.Time.Add(notice.SameEpisode)): // a bot that goes on is found anew meanwhile
-		return notice.Holder{}
-	}
-	return byAddress
+	// If none of the subscriber's sessions has a flow that was assumed to be its own, a late record has ended one.
+	knowsSessions := h.table.Remembers(cl.Finding.Flow.Time) && h.table.Name(subscriber) != ""
+	return cl.Proof != flow.Assumed || !knowsSessions
 }

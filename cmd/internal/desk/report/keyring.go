@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -126,13 +127,13 @@ const (
 
 // customers returns the hosts of a list that are customers, by their newest pseudonyms, and counts
 // the others by reason. After a rotation the list can have a host twice.
-func (k *keyring) customers(list []api.ListedHost, prefixes []netip.Prefix) (hosts map[string]notice.Host, skipped map[string]int) {
+func (k *keyring) customers(list []api.ListedHost, prefixes []netip.Prefix, table *subscribers.Table) (hosts map[string]notice.Host, skipped map[string]int) {
 	hosts, skipped = map[string]notice.Host{}, map[string]int{}
 	for _, h := range list {
 		a, name := k.address(h.Pseudonym), k.newest(h.Pseudonym)
 		// Only a customer gets a port block of the operator's NAT.
 		behindNAT := slices.ContainsFunc(h.Findings, func(p score.Part) bool { return p.Flow != nil && p.Flow.Public != "" })
-		isCustomer := behindNAT || holder.IsSubscriber(a) || slices.ContainsFunc(prefixes, k.prefix(a).Overlaps)
+		isCustomer := behindNAT || holder.IsSubscriber(a) || slices.ContainsFunc(prefixes, k.prefix(a).Overlaps) || table.Shares(a)
 		switch {
 		case name == "" || !notice.RenamePublic(h.Findings, k.newest):
 			skipped[erasedKey]++
@@ -176,6 +177,17 @@ func (k *keyring) reveal(queue []queued) ([]output.Event, error) {
 		}
 	}
 	return events, nil
+}
+
+// endings returns what the detector says of the findings that have ended, by the newest pseudonyms.
+func (k *keyring) endings(list []api.Ending) map[notice.Subject]notice.Ending {
+	ended := make(map[notice.Subject]notice.Ending, len(list))
+	for _, e := range list {
+		if name := k.newestIfKnown(e.Pseudonym); name != "" && e.By != score.Expired {
+			ended[notice.Subject{Pseudonym: name, Kind: e.Kind}] = notice.Ending{By: notice.Reason(e.By), Seen: e.Seen, Holder: k.newestIfKnown(e.Holder)}
+		}
+	}
+	return ended
 }
 
 // revealSubscriber gives the event of a subscriber its account, and the address of its evidence flow.

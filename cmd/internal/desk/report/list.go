@@ -19,22 +19,16 @@ const (
 	maxPageBytes = 4 << 30
 )
 
-// The paths of the lists, to which a page's parameters are added.
-const (
-	infectedList = "/api/v1/infected?"
-	watchList    = "/api/v1/infected?watch=true&"
-)
-
 var errListChanged = errors.New("the infected list changed while it was read")
 
-// readList returns all pages of one epoch's list.
-func readList(ctx context.Context, a Appliance, path string) (api.Infected, error) {
-	list, err := readPage(ctx, a, path, 0)
+// readList returns all pages of one epoch's list, with the findings that have ended.
+func readList(ctx context.Context, a Appliance) (api.Infected, error) {
+	list, err := readPage(ctx, a, 0)
 	if err != nil {
 		return list, err
 	}
 	for len(list.Hosts) < list.Total {
-		page, err := readPage(ctx, a, path, len(list.Hosts))
+		page, err := readPage(ctx, a, len(list.Hosts))
 		if err != nil {
 			return list, err
 		}
@@ -46,8 +40,8 @@ func readList(ctx context.Context, a Appliance, path string) (api.Infected, erro
 	return list, nil
 }
 
-func readPage(ctx context.Context, a Appliance, path string, offset int) (page api.Infected, err error) {
-	err = getLong(ctx, a, fmt.Sprintf("%stop=%d&offset=%d", path, pageSize, offset), &page)
+func readPage(ctx context.Context, a Appliance, offset int) (page api.Infected, err error) {
+	err = getLong(ctx, a, fmt.Sprintf("/api/v1/infected?top=%d&offset=%d&ended=%t", pageSize, offset, offset == 0), &page)
 	return page, err
 }
 

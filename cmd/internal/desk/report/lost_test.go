@@ -10,6 +10,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/score"
 )
 
 // The tests of this file lose accounting records, or get them late.
@@ -85,6 +86,7 @@ func TestLostStartAfterAPause(t *testing.T) {
 	t.Run("a closed one does not", func(t *testing.T) {
 		n := start(t, 5*time.Minute)
 		n.step("quiet 198.51.100.1 alice a@198.51.100.1/32")
+		n.list.Hosts = nil // its traffic has left the window
 		n.finds("", second, 1, 66)
 		n.account(subscribers.Interim, "alice", 60, 70, second+"/32")
 		n.idle(5)
@@ -104,6 +106,24 @@ func TestLostStopAfterAPause(t *testing.T) {
 	n.idle(3)
 	n.finds("", address, 1, 84)
 	n.step("infected " + address)
+}
+
+// A detector without the bot's earlier flows, as after an upgrade, lists the last flow under the address.
+func TestLostStopWithoutTrail(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.online("alice", -60, 20, address+"/32")
+	n.finds("alice", address, 1, 15)
+	n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	n.trails = nil
+	n.finds("alice", address, 1, 25)
+	n.idle(2)
+	n.status.WindowSeconds = 24 * 3600
+	n.list.Ended = []api.Ending{
+		{Pseudonym: n.list.Hosts[0].Pseudonym, Kind: "scan", By: score.ByAttribution},
+		{Pseudonym: n.name(address), Kind: "scan", By: api.ByDismissal},
+	}
+	n.step("retracted 198.51.100.1 alice a@198.51.100.1/32 dismissal")
 }
 
 // A Start is late, and does not say so. The session's length in the next update does.
@@ -173,32 +193,38 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n, _ := start(t)
 		delete(n.cfg.Outputs, "late")
 		n.status.WindowSeconds = 3600
-		d, listed := n.desk(), n.list.Hosts[0].Pseudonym
+		d, former := n.desk(), n.list.Hosts[0].Pseudonym
 		n.account(subscribers.Start, "bob", 30, 30, address+"/32")
 		n.step(retracted, "infected 198.51.100.1 bob b@198.51.100.1/32")
 		page, err := d.Tickets(Selection{States: []string{api.TicketNotified}, Top: 9})
-		if err != nil || len(page.Tickets) != 1 || page.Tickets[0].ListedAs != listed {
-			t.Fatalf("got %+v, %v, want bob's ticket, listed as alice", page, err)
+		if err != nil || len(page.Tickets) != 1 || page.Tickets[0].ListedAs != "" {
+			t.Fatalf("got %+v, %v, want bob's ticket, listed as his own", page, err)
 		}
-		n.withdrawn.Withdrawn = []api.Withdrawal{{Pseudonym: listed, Kind: "scan", By: api.ByDismissal}}
+		n.list.Hosts = nil
+		n.list.Ended = []api.Ending{{Pseudonym: former, Kind: "scan", By: api.ByDismissal}}
+		n.step()
+		n.list.Ended[0].Pseudonym = page.Tickets[0].Pseudonym
 		n.step("retracted 198.51.100.1 bob b@198.51.100.1/32 dismissal")
 	})
-	t.Run("the true holder is reviewed", func(t *testing.T) {
+	t.Run("with a collector that does not say so", func(t *testing.T) {
 		n, _ := start(t)
-		n.cfg.Automatic = nil
-		n.list.Hosts[0].Findings[0].Reviewed = true // by a verdict that showed alice
+		n.script.attribute = nil
 		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
 		n.account(subscribers.Start, "bob", 30, 30, address+"/32")
 		n.step(retracted)
-		if status, err := n.deps.Store.Status(n.cfg); err != nil || len(status.Review) != 1 {
-			t.Errorf("got %+v, %v, want bob in the review queue", status, err)
-		}
+		n.idle(2)
 	})
 	t.Run("no holder is known", func(t *testing.T) {
 		n, _ := start(t)
 		n.account(subscribers.Stop, "alice", 0, 20, address+"/32")
 		n.step(retracted)
 		n.idle(8)
+		n.step("infected " + address)
+	})
+	t.Run("its Stop is lost", func(t *testing.T) {
+		n, _ := start(t)
+		n.account(subscribers.Start, "alice", 66, 66, "198.51.100.2/32")
+		n.step(retracted)
 		n.step("infected " + address)
 	})
 	t.Run("after it has ended", func(t *testing.T) {
@@ -233,7 +259,7 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		n.finds("alice", address, 1, 55)
 		n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
 		n.must(os.Remove(n.deps.SubscribersFile))
-		n.restartCollector()
+		n.restartCollector(time.Now())
 		n.account(subscribers.Start, "alice", 65, 65, "198.51.100.2/32")
 		n.idle(2)
 	})
@@ -317,7 +343,7 @@ func TestNoticeWithoutProof(t *testing.T) {
 		n := newISP(t)
 		n.showsNoUpdates()
 		n.account(subscribers.Start, "alice", 0, 0, address+"/32")
-		n.restartCollector()
+		n.restartCollector(n.at(30))
 		n.must(n.store.Sync())
 		n.finds("alice", address, 1, 55)
 		wantAttribution(t, n.step("infected "+address), "")

@@ -15,6 +15,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
@@ -56,6 +57,8 @@ type model struct {
 	offences []*offence
 	table    *subscribers.Store
 	seen     []sighting
+	joiner   joiner
+	accused  map[notice.Subject]bool // whom the list has had
 	state    notice.State
 	open     map[string]string // the receiver's tickets: a name or an address, by incident
 	ids      map[string]bool
@@ -157,14 +160,7 @@ func (m *model) view() (v notice.View, listed []sighting) {
 	now := poolBegin.Add(m.now)
 	v = notice.View{
 		Now: now, Slice: modelPoll, Holders: holders{m.keys, m.table.Table, now}, Hosts: map[string]notice.Host{},
-		Harmless: map[uint32]bool{}, Withdrawn: map[notice.Subject]notice.Reason{}, Servers: map[notice.Socket]bool{},
-	}
-	for _, o := range m.offences {
-		v.Harmless[o.Case] = o.isHarmless
-		v.Servers[notice.Socket{Pseudonym: o.Server}] = !o.isDelisted
-		if o.isDismissed {
-			v.Withdrawn[notice.Subject{Pseudonym: m.pseudonym(o.name), Kind: o.Kind}] = notice.ByDismissal
-		}
+		Harmless: map[uint32]bool{},
 	}
 	for _, s := range slices.Backward(m.seen) {
 		isNewer := func(other sighting) bool { return other.offence == s.offence && other.host == s.host }
@@ -175,6 +171,25 @@ func (m *model) view() (v notice.View, listed []sighting) {
 		p := s.Part
 		p.Time, p.Flow = s.sent.Time, &s.sent
 		v.Hosts[s.host] = notice.Host{Score: 85, Findings: append(v.Hosts[s.host].Findings, p)}
+	}
+	var ended []api.Ending
+	v.Hosts, ended = m.joiner.attribute(m.keys, m.table.Table, now, v.Hosts)
+	v.Ended = m.keys.endings(ended)
+	for name, h := range v.Hosts {
+		for _, p := range h.Findings {
+			m.accused[notice.Subject{Pseudonym: name, Kind: p.Kind}] = true
+		}
+	}
+	for _, o := range m.offences {
+		v.Harmless[o.Case] = o.isHarmless
+		for subject := range m.accused {
+			if o.isDelisted && subject.Kind == o.Kind {
+				v.Ended[subject] = notice.Ending{By: notice.ByFeed}
+			}
+		}
+		if o.isDismissed {
+			v.Ended[notice.Subject{Pseudonym: m.pseudonym(o.name), Kind: o.Kind}] = notice.Ending{By: notice.ByDismissal}
+		}
 	}
 	return v, listed
 }
@@ -226,14 +241,14 @@ func (m *model) check(listed []sighting) {
 	for _, customer := range m.open {
 		tickets[customer]++
 	}
-	holderOf := func(s sighting) subscribers.Holding { return m.table.Holder(s.address, 6, 2100, s.sent.Time) }
+	holderOf := func(s sighting) subscribers.Attribution { return m.table.AttributeAddress(s.address, s.sent.Time) }
 	for i := range 4 {
 		line := fmt.Sprint("line", i)
 		mayHave := slices.ContainsFunc(m.seen, func(s sighting) bool { return s.counts(line) && holderOf(s).Name == line })
 		mustHave := slices.ContainsFunc(listed, func(s sighting) bool {
 			h := holderOf(s)
 			isAnothersFinding := s.sent.Public != "" && s.host != m.pseudonym(line)
-			return s.counts(line) && h.Name == line && h.Certainty == subscribers.Confirmed && !isAnothersFinding
+			return s.counts(line) && h.Name == line && h.Proof == flow.Proven && !isAnothersFinding
 		})
 		if got := tickets[line]; got > 1 || got == 1 && !mayHave || got == 0 && mustHave {
 			m.t.Fatalf("seed %d at %s: %s has %d tickets; it may have one: %t, and must: %t", m.seed, m.now, line, got, mayHave, mustHave)
@@ -282,7 +297,7 @@ func TestTicketsAreJustified(t *testing.T) {
 	for seed := range uint64(peer.Size(1000, 50)) {
 		m := model{
 			Rand: rand.New(rand.NewPCG(seed, 61)), t: t, seed: seed, keys: ring,
-			namer: ring.Namer(), open: map[string]string{}, ids: map[string]bool{}, reasons: reasons,
+			namer: ring.Namer(), open: map[string]string{}, ids: map[string]bool{}, accused: map[notice.Subject]bool{}, reasons: reasons,
 		}
 		m.run()
 	}

@@ -150,6 +150,7 @@ type trial struct {
 	now    time.Duration
 	counts map[behaviour]int
 	listed map[string]notice.Host
+	joiner joiner
 	state  notice.State
 	// notices has the attribution of the first notice of each kind, "" for one without a name.
 	notices map[string]string
@@ -190,15 +191,16 @@ func (x *trial) collect(b burst, at time.Duration) {
 func (x *trial) poll() {
 	for _, s := range x.truth {
 		for at := max(s.from-20*time.Minute, x.now-time.Hour); at < min(s.until+20*time.Minute, x.now); at += 3 * time.Minute {
-			h := x.store.Holder(s.address, 0, 0, poolBegin.Add(at))
+			h := x.store.AttributeAddress(s.address, poolBegin.Add(at))
 			truth := []string{x.holder(s.address, at-time.Second), x.holder(s.address, at+time.Second)} // times have whole seconds
-			if h.Certainty == subscribers.Confirmed && !slices.Contains(truth, h.Name) {
+			if h.Proof == flow.Proven && !slices.Contains(truth, h.Name) {
 				x.t.Fatalf("seed %d at %s: %s is confirmed for %s at %s, want %q", x.seed, x.now, h.Name, s.address, at, truth)
 			}
 		}
 	}
 	h := holders{x.keys, x.store.Table, poolBegin.Add(x.now)}
-	v := notice.View{Now: h.now, Hosts: x.listed, Holders: h}
+	hosts, ended := x.joiner.attribute(x.keys, h.table, h.now, x.listed)
+	v := notice.View{Now: h.now, Hosts: hosts, Ended: x.keys.endings(ended), Holders: h}
 	x.state.Step(v, notice.Rules{RemindAfter: poolDay, QuietAfter: poolDay, ForgetAfter: poolDay, MaxPerHour: 100})
 	for name, c := range x.state.Customers {
 		for _, p := range notice.Findings(c.Evidence()) {

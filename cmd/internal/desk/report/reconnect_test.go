@@ -22,7 +22,9 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -55,6 +57,10 @@ type chain struct {
 
 	graph *graph.Graph
 	cases *cases.Cases
+	lists *score.Lists
+	// The questions of an epoch are in the next Close, and their answers in the epoch after that.
+	last  result.Result
+	asked wire.Questions
 
 	reader *subscribers.Reader
 	state  notice.State
@@ -67,7 +73,7 @@ func (unlisted) Lists(*flow.Addr) bool { return false }
 
 func newChain(t testing.TB, slice, now time.Duration) *chain {
 	c := &chain{bench: newBench(t), slice: slice, now: now, graph: graph.New(graph.DefaultConfig())}
-	c.cases = cases.New(flow.Slice(poolDay / slice))
+	c.cases, c.lists = cases.New(flow.Slice(poolDay/slice)), new(score.Lists)
 	var err error
 	c.ring, err = openKeyring(c.deps.KeyFile)
 	c.must(err)
@@ -133,14 +139,21 @@ func (c *chain) collect(p *pool) flow.Slice {
 // detect runs the epoch that ends a slice, and returns the infected list.
 func (c *chain) detect(last flow.Slice) (list []api.ListedHost) {
 	c.graph.Expire(last - flow.Slice(poolDay/c.slice) + 1)
-	w := epoch.Window{Slice: last}
+	w := epoch.Window{Slice: last, Oldest: last - flow.Slice(poolDay/c.slice) + 1}
 	w.End = func(s flow.Slice) time.Time { return time.UnixMilli(int64(s+1) * c.slice.Milliseconds()).UTC() }
 	w.Usual = func(server flow.Host) bool { return c.cases.Usual(server, last) }
 	w.Freeze(c.graph, nil)
 	e, err := epoch.Compute(w, epoch.DefaultConfig(), time.Now)
 	c.must(err)
+	tenures := c.store.Answer(c.asked, c.time(), c.hosts().Permuter)
+	c.asked = c.last.Questions(tenures)
+	e.Trails = c.cases.Trails
+	e.Attribute(tenures)
+	c.last = e.Result
 	c.cases.Advance(&e.Result)
-	for _, h := range score.Compute(&e.Result, c.cases).Infected {
+	c.lists = score.Compute(&e.Result, c.cases)
+	c.cases.Findings = c.lists.Remembered()
+	for _, h := range c.lists.Infected {
 		list = append(list, api.ListedHost{Pseudonym: h.Pseudonym(), Score: h.Score, Findings: h.Parts})
 	}
 	return list
@@ -150,8 +163,13 @@ func (c *chain) detect(last flow.Slice) (list []api.ListedHost) {
 func (c *chain) report(list []api.ListedHost) (events []queued) {
 	table, err := c.reader.Read(c.ring.Keys)
 	c.must(err)
-	listed, _ := c.ring.customers(list, []netip.Prefix{poolPrefix})
+	listed, _ := c.ring.customers(list, []netip.Prefix{poolPrefix}, table)
 	v := notice.View{Now: c.time(), Slice: c.slice, Watched: c.slice, Hosts: listed, Holders: holders{c.ring, table, c.time()}}
+	var ended []api.Ending
+	for _, e := range c.lists.Ended {
+		ended = append(ended, api.EndingOf(e))
+	}
+	v.Ended, v.WindowStart = c.ring.endings(ended), c.time().Add(-poolDay)
 	rules := DefaultConfig().rules()
 	rules.MaxPerHour = 1 << 30
 	for _, e := range c.state.Step(v, rules).Events {

@@ -35,7 +35,8 @@ type script struct {
 	list      api.Infected
 	exporters []exporters.Status
 	harmless  []uint32 // cases
-	withdrawn api.Withdrawals
+	// attribute returns the list as the detector serves it. Without it, that is the list itself.
+	attribute func(api.Infected) api.Infected
 	onPage    func() // runs after a page of the list
 }
 
@@ -45,22 +46,18 @@ func (s *script) Get(_ context.Context, path string, v any) error {
 	switch _, err := fmt.Sscanf(path, "/api/v1/infected?top=%d&offset=%d", &top, &offset); {
 	case err == nil:
 		page := s.list
+		if s.attribute != nil {
+			page = s.attribute(page)
+		}
+		page.HarmlessCases = s.harmless
 		page.Total, page.Hosts = len(page.Hosts), page.Hosts[min(offset, len(page.Hosts)):min(offset+2, len(page.Hosts))]
 		if answer = page; s.onPage != nil {
 			s.onPage()
 		}
 	case path == "/api/v1/status":
 		answer = map[string]any{"ready": true, "roles": map[string]any{"detector": s.status, "collector": struct{}{}}}
-	case path == "/api/v1/withdrawn":
-		answer = s.withdrawn
 	case path == "/api/v1/exporters":
 		answer = s.exporters
-	case strings.HasPrefix(path, "/api/v1/cases"):
-		var judged []map[string]any
-		for _, number := range s.harmless {
-			judged = append(judged, map[string]any{"number": number, "state": "harmless"})
-		}
-		answer = map[string]any{"cases": judged}
 	}
 	text, err := json.Marshal(answer)
 	return errors.Join(err, json.Unmarshal(text, v))

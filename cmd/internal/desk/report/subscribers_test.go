@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
@@ -25,6 +27,7 @@ type isp struct {
 	begin time.Time
 	now   int
 	seen  int // events
+	joiner
 }
 
 func newISP(t *testing.T) *isp {
@@ -33,17 +36,36 @@ func newISP(t *testing.T) *isp {
 	b.deps.SubscribersFile = filepath.Join(filepath.Dir(b.deps.KeyFile), "subscribers")
 	n := &isp{bench: b, begin: time.Now().UTC().Truncate(time.Minute).Add(-6 * time.Hour), now: 60}
 	b.list.Epoch.End = n.at(n.now)
-	n.restartCollector()
+	b.script.attribute = n.serve
+	n.restartCollector(n.at(-300))
 	t.Cleanup(func() { n.must(n.store.Close()) })
 	return n
 }
 
-func (n *isp) restartCollector() {
+// serve gives the findings of a list to their customers.
+func (n *isp) serve(list api.Infected) api.Infected {
+	keys, err := openKeyring(n.deps.KeyFile)
+	n.must(err)
+	table, err := subscribers.NewReader(n.deps.SubscribersFile).Read(keys.Keys)
+	n.must(err)
+	found := map[string]notice.Host{}
+	for _, h := range list.Hosts {
+		found[h.Pseudonym] = notice.Host{Findings: h.Findings}
+	}
+	listed, ended := n.joiner.attribute(keys, table, list.Epoch.End, found)
+	list.Hosts, list.Ended = nil, slices.Concat(ended, list.Ended)
+	for _, name := range slices.Sorted(maps.Keys(listed)) {
+		list.Hosts = append(list.Hosts, api.ListedHost{Pseudonym: name, Score: 85, Findings: listed[name].Findings})
+	}
+	return list
+}
+
+func (n *isp) restartCollector(now time.Time) {
 	if n.store != nil {
 		n.must(n.store.Close())
 	}
 	var err error
-	n.store, err = subscribers.Open(n.deps.SubscribersFile, n.keys.Keys, n.keys.Newest(), time.Now)
+	n.store, err = subscribers.Open(n.deps.SubscribersFile, n.keys.Keys, n.keys.Newest(), func() time.Time { return now })
 	n.must(err)
 }
 
@@ -175,7 +197,8 @@ func TestOnlyHoldersAreAccused(t *testing.T) {
 	n.finds("", "198.51.100.7", 1, 50)
 	n.step("infected 2001:db8:10::/56 alice a@198.51.100.1/32", "infected 192.0.2.4", "infected 198.51.100.5 erin e@198.51.100.5/32",
 		"infected 198.51.100.6", "infected 198.51.100.2 carol c@198.51.100.2/32")
-	n.wantSkipped(disputed, 2)
+	n.script.attribute = nil // until the collector has answered, the service checks for itself
+	n.wantSkipped(disputed, 3)
 
 	state, errState := os.ReadFile(n.deps.Store.path(stateName))
 	audit, errAudit := os.ReadFile(n.deps.AuditFile)
@@ -298,6 +321,9 @@ func TestTicketsThatMove(t *testing.T) {
 		n := newISP(t)
 		n.finds("", address, 1, 55)
 		opened := n.step("infected " + address)
+		n.list.Hosts = nil
+		n.finds("alice", address, 1, 55)
+		n.list.Ended = []api.Ending{{Pseudonym: n.name(address), Kind: "scan", By: score.ByAttribution, Holder: n.list.Hosts[0].Pseudonym}}
 		for range 6 {
 			n.finds("alice", address, 1, n.now)
 			n.step()
@@ -308,23 +334,12 @@ func TestTicketsThatMove(t *testing.T) {
 	t.Run("the table begins after the last flow of the address", func(t *testing.T) {
 		n := newISP(t)
 		n.finds("", address, 1, 55)
-		opened := n.step("infected " + address)
+		n.step("infected " + address)
 		n.session("alice", 66, 200, address+"/32")
 		n.finds("", address, 1, 65)
 		n.finds("alice", address, 1, 68)
-		wantIncidents(t, n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named"), opened)
+		n.step("infected 198.51.100.1 alice a@198.51.100.1/32") // nothing says that she sent the earlier flows
 		n.idle(2)
-	})
-	t.Run("its heir is disproved", func(t *testing.T) {
-		n := newISP(t)
-		n.finds("", address, 1, 55)
-		n.step("infected " + address)
-		n.showsNoUpdates()
-		n.account(subscribers.Start, "alice", 60, 60, address+"/32")
-		n.finds("alice", address, 1, 68)
-		n.step("still_infected 198.51.100.1 alice a@198.51.100.1/32 named")
-		n.account(subscribers.Stop, "alice", 60, 62, address+"/32")
-		n.step("retracted 198.51.100.1 alice a@198.51.100.1/32 attribution")
 	})
 	t.Run("a former holder is no heir", func(t *testing.T) {
 		n := newISP(t)

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
-)
 
-// SameEpisode is within which time two flows of one kind of finding at one subscriber need only one notice.
-const SameEpisode = time.Hour
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Holders is the table of subscribers as it is now.
 type Holders interface {
@@ -23,13 +22,10 @@ type Holders interface {
 // Holder says for whom a flow counts.
 type Holder struct {
 	Customer string // the pseudonym of a subscriber or an address; "" if the flow is no evidence
-	Proof    Proof
-	// Presumed is the subscriber who seems to have held the flow, unless that is proven or assumed.
+	Proof    flow.Proof
+	// Presumed is the subscriber who fits a flow that counts for its address, because the proof is overdue.
 	Presumed string
-	// InSession says that a session of Presumed had begun before the flow, and has a record of about that
-	// time or later.
-	InSession bool
-	// Tenure is the same for the awaited flows that one record would prove, and "" if none will.
+	// Tenure is the same for the awaited flows that one record would prove.
 	Tenure string
 }
 
@@ -41,31 +37,45 @@ type entry struct {
 	holder   Holder
 }
 
-// attribute gives every claim, stored or listed, to the holder of its flow.
+// attribute checks whose flow every claim is, stored or listed.
 func (t *step) attribute() {
 	entries := append(t.takeStored(), t.listed()...)
-	evidence := map[string][]*entry{} // by subscriber
+	named := map[Subject]bool{} // the subscribers that have evidence, by its kind
 	for _, e := range entries {
 		e.holder = Holder{Customer: e.customer, Proof: e.Proof}
 		if !e.Finding.HasFlow() || e.Withdrawn != "" {
 			continue
 		}
 		e.holder = t.view.Holders.Of(e.Claim, e.customer)
+		// A subscriber's finding may be made of its own flows too, which only the detector can tell.
+		awaitsList := e.holder.Customer != e.customer && t.view.Holders.IsSubscriber(e.Host)
+		if awaitsList {
+			e.holder = Holder{}
+		}
 		if t.isNamed(e) {
-			evidence[e.holder.Customer] = append(evidence[e.holder.Customer], e)
+			named[Subject{e.holder.Customer, e.Finding.Kind}] = true
 		}
 	}
 	for _, e := range entries {
-		// The flow is probably the last of a bot that is known anyway, or that of an innocent next holder.
-		if e.holder.Proof != Awaited && t.explainedBy(e, evidence) != "" {
-			e.holder.Customer = ""
+		// The flow is probably the last of a bot that has its ticket.
+		if e.isNew && t.hasTicket(e.holder.Presumed, e.Finding.Kind) {
+			e.holder = Holder{}
 		}
 	}
 	t.countSkipped(entries)
-	t.nameIncidents(entries, evidence)
+	t.nameIncidents(entries, named)
 	for _, e := range entries {
 		t.file(e)
 	}
+}
+
+// hasTicket reports whether a customer has an open incident whose last notice has a kind of finding.
+func (t *step) hasTicket(customer, kind string) bool {
+	c := t.Customers[customer]
+	if c == nil || !c.Current().IsOpen() {
+		return false
+	}
+	return slices.ContainsFunc(c.Current().Last.Findings, func(p score.Part) bool { return p.Kind == kind })
 }
 
 // takeStored takes the claims out of all incidents.
@@ -102,28 +112,7 @@ func (t *step) listed() (entries []*entry) {
 
 // isNamed reports whether the flow of an entry is evidence against a subscriber.
 func (t *step) isNamed(e *entry) bool {
-	return e.holder.Customer != "" && e.holder.Proof != Awaited && t.view.Holders.IsSubscriber(e.holder.Customer)
-}
-
-// explainedBy returns a subscriber whose flow an entry was taken for, or may be, and who has evidence of its
-// own for the same kind of finding at about that time, or in an open incident. It returns "" if there is none.
-func (t *step) explainedBy(e *entry, evidence map[string][]*entry) string {
-	explains := func(own *entry) bool {
-		isRecent := own.flowTime().After(e.flowTime().Add(-SameEpisode))
-		goesOn := e.holder.InSession && own.customer == e.holder.Presumed && own.in.IsOpen()
-		return own.Finding.Kind == e.Finding.Kind && (isRecent || goesOn || own.Stage == Discarded)
-	}
-	isSentName := e.Stage == Sent && e.holder.Customer == e.customer && t.isNamed(e)
-	if isSentName {
-		return ""
-	}
-	if slices.ContainsFunc(evidence[e.holder.Presumed], explains) {
-		return e.holder.Presumed
-	}
-	if e.Host != e.holder.Customer && slices.ContainsFunc(evidence[e.Host], explains) {
-		return e.Host
-	}
-	return ""
+	return e.holder.Customer != "" && e.holder.Proof != flow.Awaited && t.view.Holders.IsSubscriber(e.holder.Customer)
 }
 
 func (t *step) countSkipped(entries []*entry) {
@@ -137,7 +126,7 @@ func (t *step) countSkipped(entries []*entry) {
 		switch {
 		case e.holder.Customer == "":
 			f.disputed = true
-		case e.holder.Proof == Awaited:
+		case e.holder.Proof == flow.Awaited:
 			f.awaited = true
 		default:
 			f.evidence = true
@@ -186,7 +175,7 @@ func (t *step) file(e *entry) {
 	if e.isNew && t.view.convicts(to, e.Finding) {
 		t.sighted[to] = append(t.sighted[to], e.Finding)
 	}
-	if e.isNew && e.Proof == Awaited { // an incident of the address must not end meanwhile
+	if e.isNew && e.Proof == flow.Awaited { // an incident of the address must not end meanwhile
 		t.sighted[origin] = append(t.sighted[origin], e.Finding)
 	}
 	if to == e.customer && e.in != nil {

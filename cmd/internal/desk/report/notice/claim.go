@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Claim says that a customer sent one flow as part of a finding. It belongs to the holder of that flow, and
@@ -15,7 +16,7 @@ type Claim struct {
 	Finding score.Part `json:"finding"`
 	Host    string     `json:"host,omitempty"` // the pseudonym under which the list has the finding
 	Score   int        `json:"score"`          // of that host
-	Proof   Proof      `json:"proof,omitempty"`
+	Proof   flow.Proof `json:"proof,omitempty"`
 	Stage   Stage      `json:"stage"`
 	// Withdrawn is "" while a sent claim stands.
 	Withdrawn Reason `json:"withdrawn,omitempty"`
@@ -25,17 +26,6 @@ type Claim struct {
 	isNew  bool   // it is the flow that the list has now
 	tenure string // see [Holder.Tenure]
 }
-
-// Proof says how sure it is that a flow is its customer's. A greater one is surer.
-type Proof int8
-
-// The proofs.
-const (
-	Awaited Proof = iota - 1 // a record is expected, and until then the flow is no evidence
-	Unnamed                  // the customer is an address, or a subscriber of whom the table knows nothing
-	Assumed
-	Proven
-)
 
 // Stage says how far a claim is on its way to the desk.
 //
@@ -50,7 +40,7 @@ type Stage string
 
 // The stages.
 const (
-	Accounting Stage = "accounting" // its proof is [Awaited]
+	Accounting Stage = "accounting" // its proof is [flow.Awaited]
 	Review     Stage = "review"     // it waits for a person
 	Released   Stage = "released"   // by a person, and the next step sends it
 	Ready      Stage = "ready"      // for the next event of its incident

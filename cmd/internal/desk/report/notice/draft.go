@@ -3,6 +3,8 @@ package notice
 import (
 	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // draft is an event that an incident is due. The zero value is none.
@@ -52,7 +54,7 @@ func (in *Incident) notice(customer string, stages ...Stage) draft {
 // bestProven returns the evidence that proves a name best.
 func (in *Incident) bestProven() []*Claim {
 	claims := in.evidence()
-	best := Assumed
+	best := flow.Assumed
 	for _, cl := range claims {
 		best = max(best, cl.Proof)
 	}
@@ -76,17 +78,17 @@ func (d draft) event(now time.Time) Event {
 
 // markSent notes that the desk has the draft's claims. Of each source the first and the newest are kept, so
 // that one disproved flow does not retract a true incident.
-func (d draft) markSent(v *View) {
+func (d draft) markSent() {
 	if len(d.claims) == 0 {
 		return
 	}
 	if !d.IsOpen() {
 		d.Claims = d.takeUnsent()
-		d.Told = Unnamed
+		d.Told = flow.Unnamed
 	}
 	d.Told = max(d.Told, d.claims[0].Proof)
 	if d.reason == Named { // from now on, only the subscriber's own flows may keep the incident open
-		d.Claims = slices.DeleteFunc(d.Claims, func(cl *Claim) bool { return cl.Stage == Sent && cl.Proof == Unnamed })
+		d.Claims = slices.DeleteFunc(d.Claims, func(cl *Claim) bool { return cl.Stage == Sent && cl.Proof == flow.Unnamed })
 	}
 	for _, cl := range d.claims {
 		if cl.Stage == Sent {
@@ -97,7 +99,7 @@ func (d draft) markSent(v *View) {
 			d.Claims = slices.DeleteFunc(d.Claims, func(other *Claim) bool { return slices.Contains(earlier[1:], other) })
 		}
 		cl.Stage = Sent
-		cl.follow(cl.Finding, v)
+		cl.follow(cl.Finding)
 	}
 }
 

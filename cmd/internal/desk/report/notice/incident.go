@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Incident is the claims against one holder, and what the desk was told of them. Its state is the type of
@@ -18,9 +19,9 @@ import (
 //	         │  └─ no claim stands ─► retracted ◄┘ no claim stands
 //	         └─── any evidence ─────────┘
 type Incident struct {
-	Claims []*Claim `json:"claims,omitempty"`
-	Last   *Event   `json:"last,omitempty"` // nil before the first notice
-	Told   Proof    `json:"told,omitempty"` // the best proof of a name that its notices had
+	Claims []*Claim   `json:"claims,omitempty"`
+	Last   *Event     `json:"last,omitempty"` // nil before the first notice
+	Told   flow.Proof `json:"told,omitempty"` // the best proof of a name that its notices had
 	// First and Latest are when its first and its newest notice were made, zero if that is not known.
 	First  time.Time `json:"first,omitzero"`
 	Latest time.Time `json:"latest,omitzero"`

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // legacyCustomer is a customer in a state of version 1, which releases 0.4.0 and 0.5.0 write.
@@ -59,7 +60,7 @@ func (c *legacyCustomer) migrate() (incidents []*Incident) {
 	add := func(p score.Part, stage Stage, botScore int) {
 		cl := &Claim{Finding: p, Score: botScore, Stage: stage}
 		if stage == Accounting {
-			cl.Proof = Awaited
+			cl.Proof = flow.Awaited
 		}
 		incidents[0].Claims = append(incidents[0].Claims, cl)
 	}
@@ -100,7 +101,7 @@ func (old legacyIncident) migrate() *Incident {
 		return in
 	}
 	in.record(*old.Last)
-	in.Told = Proven // it was never due for its name; an address's incident forgets this when it gets one
+	in.Told = flow.Proven // it was never due for its name; an address's incident forgets this when it gets one
 	if old.Last.Type == Retracted {
 		return in
 	}
@@ -126,7 +127,7 @@ func (old legacyIncident) claims() []legacyClaim {
 	for _, p := range old.Last.Findings {
 		if len(old.Cases) == 0 || slices.Contains(old.Cases, p.Case) {
 			cl := legacyClaim{Source: SourceOf(p)}
-			cl.follow(p, new(View))
+			cl.follow(p)
 			claims = append(claims, cl)
 		}
 	}

@@ -68,7 +68,7 @@ func TestUpgradeKeepsJoinedIncidents(t *testing.T) {
 func TestUpgradeWithoutClaims(t *testing.T) {
 	d := newDesk(t)
 	d.upgrade(`{"a": {"findings": [SCAN], "last": NOTICE, "cases": [1, 2]}}`)
-	d.view.Withdrawn[Subject{"a", "scan"}] = ByDismissal
+	d.view.Ended[Subject{"a", "scan"}] = Ending{By: ByDismissal}
 	d.step(1, "")
 	d.view.Harmless[2] = true
 	d.step(2, "a:retracted@0")

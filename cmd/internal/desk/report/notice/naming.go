@@ -3,14 +3,13 @@ package notice
 import (
 	"slices"
 	"time"
-)
 
-// behaviour is a kind of finding at an address.
-type behaviour struct{ address, kind string }
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // nameIncidents hands each incident of an address to its subscriber, if that is known by now. The newest
 // flow that was sent decides, because the desk has identified the customer by it.
-func (t *step) nameIncidents(entries []*entry, evidence map[string][]*entry) {
+func (t *step) nameIncidents(entries []*entry, named map[Subject]bool) {
 	var incidents []*Incident
 	entriesOf := map[*Incident][]*entry{}
 	leads := map[*Incident]*entry{}
@@ -30,38 +29,16 @@ func (t *step) nameIncidents(entries []*entry, evidence map[string][]*entry) {
 			leads[e.in] = e
 		}
 	}
-	heirs := t.heirs(entries)
 	for _, in := range incidents {
 		lead := leads[in]
-		heir := heirs[behaviour{lead.Origin(lead.customer), lead.Finding.Kind}]
-		isUnknown := lead.holder.Customer == lead.customer && lead.holder.Presumed == ""
-		isExplained := lead.holder.Presumed != "" && t.explainedBy(lead, evidence) == lead.holder.Presumed
+		listedAs := t.view.Ended[Subject{lead.customer, lead.Finding.Kind}].Holder
 		switch {
 		case t.isNamed(lead):
 			t.handOver(lead, entriesOf[in], lead.holder.Customer)
-		case isExplained:
-			t.handOver(lead, entriesOf[in], lead.holder.Presumed)
-		case isUnknown && in.IsOpen() && heir != nil:
-			t.noteMoved(lead.customer, heir.flowTime())
-			t.handOver(lead, entriesOf[in], heir.holder.Customer)
+		case named[Subject{listedAs, lead.Finding.Kind}]:
+			t.handOver(lead, entriesOf[in], listedAs)
 		}
 	}
-}
-
-// heirs returns the evidence of the subscribers that are about to get their first notice. The table may begin
-// after an incident's flow, or another collector may have the accounting. A subscriber who goes on with the
-// same finding at the same address has the incident then.
-func (t *step) heirs(entries []*entry) map[behaviour]*entry {
-	heirs := map[behaviour]*entry{}
-	for _, e := range entries {
-		if !e.Finding.HasFlow() || !t.isNamed(e) || e.Stage == Sent {
-			continue
-		}
-		if c := t.Customers[e.holder.Customer]; c == nil || c.Current() == nil {
-			heirs[behaviour{e.Origin(e.customer), e.Finding.Kind}] = e
-		}
-	}
-	return heirs
 }
 
 // handOver gives the incident of an address to a subscriber, or merges it into the subscriber's open one.
@@ -77,7 +54,7 @@ func (t *step) handOver(lead *entry, entries []*entry, subscriber string) {
 		target.noteActivity(in.Active)
 	} else {
 		target = in
-		target.Told = Unnamed
+		target.Told = flow.Unnamed
 		to.Incidents = append(to.Incidents, in)
 	}
 	for _, e := range entries {

@@ -37,12 +37,8 @@ type View struct {
 	Holders  Holders
 	// Issues has, for each feed of outside reports, when its newest reports begin, ascending.
 	Issues map[string][]time.Time
-
-	// These tell why a reported finding no longer convicts.
-	Withdrawn   map[Subject]Reason
-	Hints       map[string][]score.Part // by pseudonym
-	Cases       map[uint32]Case
-	Servers     map[Socket]bool // whose clients a feed convicts; nil if that is not known
+	// Ended says why findings no longer convict. It is of the same epoch as Hosts.
+	Ended       map[Subject]Ending
 	WindowStart time.Time
 }
 
@@ -52,10 +48,10 @@ type Host struct {
 	Findings []score.Part
 }
 
-// convicts reports whether a finding counts against a customer. A verdict, a dismissal or an exemption
-// may be newer than the list.
+// convicts reports whether a finding counts against a customer. The list may have it under an address,
+// or no longer at all.
 func (v *View) convicts(name string, p score.Part) bool {
-	why := v.Withdrawn[Subject{name, p.Kind}]
+	why := v.Ended[Subject{name, p.Kind}].By
 	isWithdrawn := v.Harmless[p.Case] || why == ByDismissal || why == ByExemption
 	return p.Convicts() && !isWithdrawn
 }
@@ -166,7 +162,7 @@ func (t *step) schedule(d draft) {
 func (t *step) send(d draft) {
 	e := d.event(t.view.Now)
 	e.Account = t.view.Holders.Seal(&e, d.Last)
-	d.markSent(t.view)
+	d.markSent()
 	d.record(e)
 	t.Events = append(t.Events, e)
 }

@@ -43,7 +43,7 @@ type desk struct {
 func newDesk(t *testing.T) *desk {
 	return &desk{State: new(State), t: t, view: View{
 		Holders: addresses{}, Hosts: map[string]Host{}, Harmless: map[uint32]bool{},
-		Withdrawn: map[Subject]Reason{}, Hints: map[string][]score.Part{}, Cases: map[uint32]Case{},
+		Ended: map[Subject]Ending{},
 	}}
 }
 

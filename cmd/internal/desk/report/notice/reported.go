@@ -3,6 +3,8 @@ package notice
 import (
 	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // reportsToQuiet is how many reports must lack a reported customer before it is quiet. A sinkhole misses a bot
@@ -20,7 +22,7 @@ func (cl *Claim) isReport() bool { return cl.Finding.Report != nil && cl.Finding
 // isLateReport reports whether a claim goes with the next reminder, although it is older than the last one. A
 // report comes a day after its row, so it is never news about a bot that FlowHound sees itself.
 func (in *Incident) isLateReport(cl *Claim) bool {
-	return in.IsOpen() && cl.isReport() && cl.Proof >= Assumed
+	return in.IsOpen() && cl.isReport() && cl.Proof >= flow.Assumed
 }
 
 // awaitsReports reports whether an incident rests on a report, and too few later ones have lacked its

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // reported is the finding of a row of an hour.
@@ -70,7 +71,7 @@ type oneLine struct{ addresses }
 
 func (oneLine) IsSubscriber(string) bool { return true }
 func (oneLine) Of(_ *Claim, customer string) Holder {
-	return Holder{Customer: customer, Proof: Proven}
+	return Holder{Customer: customer, Proof: flow.Proven}
 }
 
 // A report about a bot that has a ticket opens no other, goes with the next reminder, and keeps the ticket open.

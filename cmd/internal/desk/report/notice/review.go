@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // screen gives each unsent claim of a customer's incident its stage, and drops those that are not needed
@@ -25,7 +26,7 @@ func (t *step) screen(name string, in *Incident) (isListed bool) {
 			cl.Finding.Reviewed = p.Reviewed && (cl.Host == name || !t.view.Holders.IsSubscriber(cl.Host))
 			cl.Stage = t.stageOf(cl, in, decided)
 			kept = append(kept, cl)
-		case isLastFlow && cl.Proof != Awaited:
+		case isLastFlow && cl.Proof != flow.Awaited:
 			kept = append(kept, cl)
 		}
 	}
@@ -78,7 +79,7 @@ func (t *step) stageOf(cl *Claim, in *Incident, decided decisions) Stage {
 		return SourceOf(p) == cl.source() || isSameServer
 	}
 	switch {
-	case cl.Proof == Awaited:
+	case cl.Proof == flow.Awaited:
 		return Accounting
 	case slices.ContainsFunc(decided.discarded, isSame):
 		return Discarded
@@ -100,8 +101,7 @@ func (in *Incident) needs(cl *Claim, before, after []*Claim) bool {
 		waitsLonger := func(other *Claim) bool {
 			return other.source() == cl.source() && other.tenure == cl.tenure && !other.flowTime().After(cl.flowTime())
 		}
-		isOldest := cl.tenure != "" && !slices.ContainsFunc(before, waitsLonger)
-		return isOldest || cl.isNew && cl.tenure == ""
+		return !slices.ContainsFunc(before, waitsLonger)
 	}
 	isRival := func(other *Claim) bool {
 		return other.source() == cl.source() && other.Stage != Accounting && other.Withdrawn == ""

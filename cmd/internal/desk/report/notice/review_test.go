@@ -44,7 +44,7 @@ func TestReviewQueue(t *testing.T) {
 
 	d.release("b", "spam")
 	d.release("c", "spam")
-	d.view.Withdrawn[Subject{"c", "spam"}] = ByDismissal
+	d.view.Ended[Subject{"c", "spam"}] = Ending{By: ByDismissal}
 	confirmed := ofKind("spam", 3, 0)
 	confirmed.Reviewed = true
 	d.list("d", confirmed)

@@ -19,11 +19,6 @@ func c2(server string, number uint32, hour int) score.Part {
 	return p
 }
 
-func hint(p score.Part) []score.Part {
-	p.Weight = 25
-	return []score.Part{p}
-}
-
 func (d *desk) wantReason(want Reason) {
 	d.t.Helper()
 	for _, e := range d.events {
@@ -39,16 +34,16 @@ func TestStatedWithdrawalRetracts(t *testing.T) {
 			d := newDesk(t)
 			d.list("a b c", part(1, 0))
 			d.step(0, "a:infected@0 b:infected@0 c:infected@0")
-			d.view.Withdrawn[Subject{"a", "scan"}] = why // the list is older, and still has a
-			d.view.Withdrawn[Subject{"b", "spam"}] = why
+			d.view.Ended[Subject{"a", "scan"}] = Ending{By: why} // the list is older, and still has a
+			d.view.Ended[Subject{"b", "spam"}] = Ending{By: why}
 			d.step(1, "a:retracted@0")
 			clear(d.view.Hosts)
 			d.step(7, "b:quiet@0 c:quiet@0")
-			d.view.Withdrawn[Subject{"c", "scan"}] = why
+			d.view.Ended[Subject{"c", "scan"}] = Ending{By: why}
 			d.step(50, "c:retracted@0")
 			d.wantReason(why)
 
-			clear(d.view.Withdrawn)
+			clear(d.view.Ended)
 			d.list("a", part(1, 51))
 			d.step(51, "a:infected@51")
 		})
@@ -59,10 +54,10 @@ func TestOneStandingClaimKeepsTheIncident(t *testing.T) {
 	d := newDesk(t)
 	d.list("a b", ofKind("spam", 2, 1), part(1, 0))
 	d.step(1, "a:infected@1 b:infected@1")
-	d.view.Withdrawn[Subject{"a", "spam"}] = ByDismissal
-	d.view.Withdrawn[Subject{"b", "spam"}] = ByDismissal
+	d.view.Ended[Subject{"a", "spam"}] = Ending{By: ByDismissal}
+	d.view.Ended[Subject{"b", "spam"}] = Ending{By: ByDismissal}
 	d.step(2, "")
-	d.view.Withdrawn[Subject{"b", "scan"}] = ByExemption
+	d.view.Ended[Subject{"b", "scan"}] = Ending{By: ByExemption}
 	d.step(3, "b:retracted@1")
 	d.step(7, "a:quiet@0") // it does not repeat the dismissed finding
 }
@@ -87,7 +82,7 @@ func TestRetractionFollowsTheFinding(t *testing.T) {
 		d.list("a", part(1, 0))
 		d.step(0, "a:infected@0")
 		clear(d.view.Hosts)
-		d.view.Withdrawn[Subject{"a", "scan"}] = ByVerdict
+		d.view.Ended[Subject{"a", "scan"}] = Ending{By: ByVerdict}
 		d.step(1, "a:retracted@0")
 	})
 	t.Run("other traffic days later", func(t *testing.T) {
@@ -96,77 +91,29 @@ func TestRetractionFollowsTheFinding(t *testing.T) {
 		d.step(0, "a:infected@0")
 		clear(d.view.Hosts)
 		d.step(6, "a:quiet@0")
-		d.view.Withdrawn[Subject{"a", "scan"}] = ByVerdict
+		d.view.Ended[Subject{"a", "scan"}] = Ending{By: ByVerdict}
 		d.step(50, "")
 	})
 }
 
-func TestUndoneVerdictRetracts(t *testing.T) {
-	d := newDesk(t)
-	beacon, scan := ofKind("star", 1, 0), part(2, 0)
-	beacon.Confirmed, scan.Confirmed = true, true
-	d.view.Cases = map[uint32]Case{1: {Botnet: true}, 2: {Botnet: true}}
-	d.list("a", beacon)
-	d.list("b", scan)
-	d.step(0, "a:infected@0 b:infected@0")
-	delete(d.view.Hosts, "a")
-	d.step(1, "") // the search has missed the group
-	d.view.Cases = map[uint32]Case{1: {}, 2: {}}
-	d.list("b", part(2, 0)) // a scan needs no verdict
-	d.step(2, "a:retracted@0")
-	d.wantReason(ByVerdict)
-}
-
+// An entry that leaves its feed takes back only an open incident whose traffic is in the window.
 func TestCorrectedFeedRetracts(t *testing.T) {
-	for name, c := range map[string]struct {
-		servers map[Socket]bool
-		hints   []score.Part
-		hour    int
-		want    string
-	}{
-		"entry removed":         {servers: map[Socket]bool{{"t", 0}: true}, hour: 1, want: "a:retracted@0"},
-		"port corrected":        {servers: map[Socket]bool{{"s", 443}: true}, hour: 1, want: "a:retracted@0"},
-		"server is popular":     {servers: map[Socket]bool{{"s", 0}: true}, hints: hint(c2("s", 5, 0)), hour: 1, want: "a:retracted@0"},
-		"hint of another":       {servers: map[Socket]bool{{"s", 0}: true}, hints: hint(c2("t", 5, 6)), hour: 6, want: "a:quiet@0"},
-		"graph was restored":    {servers: map[Socket]bool{{"s", 23}: true}, hour: 6, want: "a:quiet@0"},
-		"feeds unknown":         {hour: 6, want: "a:quiet@0"},
-		"traffic left a window": {servers: map[Socket]bool{}, hour: 25, want: "a:quiet@0"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			d := newDesk(t)
-			d.list("a", c2("s", 1, 0))
-			d.step(0, "a:infected@0")
-			clear(d.view.Hosts)
-			d.view.Servers, d.view.Hints["a"] = c.servers, c.hints
-			d.step(c.hour, c.want)
-			d.wantReason(ByFeed)
-		})
+	f := func(hours ...int) (d *desk) {
+		d = newDesk(t)
+		d.list("a", c2("s", 1, 0))
+		d.step(0, "a:infected@0")
+		clear(d.view.Hosts)
+		for _, hour := range hours {
+			d.step(hour, "a:quiet@0")
+		}
+		d.view.Ended[Subject{"a", "c2"}] = Ending{By: ByFeed}
+		return d
 	}
-}
-
-func TestFeedRetractsNoTrueBot(t *testing.T) {
-	d := newDesk(t)
-	d.list("a b", c2("s", 1, 0))
-	d.step(0, "a:infected@0 b:infected@0")
-	d.list("a", c2("t", 2, 6))
-	d.step(6, "b:quiet@0")
-	delete(d.view.Hosts, "b")
-	d.view.Servers = map[Socket]bool{{"t", 0}: true}
-	d.step(7, "") // a has gone on to the next server, and b was cleaned
-}
-
-func TestGroupLosesItsListedHosts(t *testing.T) {
-	d := newDesk(t)
-	d.view.Cases[1] = Case{Active: true, ListedHosts: 4}
-	d.list("a b", ofKind("p2p", 1, 0))
-	d.step(0, "a:infected@0 b:infected@0")
-	clear(d.view.Hosts)
-	d.view.Cases[1] = Case{Active: true, ListedHosts: 2}
-	d.view.Hints["a"] = hint(ofKind("p2p", 1, 1))
-	d.view.Hints["b"] = hint(ofKind("p2p", 1, 0)) // it has stopped
+	d := f()
 	d.step(1, "a:retracted@0")
-	d.step(6, "b:quiet@0")
 	d.wantReason(ByFeed)
+	f().step(25, "a:quiet@0")
+	f(6).step(7, "")
 }
 
 func TestTrafficThatGoesOnIsNotQuiet(t *testing.T) {
@@ -174,10 +121,10 @@ func TestTrafficThatGoesOnIsNotQuiet(t *testing.T) {
 	d.list("a b", ofKind("p2p", 1, 0))
 	d.step(0, "a:infected@0 b:infected@0")
 	clear(d.view.Hosts)
-	d.view.Hints["a"] = hint(ofKind("p2p", 1, 3))
-	d.view.Hints["b"] = hint(ofKind("p2p", 1, 3))
+	d.view.Ended[Subject{"a", "p2p"}] = Ending{By: ByEvidence, Seen: at(3)}
+	d.view.Ended[Subject{"b", "p2p"}] = Ending{By: ByEvidence, Seen: at(3)}
 	d.step(3, "")
-	d.view.Hints["a"] = hint(ofKind("p2p", 1, 6))
+	d.view.Ended[Subject{"a", "p2p"}] = Ending{By: ByEvidence, Seen: at(6)}
 	d.step(6, "a:retracted@0")
 	d.step(9, "b:quiet@0")
 	d.wantReason(ByEvidence)
@@ -200,8 +147,7 @@ func TestClaimsFollowARotation(t *testing.T) {
 	d.step(0, "a:infected@0")
 	d.Rename(func(name string) string { return name + "2" })
 	clear(d.view.Hosts)
-	d.view.Servers = map[Socket]bool{{"s2", 0}: true}
 	d.step(1, "")
-	d.view.Servers = map[Socket]bool{}
+	d.view.Ended[Subject{"a2", "c2"}] = Ending{By: ByFeed}
 	d.step(2, "a2:retracted@0")
 }
