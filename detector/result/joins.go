@@ -55,7 +55,14 @@ func (m *Member) Joins() []*Join {
 	if m.joins == nil {
 		return asLogged
 	}
-	return m.joins
+	return *m.joins
+}
+
+func (m *Member) setJoins(joins []*Join) {
+	m.joins = nil
+	if joins != nil {
+		m.joins = new(joins)
+	}
 }
 
 // Join returns the first of the [Member.Joins].
@@ -142,12 +149,12 @@ func (a *attribution) joinMembers(place int) {
 		m := &g.Members[i]
 		if g.IsRule() {
 			if f, found := a.FindingOf(g, m.Host); found {
-				m.joins = a.JoinsOf(m.Host, &f)
+				m.setJoins(a.joined[findingID{m.Pseudonym, f.Target, f.Kind, f.Key}])
 			}
 		} else if q, mayBeBot := a.aboutMember(g, m); mayBeBot {
 			x := accusation{id: findingID{host: m.Pseudonym, target: g.Centre, kind: g.Kind}, group: place, weight: m.weight(), question: q, flow: m.Flow}
 			x.host = wire.Host{Host: m.Host, Generation: m.Generation}
-			m.joins = a.join(x, true)
+			m.setJoins(a.join(x, true))
 		}
 	}
 }

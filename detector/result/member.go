@@ -18,7 +18,7 @@ type Member struct {
 	Rank group.Rank
 	Observed
 
-	joins []*Join // see [Member.Joins]
+	joins *[]*Join // see [Member.Joins]; a pointer keeps members comparable
 }
 
 // Observed is what the links of a host show. Package epoch sets the fields in members.go, where each
