@@ -37,8 +37,18 @@ func (t *step) nameIncidents(entries []*entry, named map[Subject]bool) {
 			t.handOver(lead, entriesOf[in], lead.holder.Customer)
 		case named[Subject{listedAs, lead.Finding.Kind}]:
 			t.handOver(lead, entriesOf[in], listedAs)
+		case named[Subject{lead.holder.Presumed, lead.Finding.Kind}] && t.hasLeftEarly(lead):
+			t.handOver(lead, entriesOf[in], lead.holder.Presumed)
 		}
 	}
+}
+
+// hasLeftEarly reports whether the finding of an entry has left the list within the window, and without a reason.
+// The detector gives none to an address that had a flow of a subscriber's finding only until that was proven.
+func (t *step) hasLeftEarly(e *entry) bool {
+	_, isListed := e.findIn(t.view.Hosts[e.customer].Findings)
+	_, hasReason := t.view.Ended[Subject{e.customer, e.Finding.Kind}]
+	return !isListed && !hasReason && e.Time.After(t.view.WindowStart)
 }
 
 // handOver gives the incident of an address to a subscriber, or merges it into the subscriber's open one.
