@@ -6,10 +6,10 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/flow"
-	"github.com/flowhound/flowhound/internal/steady"
 )
 
 // boardKeeps is for how long a board remembers a finding or a report.
@@ -65,12 +65,12 @@ func (b Board) HasReported(p flow.Pseudonym) bool {
 	return isKnown && b[i].Reported != Span{}
 }
 
-// Step returns the board after an epoch that ends now. The news have each customer once. It trusts that date.
-func (b Board) Step(now Time, news []News) Board { return b.step(date{now, now, now}, news) }
+// Step returns the board after an epoch that ends now. The news have each customer once. It trusts their
+// times, which may be later: a replay knows all reports from its start.
+func (b Board) Step(now Time, news []News) Board { return b.step(now, math.MaxUint32, news) }
 
-func (b Board) step(d date, news []News) Board {
-	// The times of flows and reports may be a little after the end of their epoch.
-	latest := d.latest + Time(steady.Settle.Seconds())
+// step forgets by one date, and keeps no time after another.
+func (b Board) step(expiry, latest Time, news []News) Board {
 	next := slices.Clone(b)
 	for _, n := range news {
 		i, isKnown := slices.BinarySearchFunc(b, n.Mark, compareMarks)
@@ -82,8 +82,8 @@ func (b Board) step(d date, news []News) Board {
 	}
 	for i := range next {
 		m := &next[i]
-		m.Found = m.Found.upTo(latest).within(boardKeeps, d.expiry)
-		m.Reported = m.Reported.upTo(latest).within(boardKeeps, d.expiry)
+		m.Found = m.Found.upTo(latest).within(boardKeeps, expiry)
+		m.Reported = m.Reported.upTo(latest).within(boardKeeps, expiry)
 	}
 	next = slices.DeleteFunc(next, func(m Mark) bool { return m.last() == 0 })
 	if len(next) > maxRecords {

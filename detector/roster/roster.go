@@ -88,7 +88,8 @@ func (r Roster) Step(now Time, window time.Duration, listed []Record) Roster {
 // Advance is [Roster.Step] and [Board.Step] for an epoch whose date may be wrong.
 func (r Roster) Advance(end steady.Date, window time.Duration, listed []Record, news []News) Roster {
 	next := r.step(dateOf(end), window, listed)
-	next.Board = next.Board.step(dateOf(end), news)
+	// The times of flows and reports may be a little after the end of their epoch.
+	next.Board = next.Board.step(At(end.Expiry), At(end.Latest.Add(steady.Settle)), news)
 	return next
 }
 
