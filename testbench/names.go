@@ -54,8 +54,9 @@ func (a *Appliance) listenForAccounting() (radius.Config, error) {
 	return c, os.WriteFile(c.SecretFile, []byte(a.secret), 0o600)
 }
 
-// account starts a session for each customer, as a BNG does whose queue has the Starts of a day ago. It
-// returns when all are acknowledged.
+// account starts a session for each customer, as a BNG does whose queue has the Starts of a day ago. An update
+// follows, because the flows of a session without a record for so long count for its address. It returns when
+// all are acknowledged.
 func (a *Appliance) account(ctx context.Context, customers []netip.Addr) error {
 	a.namer = a.keys.Namer()
 	a.names = make(map[flow.Addr]string, len(customers))
@@ -70,7 +71,10 @@ func (a *Appliance) account(ctx context.Context, customers []netip.Addr) error {
 			Prefixes: []netip.Prefix{held}, Time: began,
 		}
 	}
-	return a.sendAccounting(ctx, a.sessions)
+	if err := a.sendAccounting(ctx, a.sessions); err != nil {
+		return err
+	}
+	return a.updateSessions(ctx)
 }
 
 // updateSessions sends an interim update for each session, which proves its holder for all flows until now.
