@@ -160,10 +160,27 @@ func (v reviewer) check(what string) {
 	if v.Eval("document.documentElement.scrollWidth > document.documentElement.clientWidth") == true {
 		v.t.Errorf("%s: wider than the screen", what)
 	}
-	if found := v.Axe(); found != "" {
+	if found := v.axeOfLivePage(); found != "" {
 		v.t.Errorf("%s: axe finds\n%s", what, found)
 	}
 	if *ticketShots != "" {
 		v.Shoot(filepath.Join(*ticketShots, fmt.Sprintf("%d-%s.png", time.Now().UnixMilli(), what)))
 	}
+}
+
+// axeOfLivePage runs axe again if the page has turned grey meanwhile, as it does when a busy machine is late
+// with an answer.
+func (v reviewer) axeOfLivePage() (found string) {
+	v.t.Helper()
+	const isGrey = "document.documentElement.classList.contains('silent')"
+	for range 3 {
+		v.Await("!" + isGrey)
+		v.Eval("window.wasGrey = " + isGrey + "; new MutationObserver(() => { window.wasGrey ||= " + isGrey +
+			" }).observe(document.documentElement, {attributeFilter: ['class']}); true")
+		found = v.Axe()
+		if found == "" || v.Eval("window.wasGrey") == false {
+			break
+		}
+	}
+	return found
 }
