@@ -13,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"testing/cryptotest"
 	"testing/synctest"
 	"time"
 
@@ -48,7 +47,7 @@ type appliance struct {
 	dir      string
 	contacts *memlog.Log
 	said     peer.Said // the program logs of both
-	seeds    uint64    // that were used
+	random   random
 
 	// These are nil while they are shut down.
 	run, report       *process
@@ -57,13 +56,6 @@ type appliance struct {
 }
 
 func newAppliance(dir string) *appliance { return &appliance{dir: dir, contacts: memlog.New()} }
-
-// reseed gives crypto/rand its next seed. Keys and samples that are drawn next then do not depend on how
-// many nonces the appliance has used.
-func (w *world) reseed() {
-	w.appliance.seeds++
-	cryptotest.SetGlobalRandom(w.t, w.appliance.seeds)
-}
 
 // load reads the story's configuration, and adds the output from which the story reads the events.
 func (a *appliance) load() (app.Config, error) {
