@@ -49,6 +49,7 @@ type history struct {
 type decisions struct {
 	verdicts   []ingest.Verdict
 	dismissals []wire.LoggedDismissal
+	cleanups   []wire.LoggedCleanup
 	renamed    map[wire.Name]wire.Name // the hosts' new names
 }
 
@@ -101,6 +102,7 @@ func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) e
 		}
 		next.Rename(told.renamed)
 		next.Dismiss(told.dismissals)
+		next.Clean(told.cleanups)
 		next.UseShared(e.Rules)
 		next.Advance(&e.Result)
 		h.remember(e, next)
@@ -150,5 +152,6 @@ func (h *history) judged(told decisions) *cases.Cases {
 	}
 	c.Rename(told.renamed)
 	c.Dismiss(told.dismissals)
+	c.Clean(told.cleanups)
 	return c
 }

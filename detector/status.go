@@ -39,9 +39,10 @@ type status struct {
 	Reports          map[string]wire.Reported // by collector
 	Verdicts         []ingest.Verdict
 	Dismissals       []wire.LoggedDismissal
+	Cleanups         []wire.LoggedCleanup
 	Rules            map[string]wire.Rules
 	Renamed          map[wire.Name]wire.Name
-	Said             uint64 // changes with the four
+	Said             uint64 // changes with the five
 	WindowIncomplete bool
 	WindowLimited    bool
 	WindowHeld       time.Duration
@@ -63,6 +64,7 @@ func (d *Detector) refresh() {
 		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
 		Verdicts:     m.Verdicts,
 		Dismissals:   m.Dismissals,
+		Cleanups:     m.Cleanups,
 		Seeds:        maps.Clone(m.Seeds),
 		Feeds:        m.Feeds,
 		Reports:      m.Reports,
@@ -211,8 +213,8 @@ func (d *Detector) Version() string {
 	return fmt.Sprint(epoch, ".", d.status.Load().Said)
 }
 
-// Cases implements [api.Detector]. Verdicts, dismissals and rules act at once on what is
-// shown; the next epoch gives the first two to the cases that last.
+// Cases implements [api.Detector]. Verdicts, dismissals, cleanups and rules act at once on what is
+// shown; the next epoch gives the first three to the cases that last.
 func (d *Detector) Cases() *cases.Cases {
 	shown, s := d.cases.Load().Copy(), d.status.Load()
 	shown.Rename(s.Renamed)
@@ -220,6 +222,7 @@ func (d *Detector) Cases() *cases.Cases {
 		_ = shown.Judge(v.At, v.Verdict) // the epoch tells if it has no effect
 	}
 	shown.Dismiss(s.Dismissals)
+	shown.Clean(s.Cleanups)
 	shown.Rule(s.Rules)
 	return shown
 }

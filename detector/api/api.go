@@ -80,6 +80,7 @@ type API struct {
 	changeSeeds sync.Mutex    // one change of the API's seeds at a time
 
 	changeDismissals sync.Mutex // likewise, for all dismissals have one key in the log
+	addCleanup       sync.Mutex // likewise
 }
 
 // New returns the API of a detector.
@@ -94,6 +95,7 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/dismissals", a.shared(a.getDismissals))
 	a.handle(Triage, "POST /api/v1/dismissals", a.postDismissal)
 	a.handle(Triage, "DELETE /api/v1/dismissals/{pseudonym}/{kind}", a.deleteDismissal)
+	a.handle(Triage, "POST /api/v1/cleanups", a.postCleanup)
 	a.handle(Read, "GET /api/v1/withdrawn", a.shared(a.getWithdrawn))
 	a.handle(Read, "GET /api/v1/login", getLogin)
 	a.handle(Read, "GET /api/v1/names", a.getNames)
@@ -114,7 +116,7 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/seeds", a.getSeeds)
 	a.handle(Admin, "POST /api/v1/seeds", a.postSeeds)
 	a.handle(Admin, "DELETE /api/v1/seeds", a.deleteSeeds)
-	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "dismissals", "dismissals/{pseudonym}/{kind}", "withdrawn", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "scoreboard", "seeds"} {
+	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "dismissals", "dismissals/{pseudonym}/{kind}", "cleanups", "withdrawn", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "scoreboard", "seeds"} {
 		a.handle(Read, "/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})

@@ -45,6 +45,9 @@ type Host struct {
 	// Withdrawn are its findings that do not count, and Dismissals those in force, with or without a finding.
 	Withdrawn  []WithdrawnFinding `json:"withdrawn,omitempty"`
 	Dismissals []Dismissal        `json:"dismissals,omitempty"`
+	// Cleanup is its latest one, and BeforeCleanup are the findings that do not count because of it.
+	Cleanup       *Cleanup     `json:"cleanup,omitempty"`
+	BeforeCleanup []score.Part `json:"before_cleanup,omitempty"`
 	// Customer says that it is within the customer prefixes; false if none are known.
 	Customer bool `json:"customer,omitempty"`
 	// Ranks are multiples of the average; a share is that of the hosts with a
@@ -133,7 +136,7 @@ func (a *API) getHost(w http.ResponseWriter, r *http.Request) error {
 	h := Host{Pseudonym: r.PathValue("pseudonym"), Slice: e.Slice, Beats: []HostBeat{}, Peers: []Peer{}}
 	h.findCase(a, e, p)
 	h.setScore(a, e, p)
-	if isCleared := len(h.Withdrawn)+len(h.Dismissals) > 0; h.Case > 0 || h.State != "" || isCleared {
+	if isCleared := len(h.Withdrawn)+len(h.Dismissals) > 0 || h.Cleanup != nil; h.Case > 0 || h.State != "" || isCleared {
 		return writeJSON(w, h)
 	}
 	if err != nil {
@@ -178,8 +181,14 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 	h.HasEvidence = score.HasEvidence(h.Findings)
 	h.Withdrawn = all.withdrawnOf(all.known.Name(cases.Member{Host: flow.Host{Pseudonym: p}}).Host.Pseudonym)
 	h.Dismissals = newDismissals(e, all.known, all.dismissalsOf(p))
+	customer := p
 	if subscriber, kinds := all.lists.ListedAs(p); kinds != nil {
 		h.ListedAs = subscriber.Pseudonym.Text(subscriber.Generation)
+		customer = subscriber.Pseudonym
+	}
+	if cleanup, isCleaned := all.known.CleanupOf(customer); isCleaned {
+		h.Cleanup = new(newCleanup(cleanup))
+		h.BeforeCleanup = all.lists.BeforeCleanup(cleanup.Host.Pseudonym)
 	}
 	for _, part := range c.Parts {
 		if part.Convicts() {

@@ -35,9 +35,11 @@ type Infected struct {
 	// Issues has, for each feed with the role infected, when its newest reports about bots begin. The list is no older.
 	Issues map[string][]time.Time `json:"issues,omitempty"`
 	// Ended says why findings no longer convict, and HarmlessCases has the numbers of the cases that convict nobody.
-	// Both are left out unless they were asked for.
+	// Cleanups and BotnetUses bear on the end of tickets too. All four are left out unless they were asked for.
 	Ended         []Ending     `json:"ended,omitempty"`
 	HarmlessCases []uint32     `json:"harmless_cases,omitempty"`
+	Cleanups      []Cleanup    `json:"cleanups,omitempty"`
+	BotnetUses    []BotnetUse  `json:"botnet_uses,omitempty"`
 	Hosts         []ListedHost `json:"hosts"` // the highest score first, unless another order was asked for
 }
 
@@ -74,6 +76,8 @@ func (a *API) renderInfected(w http.ResponseWriter, s selection) error {
 	answer := all.page(s)
 	if s.withEnded {
 		answer.Ended, answer.HarmlessCases = all.endings(), all.harmlessCases()
+		answer.Cleanups = all.cleanups()
+		answer.BotnetUses = all.botnetUses()
 	}
 	answer.Epoch = recent[0]
 	answer.Issues = e.Issues

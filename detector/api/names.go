@@ -9,7 +9,7 @@ import (
 )
 
 // Names is the answer of GET /api/v1/names: the pseudonyms of all hosts that need new
-// ones when the keys rotate. They are or were listed or in a case, are dismissed, are known bots that the API set
+// ones when the keys rotate. They are or were listed or in a case, are dismissed or cleaned, are known bots that the API set
 // or the graph has, or servers that many called on a clock in the first week.
 type Names struct {
 	Hosts []string `json:"hosts"`
@@ -44,6 +44,9 @@ func (a *API) getNames(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, d := range known.Dismissals {
 		answer.Hosts = append(answer.Hosts, d.Host.Pseudonym.Text(d.Host.Generation))
+	}
+	for _, c := range known.Cleanups {
+		answer.Hosts = append(answer.Hosts, c.Host.Pseudonym.Text(c.Host.Generation))
 	}
 	scores := a.detector.Scores()
 	for _, h := range slices.Concat(scores.Infected, scores.Watch) {

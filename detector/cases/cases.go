@@ -56,6 +56,10 @@ type state struct {
 	DismissedAt uint64      `json:",omitempty"`
 	// FormerDismissedAt is DismissedAt as release 0.6.0 has left it. See [Cases.CoversNextHolder].
 	FormerDismissedAt uint64 `json:",omitempty"`
+	// Cleanups has the latest one of each customer, ascending by host, and CleanedAt is as DismissedAt. They are
+	// never changed, only replaced.
+	Cleanups  []Cleanup `json:",omitempty"`
+	CleanedAt uint64    `json:",omitempty"`
 }
 
 // PastFinding is a kind of finding as it last convicted a customer.
@@ -194,6 +198,7 @@ func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, convicted 
 	}
 	c.At = s
 	c.expireDismissals()
+	c.forgetCleanups()
 	groups = c.admit(groups)
 	bots := make(map[flow.Host]bool, len(seeds))
 	for _, h := range seeds {

@@ -55,6 +55,7 @@ func (c *Cases) Verdicts() finding.Verdicts {
 			v.Cleared[name] = append(v.Cleared[name], d.Kind)
 		}
 	}
+	v.Cleaned = c.cleaned(former)
 	v.Targets = c.targets(former)
 	v.Convictions = c.convictions(former)
 	c.addTracks(&v, former)

@@ -289,6 +289,13 @@ func (x *Case) IsUndecided() bool {
 	return slices.ContainsFunc(x.Tracks, func(t Track) bool { return t.Standing.NeedsDecision() && t.Clients > 0 })
 }
 
+// MayBeControlledBy reports whether a confirmed case lists a server, or has it and nothing has ruled it out yet.
+func (x *Case) MayBeControlledBy(server flow.Host) bool {
+	standing := x.Track(server).Standing
+	isInCase := standing != succession.Unrelated || len(x.endpointsOf(server)) > 0
+	return x.listedSince(server) > 0 || isInCase && !standing.IsFinal()
+}
+
 // renameObserved returns servers and clients by their newest names, each once.
 func (ns names) renameObserved(servers []succession.Server) []succession.Server {
 	if len(ns) == 0 {

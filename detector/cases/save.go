@@ -60,6 +60,9 @@ func (c *Cases) Restore(b []byte) error {
 	if !slices.IsSortedFunc(s.Dismissals, compareDismissals) {
 		return errors.New("cases: the dismissals are out of order")
 	}
+	if !slices.IsSortedFunc(s.Cleanups, compareCleanups) {
+		return errors.New("cases: the cleanups are out of order")
+	}
 	c.state = s.state
 	if !s.HasTrails {
 		c.FormerDismissedAt = c.DismissedAt

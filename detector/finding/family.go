@@ -1,6 +1,10 @@
 package finding
 
-import "github.com/flowhound/flowhound/internal/flow"
+import (
+	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // Family is the hosts of the cases that an operator confirmed as one family of malware.
 type Family struct {
@@ -25,6 +29,8 @@ type Verdicts struct {
 	Confirmed []Family
 	// Cleared has the kinds of a host's findings whose cases are harmless.
 	Cleared map[flow.Pseudonym][]string
+	// Cleaned has when customers have cleaned up.
+	Cleaned map[flow.Pseudonym]time.Time
 	// Targets has, by kind, the servers or victims of the cases of rules that are still found, and not confirmed.
 	Targets map[string][]flow.Pseudonym
 	// Convictions has the members of the cases that rest on feed entries, each with its evidence flow.

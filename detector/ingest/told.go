@@ -16,9 +16,10 @@ type Told struct {
 	Rules    map[string]wire.Rules  // by collector
 	Renamed  Renamed                // hosts, since the keys rotated
 	League   League                 `json:",omitzero"`
-	Said     uint64                 // the last message with a verdict, a dismissal, rules or new names
+	Said     uint64                 // the last message with a verdict, a dismissal, a cleanup, rules or new names
 
 	Dismissals []wire.LoggedDismissal   `json:",omitempty"` // the newest ones, oldest first
+	Cleanups   []wire.LoggedCleanup     `json:",omitempty"` // likewise
 	Answers    map[string]Answers       `json:",omitempty"` // by collector
 	Reports    map[string]wire.Reported `json:",omitempty"` // by collector; never changed, only replaced
 }
@@ -59,6 +60,9 @@ const maxVerdicts = 1 << 13
 // maxDismissals is maxVerdicts for dismissals: in one slice the cases can get as many as they have room
 // for.
 const maxDismissals = 1 << 14
+
+// maxCleanups is maxVerdicts for cleanups: a portal records far fewer in one slice.
+const maxCleanups = 1 << 14
 
 // League are the groups that operators found together in their newest round, and the
 // slice in which it ended.
@@ -102,6 +106,10 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		closed := max(open, 1) - 1
 		t.Dismissals = append(t.Dismissals, wire.LoggedDismissal{At: at, Since: closed, Dismissal: c})
 		t.Dismissals = t.Dismissals[max(0, len(t.Dismissals)-maxDismissals):]
+	case wire.Cleanup:
+		closed := max(open, 1) - 1
+		t.Cleanups = append(t.Cleanups, wire.LoggedCleanup{At: at, Since: closed, Cleanup: c})
+		t.Cleanups = t.Cleanups[max(0, len(t.Cleanups)-maxCleanups):]
 	default: // of a later release
 		return
 	}

@@ -19,6 +19,7 @@ const (
 	ByFeed        = "feed"        // the entries that it rested on are gone or doubted
 	ByEvidence    = "evidence"    // its traffic is only a hint now
 	ByAttribution = "attribution" // its flows are another customer's
+	ByCleanup     = "cleanup"     // the customer has cleaned up since
 	Expired       = "expired"     // its traffic has left the window, or was not found again
 )
 
@@ -106,6 +107,8 @@ func (s *scorer) explain(e *Ending, past cases.PastFinding, l *Lists) {
 		e.Holder, _ = l.SubscriberOf(e.Customer.Pseudonym, e.Kind)
 	case inWindow && past.Confirmed && x != nil && x.Verdict.Is != cases.Botnet:
 		e.By = ByVerdict
+	case slices.ContainsFunc(l.beforeCleanup[e.Customer.Pseudonym], func(p Part) bool { return p.Kind == e.Kind && p.Convicts() }):
+		e.By = ByCleanup
 	case inWindow && s.lostEntries(past, x, e.Seen):
 		e.By = ByFeed
 	case !e.Seen.IsZero():

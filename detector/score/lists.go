@@ -68,6 +68,8 @@ type Lists struct {
 	Cleared []Cleared
 	// Ended are the findings that have convicted within the last window, and no longer do.
 	Ended []Ending
+	// Uses are ascending by pseudonym.
+	Uses []Use
 
 	entries map[flow.Pseudonym]*Entry // by all names
 	kinds   map[[2]string]int         // hosts by list and kind
@@ -77,6 +79,8 @@ type Lists struct {
 	joins     map[flow.Pseudonym][]joined    // by all names of their hosts
 	news      []roster.News
 	past      []cases.PastFinding
+
+	beforeCleanup map[flow.Pseudonym][]Part
 }
 
 // Of returns the entry of a host by any of its names, the zero Entry if its score is 0. For an address
@@ -127,6 +131,9 @@ func Title(kind string) string {
 
 // lists scores and orders the hosts.
 func (s *scorer) lists() *Lists {
+	l := &Lists{CustomersKnown: s.CustomersKnown, kinds: map[[2]string]int{}, feeds: map[string]int{}}
+	s.listNews(l) // a cleanup does not undo that the customer was found
+	s.applyCleanups(l)
 	entries := make([]Entry, 0, len(s.hosts))
 	for _, ev := range s.hosts {
 		if parts := ev.counted(); len(parts) > 0 {
@@ -134,8 +141,7 @@ func (s *scorer) lists() *Lists {
 		}
 	}
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.Score, a.Score), a.Host.Compare(b.Host)) })
-	l := &Lists{CustomersKnown: s.CustomersKnown, entries: make(map[flow.Pseudonym]*Entry, len(entries)), kinds: map[[2]string]int{}}
-	l.feeds = map[string]int{}
+	l.entries = make(map[flow.Pseudonym]*Entry, len(entries))
 	infected, former := 0, s.known.Former()
 	for i := range entries {
 		e := &entries[i]
@@ -157,8 +163,8 @@ func (s *scorer) lists() *Lists {
 	}
 	s.listCleared(l, former)
 	s.listJoins(l)
-	s.listNews(l)
 	l.Infected, l.Watch = entries[:infected:infected], entries[infected:]
 	s.listEndings(l)
+	s.listUses(l)
 	return l
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Rules, a Tenures, a Reports, a Names or a League, by value.
+// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Cleanup, a Rules, a Tenures, a Reports, a Names or a League, by value.
 type Control interface {
 	// Message returns the encoded message.
 	Message() Message
 }
 
-var _ = []Control{Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Rules{}, Tenures{}, Reports{}, Names{}, League{}}
+var _ = []Control{Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Cleanup{}, Rules{}, Tenures{}, Reports{}, Names{}, League{}}
 
 // Commit ends a flush: it makes the batches right before it count.
 type Commit struct {
@@ -198,6 +198,10 @@ func ReadControl(m Message) (Control, error) {
 	if m.Key == DismissalKey {
 		d := Dismissal{}
 		return read(m, &d, func() bool { return d.Validate() == nil })
+	}
+	if m.Key == CleanupKey {
+		c := Cleanup{}
+		return read(m, &c, func() bool { return c.Validate() == nil })
 	}
 	if m.Key == namesKey {
 		n := Names{}

@@ -45,7 +45,8 @@ const manyWeight, oneWeight, hintWeight = 75, 60, 20
 
 func check(w *finding.Window, x graph.Vertex) finding.Hit {
 	many, one := atMany(w, x), atOne(w, x)
-	if one.Weight > many.Weight {
+	isReturn := one.Weight >= finding.Convicts && w.IsAfterCleanup(x, one.Flow)
+	if one.Weight > many.Weight || isReturn {
 		return one
 	}
 	return many

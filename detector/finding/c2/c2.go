@@ -47,11 +47,11 @@ func (p popularServers) check(w *finding.Window, x graph.Vertex) (hit finding.Hi
 	best := 0 // the precedence of hit
 	for c := range connections(w, x) {
 		weight := c.weight()
-		isBetter := cmp.Or(cmp.Compare(c.precedence(), best), cmp.Compare(weight, hit.Weight)) >= 0
+		isBetter := cmp.Or(cmp.Compare(c.precedence(w), best), cmp.Compare(weight, hit.Weight)) >= 0
 		if isBetter && !p.explains(w, c) && !c.lacksEvidence() {
 			hit = c.hit(w)
 			hit.Weight = weight
-			best = c.precedence()
+			best = c.precedence(w)
 		}
 	}
 	if hit.Weight >= finding.Convicts {
@@ -74,11 +74,16 @@ type connection struct {
 }
 
 // precedence orders a customer's connections: a hint, one to a server whose entries have ended, one to a
-// listed server, and one to a server that a person has confirmed, whose verdict may be the review.
-func (c connection) precedence() int {
+// listed server, and one to a server that a person has confirmed, whose verdict may be the review. Evidence from after
+// a cleanup comes before all, since no other counts.
+func (c connection) precedence(w *finding.Window) int {
 	switch {
 	case !c.convicts:
 		return 0
+	case w.IsAfterCleanup(c.client, c.evidence) && c.isConfirmed():
+		return 6
+	case w.IsAfterCleanup(c.client, c.evidence):
+		return 5
 	case c.isPast && !c.evidence.Known():
 		return 1
 	case c.isPast:

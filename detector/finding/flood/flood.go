@@ -64,20 +64,16 @@ func aim(f *finding.Facts) string {
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	all := w.Activity.Sent(x)
 	for i := range all {
-		if found := checkVictim(w, x, &all[i]); outranks(&found, &hit) {
+		if found := checkVictim(w, x, &all[i]); w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}
 	for _, c := range carpets(w, x) {
-		if found := c.hit(); outranks(&found, &hit) {
+		if found := c.hit(); w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}
 	return hit
-}
-
-func outranks(a, b *finding.Hit) bool {
-	return a.Weight > b.Weight || a.Weight == b.Weight && a.Count > b.Count
 }
 
 // checkVictim returns the largest flood of one peer, with the newest flow of all its floods.
@@ -95,7 +91,7 @@ func checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent) (hit findi
 		found := v.hit(oneVictim, count, text)
 		found.Target = sent.Peer
 		found.Last = b.Slice
-		if outranks(&found, &hit) {
+		if w.Outranks(x, &found, &hit) {
 			hit, best = found, v
 		}
 	}

@@ -45,7 +45,7 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 func strongest(w *finding.Window, x graph.Vertex, services map[finding.Service]*service) (hit finding.Hit) {
 	for _, s := range slices.SortedFunc(maps.Keys(services), finding.Service.Compare) {
 		found := judge(w, x, services[s])
-		if found.Weight > hit.Weight || found.Weight == hit.Weight && found.Count > hit.Count {
+		if w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}

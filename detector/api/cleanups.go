@@ -1,0 +1,114 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/roster"
+	"github.com/flowhound/flowhound/federation/wire"
+)
+
+// Cleanup says when a customer has cleaned its devices. It is the answer of POST /api/v1/cleanups.
+type Cleanup struct {
+	Pseudonym string    `json:"pseudonym"`
+	Time      time.Time `json:"time"`
+	By        string    `json:"by,omitempty"`
+}
+
+// CleanupRequest is the body of POST /api/v1/cleanups. It has either a pseudonym or a customer.
+type CleanupRequest struct {
+	Pseudonym string `json:"pseudonym,omitempty"`
+	// Customer is a subscriber's name or an address. The key holder replaces it with a pseudonym, and a
+	// detector refuses it.
+	Customer string    `json:"customer,omitempty"`
+	Time     time.Time `json:"time,omitzero"` // zero for now
+}
+
+// BotnetUse says that a customer has used a server of a confirmed botnet's case, as in a [score.Use].
+type BotnetUse struct {
+	Pseudonym string    `json:"pseudonym"`
+	Time      time.Time `json:"time"`
+}
+
+func newCleanup(c cases.Cleanup) Cleanup {
+	return Cleanup{c.Host.Pseudonym.Text(c.Host.Generation), roster.Time(c.Time).UTC(), c.By}
+}
+
+func (c customers) cleanups() (list []Cleanup) {
+	for _, cleanup := range c.known.Cleanups {
+		list = append(list, newCleanup(cleanup))
+	}
+	return list
+}
+
+func (c customers) botnetUses() (list []BotnetUse) {
+	for _, u := range c.lists.Uses {
+		list = append(list, BotnetUse{u.Customer.Pseudonym.Text(u.Customer.Generation), u.Time})
+	}
+	return list
+}
+
+// postCleanup writes a cleanup into the log. It takes one of any host, since a report about it may be on its way.
+func (a *API) postCleanup(w http.ResponseWriter, r *http.Request) error {
+	c, err := readCleanup(r, time.Now())
+	if err != nil {
+		return err
+	}
+	if e, _ := a.detector.Epoch(); e == nil {
+		return errNoEpoch
+	}
+	all := a.customers()
+	if subscriber, kinds := all.lists.ListedAs(c.Host.Pseudonym); kinds != nil {
+		c.Host = subscriber
+	}
+	_, isKnown := all.known.CleanupOf(c.Host.Pseudonym)
+	if !isKnown && len(all.known.Cleanups) >= cases.MaxCleanups {
+		return &apiError{http.StatusConflict, fmt.Sprintf("%d customers have a cleanup of the last %d days, which is the limit", cases.MaxCleanups, cases.CleanupDays)}
+	}
+	if err := a.appendCleanup(r.Context(), c); err != nil {
+		return err
+	}
+	return writeJSON(w, newCleanup(cases.Cleanup{Cleanup: c}))
+}
+
+func (a *API) appendCleanup(ctx context.Context, c wire.Cleanup) error {
+	a.addCleanup.Lock()
+	defer a.addCleanup.Unlock()
+	last, err := a.log.Last(ctx, wire.CleanupKey)
+	if err != nil {
+		return err
+	}
+	return a.append(ctx, last.Seq, c, "another cleanup was recorded at the same time; try again")
+}
+
+// readCleanup returns the cleanup of a request. No error quotes the body, which may have a name or an address.
+func readCleanup(r *http.Request, now time.Time) (c wire.Cleanup, err error) {
+	var asked CleanupRequest
+	decoder := json.NewDecoder(r.Body)
+	decoder.DisallowUnknownFields()
+	if decoder.Decode(&asked) != nil {
+		return c, &apiError{http.StatusBadRequest, `body: want {"pseudonym": "p1.…"}, with a "time" such as "2027-01-04T09:10:00Z" unless it is now`}
+	}
+	if asked.Customer != "" {
+		return c, &apiError{http.StatusBadRequest, "customer: this node has no key: ask a node that runs a collector and a detector, or give the pseudonym"}
+	}
+	if c.Host.UnmarshalText([]byte(asked.Pseudonym)) != nil {
+		return c, &apiError{http.StatusBadRequest, "pseudonym: want one such as p1.1.abcdefghijklmnopqrstuvwxya"}
+	}
+	at := cmp.Or(asked.Time, now)
+	isFuture := at.After(now.Add(time.Minute)) // the asker's clock may be a little ahead
+	if isFuture || now.Sub(at) > cases.CleanupDays*24*time.Hour {
+		return c, &apiError{http.StatusBadRequest, fmt.Sprintf("time: want one of the last %d days", cases.CleanupDays)}
+	}
+	c.Time = uint32(min(roster.At(at), roster.At(now)))
+	c.By = LoginOf(r).Name
+	if err := c.Validate(); err != nil {
+		return c, &apiError{http.StatusBadRequest, err.Error()}
+	}
+	return c, nil
+}
