@@ -28,6 +28,8 @@ type Login struct {
 	// includes that. Withheld says why it may not.
 	Reveal   bool
 	Withheld string
+	// Portal says that it may record the cleanup of a customer whom it names. It has no role.
+	Portal bool
 }
 
 // WhyNoReveal says why the login may not see addresses, "" if it may.

@@ -16,11 +16,13 @@ import (
 type Scoreboard struct {
 	End  time.Time      `json:"end,omitzero"` // of both periods
 	Rows []roster.Tally `json:"rows"`
+	// Tickets has the same periods. Only a node on which flowhound report runs has it.
+	Tickets []TicketOutcomes `json:"tickets,omitempty"`
 }
 
 // NewScoreboard returns the scoreboard of the periods that end at a time.
 func NewScoreboard(board roster.Board, end roster.Time) Scoreboard {
-	return Scoreboard{end.UTC(), board.Tallies(end)}
+	return Scoreboard{End: end.UTC(), Rows: board.Tallies(end)}
 }
 
 func (a *API) getScoreboard(w http.ResponseWriter, _ *http.Request) error {

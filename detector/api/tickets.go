@@ -104,6 +104,16 @@ type Ticket struct {
 	Retracted   time.Time `json:"retracted,omitzero"`
 	Reason      string    `json:"reason,omitempty"`      // of the last event
 	Undelivered []string  `json:"undelivered,omitempty"` // outputs that lack an event
+	// Wait is nil unless the incident is open.
+	Wait *Wait `json:"wait,omitempty"`
+	// Cleaned is when the customer cleaned up, if that ended the incident or came after its end. Verified says that flows
+	// bear it out. [Tickets.Describe] sets that.
+	Cleaned    time.Time  `json:"cleaned,omitzero"`
+	Verified   bool       `json:"verified,omitempty"`
+	Activities []Activity `json:"activities,omitempty"`
+
+	// History has all remembered incidents, the oldest step first. It is left out unless the customer was asked for.
+	History []TicketEvent `json:"history,omitempty"`
 }
 
 // SendRequest is the body of POST /api/v1/tickets/{pseudonym}/send.

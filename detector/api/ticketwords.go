@@ -28,6 +28,8 @@ var reasonWords = map[string]string{
 	"attribution": "by later accounting, not this subscriber's flow",
 	"merged":      "the incident goes on in another ticket",
 	"named":       "the subscriber's name has become known",
+	"new_kind":    "it has a new kind of finding",
+	Cleaned:       "the customer cleaned up",
 }
 
 // TicketCount is the number of tickets in a state.
@@ -47,9 +49,33 @@ func (p *Tickets) Describe() {
 		}
 	}
 	for i := range p.Tickets {
-		t := &p.Tickets[i]
-		t.Label = ticketWords[t.State].label
-		t.Says = ticketWords[t.State].says
-		t.Why = cmp.Or(reasonWords[t.Reason], t.Reason)
+		p.Tickets[i].describe()
+	}
+}
+
+func (t *Ticket) describe() {
+	t.Label = ticketWords[t.State].label
+	t.Says = ticketWords[t.State].says
+	t.Why = cmp.Or(reasonWords[t.Reason], t.Reason)
+	t.Verified = t.isVerified()
+	isOpen := t.Wait != nil
+	switch {
+	case t.Verified:
+		t.Label = "cleanup verified"
+		t.Says = "The customer cleaned up, and the bot's traffic has stopped."
+	case t.isCleaned():
+		t.Label = "cleaned"
+		t.Says = "The customer cleaned up. Flows cannot tell yet whether that worked. New evidence opens a new ticket."
+	case isOpen && t.State == TicketReview:
+		t.Label = "notified; more waits for review"
+		t.Says = "The customer already has an open ticket. These further findings join it once a person decides."
+	case isOpen && t.State == TicketNotified:
+		t.Says = t.Wait.say()
+	}
+	for i := range t.Activities {
+		t.Activities[i].describe()
+	}
+	for i := range t.History {
+		t.History[i].describe()
 	}
 }

@@ -21,6 +21,23 @@ func Get(ctx context.Context, h http.Handler, path string, v any) error {
 	if err != nil {
 		return err
 	}
+	return ask(h, r, v)
+}
+
+// Post is [Get] for a route that takes a body in JSON.
+func Post(ctx context.Context, h http.Handler, path string, body, v any) error {
+	text, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, path, bytes.NewReader(text))
+	if err != nil {
+		return err
+	}
+	return ask(h, r, v)
+}
+
+func ask(h http.Handler, r *http.Request, v any) error {
 	a := &answer{header: http.Header{}, status: http.StatusOK}
 	h.ServeHTTP(a, r)
 	if a.status == http.StatusOK {

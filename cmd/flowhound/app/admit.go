@@ -61,6 +61,10 @@ func (l *logins) admit(next http.Handler) http.Handler {
 			return
 		}
 		who := api.Login{Name: name, Role: l.roles.Load().of(name)}
+		if slices.Contains(l.roles.Load().Portal, name) {
+			admitPortal(w, r, name, next)
+			return
+		}
 		if who.Role == api.NoRole && r.URL.Path != "/healthz" && r.URL.Path != "/readyz" {
 			http.Error(w, fmt.Sprintf("login %q has no role in http.roles", name), http.StatusForbidden)
 			return
@@ -72,6 +76,17 @@ func (l *logins) admit(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, api.WithLogin(r, who))
 	})
+}
+
+// cleanupRoute is the only one that a portal may use.
+const cleanupRoute = "POST /api/v1/cleanups"
+
+func admitPortal(w http.ResponseWriter, r *http.Request, name string, next http.Handler) {
+	if r.Method+" "+r.URL.Path != cleanupRoute {
+		http.Error(w, fmt.Sprintf("login %q is in http.roles.portal, and may only %s", name, cleanupRoute), http.StatusForbidden)
+		return
+	}
+	next.ServeHTTP(w, api.WithLogin(r, api.Login{Name: name, Portal: true}))
 }
 
 // accounts reads the passwords of the web configuration, or else those of the state directory. The

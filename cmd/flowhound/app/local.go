@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"slices"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/detector/api"
@@ -65,7 +66,8 @@ func (l *logins) usable(r *http.Request) (any, error) {
 		return nil, err
 	}
 	whyNot := cmp.Or(known.whyNotStored, l.cfg.unguarded())
-	if whyNot == "" && l.roles.Load().of(r.PathValue("name")) == api.NoRole {
+	roles, name := l.roles.Load(), r.PathValue("name")
+	if whyNot == "" && roles.of(name) == api.NoRole && !slices.Contains(roles.Portal, name) {
 		whyNot = "it has no role: list it in http.roles, and reload"
 	}
 	return login.Usable{WhyNot: whyNot}, nil

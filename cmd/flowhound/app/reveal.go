@@ -36,6 +36,7 @@ func (a *App) screenDecisions() {
 	screened := a.reveals.Screen(a.component(a.detectorHandler, "detector"))
 	a.routes.Handle("POST /api/v1/dismissals", screened)
 	a.routes.Handle("POST /api/v1/cases/{number}/verdict", screened)
+	a.routes.HandleFunc(cleanupRoute, a.reveals.Cleanups)
 }
 
 // revealKeyFile returns the key file that logins may use, "" in a process without a collector.

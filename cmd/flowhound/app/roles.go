@@ -12,9 +12,9 @@ import (
 // else the common name of a client certificate.
 type RolesConfig struct {
 	// Read lists the logins with read-only access to the console, the API and the metrics. A
-	// reload (SIGHUP) applies changes to all four lists. Default: empty.
+	// reload (SIGHUP) applies changes to all five lists. Default: empty.
 	Read []string `yaml:"read"`
-	// Triage lists the logins that may also set verdicts on cases. Default: empty.
+	// Triage lists the logins that may also set verdicts on cases, dismiss findings and record cleanups. Default: empty.
 	Triage []string `yaml:"triage"`
 	// Admin lists the logins that may also upload lists of infected hosts (/api/v1/seeds) and drain
 	// detectors. `flowhound keys rotate` and `flowhound league run` need this role. `flowhound
@@ -25,17 +25,20 @@ type RolesConfig struct {
 	// a right beside the role: `admin` does not include it, and it changes nobody's role. `flowhound
 	// login add --reveal` gives it too. Default: empty.
 	Reveal []string `yaml:"reveal"`
+	// Portal lists the logins that may only record the cleanup of a customer whom they name
+	// (/api/v1/cleanups), and see nothing. It changes nobody else's role. Default: empty.
+	Portal []string `yaml:"portal"`
 }
 
 // logins returns those that have a role.
 func (c RolesConfig) logins() []string { return slices.Concat(c.Read, c.Triage, c.Admin) }
 
 // namesAnybody reports whether some list has a login.
-func (c RolesConfig) namesAnybody() bool { return len(c.logins())+len(c.Reveal) > 0 }
+func (c RolesConfig) namesAnybody() bool { return len(c.logins())+len(c.Reveal)+len(c.Portal) > 0 }
 
 // check reports roles that would not mean what they say.
 func (c RolesConfig) check() error {
-	all := c.logins()
+	all := slices.Concat(c.logins(), c.Portal)
 	if slices.Contains(c.Reveal, "") {
 		return errors.New("http.roles.reveal: want no empty name")
 	}
@@ -50,6 +53,8 @@ func (c RolesConfig) check() error {
 // of returns the role of a login; one that was not checked has the name "".
 func (c RolesConfig) of(name string) api.Role {
 	switch {
+	case slices.Contains(c.Portal, name):
+		return api.NoRole
 	case len(c.logins()) == 0 || slices.Contains(c.Admin, name):
 		return api.Admin
 	case slices.Contains(c.Triage, name):

@@ -41,6 +41,7 @@ func (a *App) addTicketRoutes() {
 	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
 	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
 	a.routes.Handle("POST /api/v1/tickets/send", api.Handle(api.Triage, t.sendAll))
+	a.routes.Handle("GET /api/v1/scoreboard", api.Handle(api.Read, t.scoreboard))
 	a.routes.Handle("/api/v1/tickets/send", api.Handle(api.Read, refuseMethod))
 	a.routes.Handle("/api/v1/tickets", api.Handle(api.Read, refuseMethod))
 	a.routes.Handle("/api/v1/tickets/{pseudonym}/send", api.Handle(api.Read, refuseMethod))
@@ -59,11 +60,21 @@ func (t ticketRoutes) list(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	page.Describe()
 	if name := r.URL.Query().Get("host"); name != "" {
 		page.Host, err = t.ticketOf(r.Context(), name, &page)
 	}
+	page.Describe()
 	return page, err
+}
+
+// scoreboard adds the outcome of the tickets to the detector's scoreboard.
+func (t ticketRoutes) scoreboard(r *http.Request) (any, error) {
+	var board api.Scoreboard
+	if err := route.Get(r.Context(), t.detector, "/api/v1/scoreboard", &board); err != nil {
+		return nil, api.WithStatus(http.StatusServiceUnavailable, err)
+	}
+	board.Tickets, _ = t.desk.Outcomes(time.Now()) // /api/v1/tickets says why they cannot be read
+	return board, nil
 }
 
 // ticketOf joins what the detector knows of a host with the page of its tickets.
@@ -81,6 +92,9 @@ func (t ticketRoutes) ticketOf(ctx context.Context, name string, page *api.Ticke
 	}
 	host.Pseudonym = name
 	found := page.OfHost(&host, list.Epoch.End)
+	if found.Status == api.OwnTicket {
+		found.Ticket.SeeLine(&host)
+	}
 	return &found, nil
 }
 

@@ -25,8 +25,9 @@ type reading struct {
 	list     api.Infected // with all hosts
 	slice    time.Duration
 	window   time.Duration
-	contacts uint64 // that the detector has received
-	blind    string // why some flows may be missing, "" if nothing says so
+	held     time.Duration // of the window
+	contacts uint64        // that the detector has received
+	blind    string        // why some flows may be missing, "" if nothing says so
 	outage   Outage
 }
 
@@ -54,6 +55,7 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	}
 	r := &reading{slice: time.Duration(d.SliceSeconds * float64(time.Second)), contacts: d.Contacts}
 	r.window = time.Duration(d.WindowSeconds * float64(time.Second))
+	r.held = min(time.Duration(d.WindowHeldSeconds*float64(time.Second))+r.slice, r.window)
 	var err error
 	if r.list, err = readList(ctx, a); err != nil {
 		return nil, err

@@ -29,8 +29,9 @@ type Config struct {
 	// RemindAfter is the time after which a customer who is still infected is reported again.
 	// Default: 24h.
 	RemindAfter time.Duration `yaml:"remind_after"`
-	// QuietAfter is the time without new evidence after which a customer is reported as `quiet`.
-	// Periods in which no flows arrived do not count. Default: 24h.
+	// QuietAfter is the least time without new evidence after which a customer is reported as `quiet`.
+	// A bot that flows rarely show needs up to 14 times as long. Periods in which no flows arrived do
+	// not count. Default: 24h.
 	QuietAfter time.Duration `yaml:"quiet_after"`
 	// ForgetAfter is how long a quiet customer is remembered. New evidence within this time is
 	// reported as `returned`, not as a new infection. Default: 720h (30 days).
@@ -93,6 +94,9 @@ func (c Config) Validate() error {
 
 func (c Config) rules() notice.Rules {
 	r := notice.Rules{RemindAfter: c.RemindAfter, QuietAfter: c.QuietAfter, ForgetAfter: c.ForgetAfter, MaxPerHour: c.MaxPerHour}
+	for _, out := range c.Outputs {
+		r.Selected = append(r.Selected, out.Kinds...)
+	}
 	if !slices.Contains(c.Automatic, allKinds) {
 		r.NeedsReview = func(kind string) bool { return !slices.Contains(c.Automatic, kind) }
 	}

@@ -92,12 +92,32 @@ func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
 		}
 		t.State = withDelivery(t.State, len(t.Undelivered) > 0)
 		t.Matches = asked[e.name]
+		if len(s.Pseudonyms) == 0 {
+			t.History = nil
+		}
 		for _, source := range e.sources {
 			t.SourceOf = append(t.SourceOf, asked[source]...)
 		}
 		page.Tickets = append(page.Tickets, t)
 	}
 	return page, nil
+}
+
+// Outcomes returns what became of the tickets of the last 7 and 30 days, nil if the service has never run here.
+func (d *Desk) Outcomes(now time.Time) ([]api.TicketOutcomes, error) {
+	file, err := os.Open(d.store.path(stateName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	x, err := d.indexOf(file)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file.Name(), err)
+	}
+	return []api.TicketOutcomes{outcomesOf(x.courses, 7, now), outcomesOf(x.courses, 30, now)}, nil
 }
 
 // withoutState describes a service that has never run here.

@@ -7,6 +7,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -19,6 +20,18 @@ type holders struct {
 
 // IsSubscriber implements [notice.Holders].
 func (h holders) IsSubscriber(name string) bool { return holder.IsSubscriber(h.keys.address(name)) }
+
+// IsOnline implements [notice.Holders].
+func (h holders) IsOnline(name string) finding.Answer {
+	isOnline, isKnown := h.table.IsOnline(flow.AddrFrom(h.keys.address(name)), h.now)
+	switch {
+	case isOnline:
+		return finding.AnswerYes
+	case isKnown:
+		return finding.AnswerNo
+	}
+	return finding.AnswerUnknown
+}
 
 // Of implements [notice.Holders].
 func (h holders) Of(cl *notice.Claim, customer string) notice.Holder {

@@ -28,6 +28,7 @@ type index struct {
 	seq        uint64
 	queue      []uint64 // the sequence numbers of the queued events
 	entries    []entry  // in the order of [api.Tickets]
+	courses    []course
 }
 
 // entry is a customer in an index.
@@ -117,6 +118,7 @@ func (x *index) readCustomer(d *json.Decoder, name string) error {
 	if err := d.Decode(&c); err != nil {
 		return fmt.Errorf("customer %q: %w", name, err)
 	}
+	x.courses = append(x.courses, coursesOf(c.History())...)
 	t := ticketOf(name, &c)
 	if t.State == "" {
 		return nil
@@ -178,7 +180,9 @@ func (e *entry) ticket(file io.ReaderAt) (api.Ticket, error) {
 	if err := json.Unmarshal(text, &c); err != nil {
 		return api.Ticket{}, err
 	}
-	return ticketOf(e.name, &c), nil
+	t := ticketOf(e.name, &c)
+	t.History = c.History()
+	return t, nil
 }
 
 // pending counts the queued events after a cursor.

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
@@ -188,6 +189,30 @@ func (k *keyring) endings(list []api.Ending) map[notice.Subject]notice.Ending {
 		}
 	}
 	return ended
+}
+
+// cleanups returns the time of each customer's latest cleanup, by the newest pseudonyms.
+func (k *keyring) cleanups(list []api.Cleanup) map[string]time.Time {
+	times := make(map[string]time.Time, len(list))
+	for _, c := range list {
+		k.noteLatest(times, c.Pseudonym, c.Time)
+	}
+	return times
+}
+
+// botnetUses is cleanups for the uses of a confirmed case's servers.
+func (k *keyring) botnetUses(list []api.BotnetUse) map[string]time.Time {
+	times := make(map[string]time.Time, len(list))
+	for _, u := range list {
+		k.noteLatest(times, u.Pseudonym, u.Time)
+	}
+	return times
+}
+
+func (k *keyring) noteLatest(times map[string]time.Time, name string, at time.Time) {
+	if name = k.newestIfKnown(name); name != "" && at.After(times[name]) {
+		times[name] = at
+	}
 }
 
 // revealSubscriber gives the event of a subscriber its account, and the address of its evidence flow.

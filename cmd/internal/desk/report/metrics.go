@@ -70,7 +70,9 @@ func (m *Metrics) Register(r prometheus.Registerer) { r.MustRegister(m.all...) }
 
 func (m *Metrics) count(p progress) {
 	for _, e := range p.events {
-		m.events.WithLabelValues(string(e.Type)).Inc()
+		if !e.IsPartial() {
+			m.events.WithLabelValues(string(e.Type)).Inc()
+		}
 	}
 	for _, reason := range skipReasons {
 		m.skipped.WithLabelValues(reason).Set(float64(p.skipped[reason]))

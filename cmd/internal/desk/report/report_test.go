@@ -22,6 +22,7 @@ import (
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -334,6 +335,7 @@ func TestStopAndResume(t *testing.T) {
 type addresses struct{}
 
 func (addresses) IsSubscriber(string) bool              { return false }
+func (addresses) IsOnline(string) finding.Answer        { return finding.AnswerUnknown }
 func (addresses) Seal(_, _ *notice.Event) notice.Sealed { return notice.Sealed{} }
 func (addresses) Of(_ *notice.Claim, customer string) notice.Holder {
 	return notice.Holder{Customer: customer}

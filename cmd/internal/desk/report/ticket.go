@@ -61,6 +61,9 @@ func describeIncident(t *api.Ticket, in *notice.Incident) {
 	t.FirstNotice = in.First
 	t.LastNotice = in.Latest
 	t.Reason = string(last.Reason)
+	t.Wait = in.Wait
+	t.Cleaned = in.CleanedAt()
+	t.Activities = activitiesOf(in)
 	switch last.Type {
 	case notice.Quiet:
 		t.State = api.TicketQuiet

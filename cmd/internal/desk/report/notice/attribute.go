@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -15,6 +16,8 @@ type Holders interface {
 	IsSubscriber(name string) bool
 	// Of returns whose flow a claim is that a customer has had so far.
 	Of(cl *Claim, customer string) Holder
+	// IsOnline returns whether accounting has a session of a customer now.
+	IsOnline(name string) finding.Answer
 	// Seal returns the [Event.Account] of a new event. last is the previous event of its incident, or nil.
 	Seal(e, last *Event) Sealed
 }
@@ -170,6 +173,11 @@ func (t *step) file(e *entry) {
 	e.tenure = e.holder.Tenure
 	until, hasMoved := t.Moved[to]
 	if hasMoved && e.Finding.HasFlow() && !e.flowTime().After(until) {
+		return
+	}
+	// The list may have the flow under an address, which has no cleanup.
+	isCleaned := e.isNew && !e.flowTime().After(t.view.Cleanups[to])
+	if isCleaned {
 		return
 	}
 	if e.isNew && t.view.convicts(to, e.Finding) {

@@ -32,6 +32,14 @@ func (s *State) UseDate(d steady.Date) {
 			in.First = takeBack(in.First)
 			in.Latest = takeBack(in.Latest)
 			in.Active = takeBack(in.Active)
+			in.Cleaned = takeBack(in.Cleaned)
+			for _, p := range in.Paces {
+				p.First = takeBack(p.First)
+				p.Last = takeBack(p.Last)
+			}
+			for i := range in.History {
+				in.History[i].Time = takeBack(in.History[i].Time)
+			}
 			if in.Last != nil {
 				in.Last.Created = takeBack(in.Last.Created)
 			}

@@ -26,10 +26,12 @@ func (in *Incident) due(customer string, r Rules) draft {
 		return next
 	case !in.IsOpen():
 		return draft{}
-	case in.Silence >= r.QuietAfter && !in.awaitsReports():
+	case in.isQuiet():
 		return draft{Incident: in, customer: customer, typ: Quiet, claims: newestOfEach(in.evidence())}
 	case len(proven) > 0 && proven[0].Proof > in.Told:
 		return draft{Incident: in, customer: customer, typ: StillInfected, reason: Named, claims: proven}
+	case len(in.newKinds(r)) > 0:
+		return draft{Incident: in, customer: customer, typ: StillInfected, reason: NewKind, claims: in.newKinds(r)}
 	case hasNews && next.claims[0].flowTime().Sub(in.lastFlow()) >= r.RemindAfter:
 		return next
 	}
@@ -72,6 +74,7 @@ func (d draft) event(now time.Time) Event {
 		e.Score = d.Last.Score
 		e.Findings = d.Last.Findings
 	}
+	e.Kinds = d.kindsAround(&e)
 	e.stamp(now, d.Last)
 	return e
 }

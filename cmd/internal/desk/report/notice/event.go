@@ -39,11 +39,12 @@ type Event struct {
 	Score     int       `json:"score"`
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
-	Reason   Reason       `json:"reason,omitempty"` // of a retraction, or [Named]
+	Reason   Reason       `json:"reason,omitempty"` // of a retraction, or [Named], [NewKind] or [Cleaned]
 	// MergedInto is the incident that goes on, if the reason is [Merged].
 	MergedInto string `json:"merged_into,omitempty"`
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.
 	Account Sealed `json:"account,omitzero"`
+	Kinds   Kinds  `json:"kinds,omitzero"`
 }
 
 // Sealed is data that only a generation of the keys opens.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -14,7 +16,7 @@ import (
 //	            ┌─ evidence a day newer, or a name: still_infected ─┐
 //	            ▼                                                   │
 //	none ─► infected ───────────────────────────────────────────────┘
-//	         ▲  │ ▲ └─ no new evidence ─► quiet ─┐
+//	         ▲  │ ▲ └ silence, cleanup ─► quiet ─┐
 //	         │  │ └──── new evidence: returned ──┤
 //	         │  └─ no claim stands ─► retracted ◄┘ no claim stands
 //	         └─── any evidence ─────────┘
@@ -29,6 +31,12 @@ type Incident struct {
 	Active  time.Time     `json:"active"`
 	Silence time.Duration `json:"silence"`
 	Absence *Absence      `json:"absence,omitempty"` // nil unless it rests on a report
+	Paces   []*Pace       `json:"paces,omitempty"`
+	Wait    *api.Wait     `json:"wait,omitempty"` // nil unless it is open
+	// Cleaned is the customer's latest cleanup. No earlier flow causes a notice.
+	Cleaned time.Time         `json:"cleaned,omitzero"`
+	Kinds   []string          `json:"kinds,omitempty"` // of its notices, see [Kinds]
+	History []api.TicketEvent `json:"history,omitempty"`
 }
 
 func (in *Incident) state() Type {
@@ -66,7 +74,8 @@ func (in *Incident) evidence() []*Claim {
 // isNews reports whether a claim can be in the next notice. Older flows were reported, or may be those of
 // the address's previous holder.
 func (in *Incident) isNews(cl *Claim) bool {
-	return in.state() == Retracted || cl.flowTime().After(in.lastFlow())
+	isUnreported := in.state() == Retracted || cl.flowTime().After(in.lastFlow())
+	return isUnreported && cl.flowTime().After(in.Cleaned)
 }
 
 // hasReported reports whether the incident is open, and a claim of a kind stands.
@@ -95,18 +104,15 @@ func (in *Incident) isContinuedBy(p score.Part, slice time.Duration) bool {
 
 // observe takes in the listed findings that are the incident's.
 func (t *step) observe(name string, in *Incident, isSubscriber bool) {
-	outage := t.view.Outage
-	mayBeUnseen := !outage.IsZero() && !in.Active.After(outage)
-	if !mayBeUnseen {
-		in.Silence += t.view.Watched
-	}
+	t.watch(name, in)
 	var own []score.Part
 	for _, p := range t.sighted[name] {
 		if isSubscriber || !p.HasFlow() || in.isContinuedBy(p, t.view.Slice) {
 			own = append(own, p)
+			in.see(p, t.view)
 		}
 	}
-	in.noteActivity(score.Last(own))
+	in.seeTraffic(c2.Rule.Name, t.view.BotnetUses[name])
 	in.recheck(name, own, t.view, t.rules)
 }
 
@@ -137,7 +143,9 @@ func (in *Incident) record(e Event) {
 	}
 	if e.Type.Accuses() {
 		in.Latest = e.Created
+		in.Kinds = e.Kinds.After
 	}
+	in.remember(stepOf(&e))
 	in.Last = &e
 }
 

@@ -101,6 +101,7 @@ func (old legacyIncident) migrate() *Incident {
 		return in
 	}
 	in.record(*old.Last)
+	in.History = nil      // see [Incident.recoverHistory]
 	in.Told = flow.Proven // it was never due for its name; an address's incident forgets this when it gets one
 	if old.Last.Type == Retracted {
 		return in

@@ -16,11 +16,13 @@ import (
 // Rules say when events are due.
 type Rules struct {
 	RemindAfter time.Duration // between the evidence of two notices of an incident
-	QuietAfter  time.Duration // of watched time without new evidence
+	QuietAfter  time.Duration // the least watched time without new evidence
 	ForgetAfter time.Duration // from the end of an incident
 	MaxPerHour  int           // of new incidents
 	// NeedsReview reports whether the findings of a kind wait for a person. Without it none does.
 	NeedsReview func(kind string) bool
+	// Selected are the kinds that some output takes alone. They do not wait for a reminder.
+	Selected []string
 }
 
 // View is what the appliance and the table of subscribers say at one time.
@@ -40,6 +42,9 @@ type View struct {
 	// Ended says why findings no longer convict. It is of the same epoch as Hosts.
 	Ended       map[Subject]Ending
 	WindowStart time.Time
+	Window      time.Duration // what the window holds so far
+	// Cleanups has when customers have cleaned up, and BotnetUses when they last used a server of a confirmed case.
+	Cleanups, BotnetUses map[string]time.Time
 }
 
 // Host is an entry of the infected list.
@@ -120,6 +125,7 @@ func (t *step) advance(name string, c *Customer) {
 		if why := in.retraction(); why != "" {
 			t.retract(in, why, "")
 		}
+		t.retractKinds(in)
 		if !in.IsOpen() {
 			loose = append(loose, in.takeUnsent()...)
 		}
@@ -127,13 +133,17 @@ func (t *step) advance(name string, c *Customer) {
 	for _, cl := range append(loose, t.loose[name]...) {
 		in := c.incidentFor(cl.Finding, isSubscriber, t.view.Slice)
 		in.Claims = append(in.Claims, cl)
-		in.noteActivity(cl.Finding.Time)
+		in.see(cl.Finding, t.view)
 	}
 	var remembered []*Incident
 	for _, in := range c.Incidents {
 		isListed := t.screen(name, in)
 		in.countReports(t.view, t.rules)
+		t.dropWithdrawn(name, in)
+		t.clean(name, in)
+		t.reckon(name, in)
 		t.schedule(in.due(name, t.rules))
+		in.forgetHistory(t.expiryAt(t.view).Add(-t.rules.ForgetAfter))
 		if isListed || !in.isForgettable(t.expiryAt(t.view), t.rules) {
 			remembered = append(remembered, in)
 		}
@@ -164,6 +174,7 @@ func (t *step) send(d draft) {
 	e.Account = t.view.Holders.Seal(&e, d.Last)
 	d.markSent()
 	d.record(e)
+	t.reckon(d.customer, d.Incident)
 	t.Events = append(t.Events, e)
 }
 
@@ -173,11 +184,14 @@ func (t *step) retract(in *Incident, why Reason, mergedInto string) {
 	e.Type = Retracted
 	e.Reason = why
 	e.MergedInto = mergedInto
+	e.Kinds = in.kindsAround(&e)
 	e.stamp(t.view.Now, in.Last)
 	if e.Account.Data == nil {
 		e.Account = t.view.Holders.Seal(&e, in.Last)
 	}
 	in.Claims = in.takeUnsent()
+	in.Paces = nil
+	in.Wait = nil
 	in.record(e)
 	t.Events = append(t.Events, e)
 }

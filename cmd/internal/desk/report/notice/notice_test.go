@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -25,6 +26,7 @@ func part(number uint32, hour int) score.Part {
 type addresses struct{}
 
 func (addresses) IsSubscriber(string) bool            { return false }
+func (addresses) IsOnline(string) finding.Answer      { return finding.AnswerUnknown }
 func (addresses) Of(_ *Claim, customer string) Holder { return Holder{Customer: customer} }
 func (addresses) Seal(_, _ *Event) Sealed             { return Sealed{} }
 

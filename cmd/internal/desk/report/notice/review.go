@@ -85,7 +85,7 @@ func (t *step) stageOf(cl *Claim, in *Incident, decided decisions) Stage {
 		return Discarded
 	case slices.Contains(decided.released, kind):
 		return Released
-	case !isAutomatic && !cl.Finding.Reviewed && !in.hasReported(kind):
+	case !isAutomatic && !cl.Finding.Reviewed && !in.hasReported(kind) && !in.continuesClaimed(cl):
 		return Review
 	case decided.isApproved && !in.IsOpen():
 		return Approved

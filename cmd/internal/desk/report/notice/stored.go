@@ -30,11 +30,18 @@ func (c *Customer) UnmarshalJSON(text []byte) error {
 	if slices.ContainsFunc(c.Incidents, (*Incident).isDamaged) {
 		return errDamaged
 	}
+	for _, in := range c.Incidents {
+		in.recoverHistory()
+		in.recoverKinds()
+	}
 	return nil
 }
 
 func (in *Incident) isDamaged() bool {
 	if in == nil || in.Last != nil && !HasFlows(in.Last.Findings) {
+		return true
+	}
+	if slices.Contains(in.Paces, nil) || in.Last == nil && in.History != nil {
 		return true
 	}
 	return slices.ContainsFunc(in.Claims, func(cl *Claim) bool {

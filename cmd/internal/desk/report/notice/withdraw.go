@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Reason says why a notice is retracted, or is repeated before its time.
+// Reason says why a notice is retracted, or why another event comes before its time.
 type Reason string
 
 // The reasons.
@@ -22,6 +23,8 @@ const (
 	ByAttribution Reason = "attribution" // later accounting shows that the flow was not this subscriber's
 	Merged        Reason = "merged"      // the address turned out to be a subscriber with an open incident
 	Named         Reason = "named"       // of [StillInfected]: the subscriber became known, or proven
+	NewKind       Reason = "new_kind"    // of [StillInfected]: it has a kind that an output waits for
+	Cleaned       Reason = api.Cleaned   // of [Quiet]: the customer has cleaned up
 )
 
 // Subject is a kind of finding of a host.
@@ -66,8 +69,8 @@ func (in *Incident) recheck(name string, findings []score.Part, v *View, r Rules
 		}
 		ended := v.endingOf(name, cl)
 		cl.Withdrawn = cmp.Or(cl.reason(ended, in.IsOpen(), v, r), cl.Withdrawn)
-		if cl.Withdrawn == "" && in.IsOpen() {
-			in.noteActivity(ended.Seen)
+		if cl.Withdrawn == "" {
+			in.seeTraffic(cl.Finding.Kind, ended.Seen)
 		}
 	}
 }

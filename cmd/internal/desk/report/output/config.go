@@ -12,12 +12,16 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
+	"github.com/flowhound/flowhound/detector/score"
 )
 
 // Config is one receiver of events.
 type Config struct {
 	// Format is `flowhound`, `intelmq`, `ecs` or `xarf`, and is required.
 	Format string `yaml:"format"`
+	// Kinds lists the kinds of findings that the output takes, such as `flood`. It gets an incident from
+	// the first notice with one of them until its end. Empty means all. Default: empty.
+	Kinds []string `yaml:"kinds"`
 	// File is the absolute path of a file to which events are appended as JSON lines. An output has
 	// exactly one of `file`, `directory` and `url`. Default: empty.
 	File string `yaml:"file"`
@@ -54,6 +58,11 @@ func (c Config) Validate() error {
 		return errors.New("secret_file, http_config and timeout need a url")
 	case c.Timeout < 0:
 		return fmt.Errorf("timeout %v: want 0s or more", c.Timeout)
+	}
+	for _, kind := range c.Kinds {
+		if !slices.Contains(score.Kinds(), kind) {
+			return fmt.Errorf("kinds: %q: want one of %s", kind, strings.Join(score.Kinds(), ", "))
+		}
 	}
 	if _, err := xarf.ParseContact(c.Reporter); err != nil && c.Format == "xarf" {
 		return err

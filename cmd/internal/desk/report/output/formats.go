@@ -72,6 +72,8 @@ func (e *Event) message() string {
 		return "The notice that this host " + text + " is part of incident " + e.MergedInto + ", which stays open"
 	case e.Reason == notice.Named:
 		return "The subscriber of this incident is now known. This host " + text
+	case e.Reason == notice.Cleaned:
+		return "The customer has cleaned this host. The last finding was that it " + text
 	case e.Type == notice.Quiet:
 		return "This host is quiet again. The last finding was that it " + text
 	case e.Type == notice.Retracted:

@@ -73,7 +73,7 @@ func New(c Config) (_ *Output, err error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	o := &Output{format: formats[c.Format]}
+	o := &Output{format: c.format()}
 	o.reporter, _ = xarf.ParseContact(c.Reporter) // valid where the format uses it
 	switch {
 	case c.File != "":

@@ -1,0 +1,46 @@
+package notice
+
+import (
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+)
+
+// clean takes the cleanup of a customer, if the view has a new one. It ends the incident, unless that has newer evidence.
+func (t *step) clean(name string, in *Incident) {
+	at := t.view.Cleanups[name]
+	if !at.After(in.Cleaned) {
+		return
+	}
+	in.Cleaned = at
+	if in.Last == nil || in.state() == Retracted {
+		return
+	}
+	in.remember(api.TicketEvent{Time: at, Type: api.Cleaned, Incident: in.Last.Incident})
+	// A walled garden may have hidden the bot until then.
+	since := max(t.view.Now.Sub(at), 0)
+	for _, p := range in.Paces {
+		p.Silence = min(p.Silence, since)
+		p.Online = min(p.Online, since)
+	}
+	isNewer := func(cl *Claim) bool { return cl.Withdrawn == "" && cl.flowTime().After(at) }
+	if in.IsOpen() && !slices.ContainsFunc(in.Claims, isNewer) {
+		t.send(draft{Incident: in, customer: name, typ: Quiet, reason: Cleaned, claims: newestOfEach(in.evidence())})
+	}
+}
+
+// continuesClaimed reports whether a claim is of a finding that the desk had until the customer said that it had
+// cleaned up. A false claim must not have to wait for another review.
+func (in *Incident) continuesClaimed(cl *Claim) bool {
+	isSame := func(sent *Claim) bool { return sent.stands() && sent.source() == cl.source() }
+	return in.state() == Quiet && in.Last.Reason == Cleaned && slices.ContainsFunc(in.Claims, isSame)
+}
+
+// CleanedAt returns when the customer cleaned up, if that ended the incident or came after its end.
+func (in *Incident) CleanedAt() time.Time {
+	if in.state() != Quiet || in.Last.Reason != Cleaned && in.Cleaned.Before(in.Last.Created) {
+		return time.Time{}
+	}
+	return in.Cleaned
+}

@@ -1,0 +1,112 @@
+package notice
+
+import (
+	"slices"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/c2"
+	"github.com/flowhound/flowhound/detector/score"
+)
+
+// watch lets the time of a view pass for a customer's incident.
+func (t *step) watch(name string, in *Incident) {
+	outage := t.view.Outage
+	mayBeUnseen := !outage.IsZero() && !in.Active.After(outage)
+	if mayBeUnseen {
+		return
+	}
+	in.Silence += t.view.Watched
+	online := t.view.Holders.IsOnline(name)
+	for _, p := range in.Paces {
+		if online != finding.AnswerNo {
+			p.Silence += t.view.Watched
+		}
+		if online == finding.AnswerYes {
+			p.Online += t.view.Watched
+		}
+	}
+}
+
+// see takes a finding that convicts. The pace of a report is that of its reporter, see [Absence].
+func (in *Incident) see(p score.Part, v *View) {
+	in.noteActivity(p.Time)
+	if p.Kind != c2.Listed.Name && !p.Time.IsZero() {
+		in.paceFor(p.Kind, p.Time).see(p.Time, p.Count, v.Window)
+	}
+}
+
+// seeTraffic takes traffic that convicts nobody, but shows that the bot may go on. The time may be zero.
+func (in *Incident) seeTraffic(kind string, at time.Time) {
+	if kind != c2.Listed.Name && at.After(in.Cleaned) {
+		in.paceFor(kind, at).see(at, 0, 0)
+	}
+	if in.IsOpen() {
+		in.noteActivity(at)
+	}
+}
+
+// paceFor returns the pace that evidence of some time belongs to. A cleanup is no pause of the bot, so a new one begins after it.
+func (in *Incident) paceFor(kind string, at time.Time) *Pace {
+	i := slices.IndexFunc(in.Paces, func(p *Pace) bool { return p.Kind == kind })
+	if i < 0 {
+		i = len(in.Paces)
+		in.Paces = append(in.Paces, &Pace{Kind: kind})
+	}
+	wasCleaned := at.After(in.Cleaned) && !in.Paces[i].Last.After(in.Cleaned)
+	if wasCleaned {
+		in.Paces[i] = &Pace{Kind: kind}
+	}
+	return in.Paces[i]
+}
+
+// dropWithdrawn forgets the paces of a customer's findings that were wrong, or somebody else's.
+func (t *step) dropWithdrawn(name string, in *Incident) {
+	withdrawing := []Reason{ByVerdict, ByDismissal, ByExemption, ByFeed, ByAttribution}
+	in.Paces = slices.DeleteFunc(in.Paces, func(p *Pace) bool {
+		isOfKind := func(cl *Claim) bool { return cl.Finding.Kind == p.Kind }
+		isValid := func(cl *Claim) bool { return isOfKind(cl) && cl.Withdrawn == "" }
+		isWithdrawn := slices.ContainsFunc(in.Claims, isOfKind) || slices.Contains(withdrawing, t.view.Ended[Subject{name, p.Kind}].By)
+		return isWithdrawn && !slices.ContainsFunc(in.Claims, isValid)
+	})
+}
+
+// reckon sets what a customer's incident waits for.
+func (t *step) reckon(name string, in *Incident) {
+	for _, p := range in.Paces {
+		p.Needed = p.needed(t.rules)
+	}
+	in.Wait = nil
+	if !in.IsOpen() {
+		return
+	}
+	left := t.rules.QuietAfter - in.Silence
+	longest := t.rules.longestWait() - in.Silence
+	w := &api.Wait{For: api.WaitForQuietAfter}
+	for _, p := range in.Paces {
+		own, why := min(p.Needed-p.Silence, longest), api.WaitForRate
+		switch {
+		case p.Needed == 0:
+			own, why = t.rules.longestWait()-max(p.Silence, in.Silence), api.WaitForUnknown
+		case own > 0 && t.view.Holders.IsOnline(name) == finding.AnswerNo:
+			own, why = longest, api.WaitForLine
+		}
+		if own > left {
+			left = own
+			w.For = why
+			w.Kind = p.Kind
+		}
+	}
+	if at, usesServer := t.view.BotnetUses[name]; usesServer && !at.Before(in.Active) {
+		w.For = api.WaitForServer
+	}
+	w.Seconds = max(left, 0).Seconds()
+	if in.Absence != nil {
+		w.Reports = reportsToQuiet - len(in.Absence.Reports)
+	}
+	in.Wait = w
+}
+
+// isQuiet reports whether an open incident has nothing left to wait for.
+func (in *Incident) isQuiet() bool { return in.Wait.Seconds == 0 && in.Wait.Reports == 0 }
