@@ -1,0 +1,125 @@
+# The texts that FlowHound writes for subscribers. To change or translate them, copy this file and
+# set report.texts to its path. The copy replaces all of it. See docs/manual/texts.md.
+#
+# Keep the {placeholders} as they are. Put a text in quotes if it begins with one, or has ": ".
+
+message: |
+  A device that uses your internet connection appears to be infected with harmful software.
+
+  What happened
+  {activity}
+
+  Which device it is
+  {device}
+
+  What to do
+  {steps}
+
+  When you have finished, please let us know, so that we can record it. If you need help, contact us.
+
+# A name such as Europe/Berlin.
+zone: UTC
+# How {time} is written. {year} and {zone} may be left out.
+time: "{year}-{month}-{day} at about {hour}:{minute} ({zone})"
+# One line of {steps}.
+step: "{number}. {step}"
+
+# {activity}, by the kind of finding.
+activities:
+  - kinds: [scan]
+    text: On {time}, a device on your connection was searching the internet for other devices to break into. Infected devices do this without their owners noticing.
+  - kinds: [brute-force]
+    text: On {time}, a device on your connection was trying to guess the passwords of other people's computers. Infected devices do this without their owners noticing.
+  - kinds: [spam]
+    text: On {time}, a device on your connection was sending junk email in large amounts. Infected devices do this without their owners noticing, and the messages do not appear in your mailbox.
+  - kinds: [flood]
+    text: On {time}, a device on your connection took part in an attack that tries to overload somebody else's website or service. Infected devices do this without their owners noticing.
+  - kinds: [c2, popular-server, star, fan, shared-servers]
+    text: On {time}, a device on your connection contacted a computer that criminals use to control infected devices.
+  - kinds: [overlay, seeded, shared-peers, league]
+    text: On {time}, a device on your connection was in contact with a group of infected devices that criminals control.
+  - kinds: [listed]
+    text: A security organisation has reported signs of an infected device on your connection. It saw them on {time}.
+# For all other kinds, also those of later releases.
+other_activity: On {time}, a device on your connection behaved in a way that is typical of infected devices.
+
+# {device} begins with these if an abuse report has a plain model or name.
+reported_model: A security report describes the device as "{model}".
+reported_name: According to a security report, the device calls itself "{name}".
+
+# {device} goes on with a guess. FlowHound looks for a device with a word of `reported` in the abuse
+# report, then for one of `families` in the malware's name, then for one of `behaviours`. The first
+# device that fits is taken. Translate only `guess`.
+devices:
+  - guess: We cannot be sure, but it is probably a security camera or a video recorder.
+    steps: reset
+    reported: [camera, ipcam, webcam, cctv, dvr, nvr, video system, hikvision, dahua]
+  - guess: We cannot be sure, but it is probably your router, the box that connects you to the internet.
+    steps: reset
+    reported: [router, modem, mikrotik]
+    families: [vpnfilter, themoon, meris, avrecon]
+  - guess: We cannot be sure, but it is probably a network drive, a box that stores your files or backups.
+    steps: storage
+    reported: [nas, qnap, synology]
+    families: [qsnatch]
+  - guess: We cannot be sure, but it is probably an Android TV box or streaming stick, or else an Android phone or tablet.
+    steps: android
+    reported: [android, dalvik, tv box]
+    families: [android, badbox, badbox2, vo1d, triada, kimwolf, flubot, hummer]
+    behaviours:
+      - {kinds: [scan, brute-force, listed], ports: [5555]} # ADB
+  - guess: We cannot be sure, but it is probably a Windows computer or laptop.
+    steps: computer
+    reported: [windows, win32, win64, msie, desktop]
+    families: [andromeda, gamarue, amadey, asyncrat, bumblebee, conficker, downadup, cutwail, danabot, dridex,
+      emotet, heodo, gozi, icedid, lumma, necurs, njrat, nymaim, phorpiex, pikabot, pykspa, qakbot, qbot, ramnit,
+      redline, remcos, sality, smokeloader, socks5systemz, tinba, tofsee, trickbot, ursnif, virut, wannacry,
+      zeroaccess, zeus]
+    behaviours:
+      - {kinds: [scan, brute-force, listed], ports: [135, 139, 445, 1433, 3389]} # RPC, SMB, SQL Server, RDP
+      - {kinds: [spam]}
+  - guess: We cannot be sure, but it is probably an Apple Mac computer.
+    steps: computer
+    reported: [macintosh, macbook, imac]
+    families: [flashback, shlayer]
+  - guess: We cannot be sure, but it is probably a security camera, a video recorder or your router (the box that connects you to the internet).
+    steps: reset
+    families: [mirai, aisuru, bashlite, gafgyt, hajime, moobot, mozi, okiru, satori]
+    behaviours:
+      # SSH, Telnet, TR-069, and the management ports of routers and recorders
+      - {kinds: [scan, brute-force, listed], ports: [22, 2222, 23, 2323, 7547, 8291, 34567, 37215, 37777, 52869]}
+  - guess: We cannot be sure, but it is probably a device that is always on, such as a security camera, a TV box or your router (the box that connects you to the internet).
+    steps: reset
+    behaviours:
+      - {kinds: [flood]}
+# If none fits. The guess is left out if the report has named the device.
+unknown_device:
+  guess: We cannot tell which device it is. It could be a computer, a phone, or anything else that uses your connection.
+  steps: any
+
+# {steps}: three or four for each sort of device.
+steps:
+  reset:
+    - Unplug the device from the power for a minute, then plug it in again. If you have several such devices, follow all the steps for each one.
+    - Reset it to its factory settings, which may erase recordings on it. Its manual explains how, usually by holding down a small button. Ask us before you reset your router, because you may need details from us to get back online.
+    - Straight away, give it a new, long password in its app or on its settings page (see the manual). Do not keep the password that it came with.
+    - Install the latest update in the same place. If the maker no longer offers updates, replace the device.
+  storage:
+    - Copy your important files from the device to another disk.
+    - Install the latest update on its settings page, and run the maker's tool for removing harmful software.
+    - Change all its passwords, and switch off access from the internet in its settings.
+  android:
+    - If you have a TV box or streaming stick from a little-known brand, unplug it and stop using it. Some are sold already infected, and cannot be cleaned.
+    - On your other Android devices, remove all apps that you do not know or that did not come from the Play Store.
+    - On each of them, open the Play Store, tap your profile picture, choose Play Protect and start a scan. Then install all updates in Settings.
+    - Change your important passwords, starting with email and banking. Use a different device for this.
+  computer:
+    - Run a full virus scan on each such computer, and remove what it finds. On Windows, open Windows Security from the Start menu, and choose Virus & threat protection, Scan options, Full scan.
+    - Install all updates in the computer's settings, and restart it.
+    - Change your important passwords, starting with email and banking. Use a different device for this, such as your phone.
+    - If the scan finds nothing or the problem comes back, save your files and have a computer shop reinstall the system.
+  any:
+    - Run a full virus scan on each of your computers, and remove what it finds.
+    - Install all updates on your computers, phones and tablets, and remove apps that you do not know.
+    - Restart your other connected devices, such as cameras, TV boxes and your router. Update each one and give it a new password, as its manual explains.
+    - Change your important passwords, starting with email and banking. Use a device that you have already checked.
