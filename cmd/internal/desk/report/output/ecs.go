@@ -77,6 +77,7 @@ type ecsOwn struct {
 	Case        struct {
 		Number uint32 `json:"number"`
 	} `json:"case,omitzero"`
+	SubscriberText string `json:"subscriber_text,omitempty"`
 }
 
 func ecs(e *Event, _ xarf.Contact) any {
@@ -94,6 +95,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]
 	r.User.Name = e.Subscriber
 	r.FlowHound.Reported = e.Reported
+	r.FlowHound.SubscriberText = e.SubscriberText
 	r.Threat.Software.Name = m.family
 	r.Threat.Indicator.IP = addressOf(m.server)
 	r.Threat.Indicator.Name = nameOf(m.server)

@@ -35,13 +35,15 @@ type nativeEvent struct {
 	Pseudonym   string             `json:"pseudonym"`
 	Score       int                `json:"score"`
 	Findings    []score.Part       `json:"findings"`
+
+	SubscriberText string `json:"subscriber_text,omitempty"`
 }
 
 func native(e *Event, _ xarf.Contact) any {
 	n := nativeEvent{
 		ID: e.ID, Incident: e.Incident, Type: e.Type, Reason: e.Reason, Created: e.Created, Address: xarf.Name(e.Host),
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
-		Attribution: e.Attribution, MergedInto: e.MergedInto, Reported: e.Reported,
+		Attribution: e.Attribution, MergedInto: e.MergedInto, Reported: e.Reported, SubscriberText: e.SubscriberText,
 	}
 	m := e.malware()
 	n.Family = m.family

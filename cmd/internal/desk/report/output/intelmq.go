@@ -47,6 +47,8 @@ type intelMQEvent struct {
 	Session     string             `json:"extra.session_id,omitempty"`
 	Attribution string             `json:"extra.attribution,omitempty"`
 	Reported    reportfile.Details `json:"extra.reported,omitzero"`
+
+	SubscriberText string `json:"extra.subscriber_text,omitempty"`
 }
 
 // infectedSystem is the class of the kinds that name no other.
@@ -69,7 +71,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
 		ID: e.ID, Incident: e.Incident, MergedInto: e.MergedInto, Event: e.Type, Reason: e.Reason, Score: e.Score, Case: p.Case, Pseudonym: e.Pseudonym,
-		Account: e.Subscriber, Session: e.Session, Attribution: e.Attribution, Reported: e.Reported,
+		Account: e.Subscriber, Session: e.Session, Attribution: e.Attribution, Reported: e.Reported, SubscriberText: e.SubscriberText,
 	}
 	if public := e.public(); public.IsValid() {
 		m.IP, m.LocalIP, m.Network = public, m.IP, netip.Prefix{}

@@ -32,6 +32,8 @@ type Event struct {
 	Sources map[string]netip.Prefix
 	// Reported is what an abuse report among the findings says of the device.
 	Reported reportfile.Details
+	// SubscriberText is "" until [Advise] sets it.
+	SubscriberText string
 }
 
 // source returns the address that a finding's flow names by a pseudonym.
