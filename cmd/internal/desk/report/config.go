@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,9 @@ type Config struct {
 	// wait in the console's review queue, until a person sends the notice or confirms the case. An empty
 	// list sends nothing without a review. Default: [all].
 	Automatic []string `yaml:"automatic"`
+	// Texts is the absolute path of a file that replaces the English texts for subscribers. See
+	// docs/manual/texts.md. Default: empty.
+	Texts string `yaml:"texts"`
 	// MaxPerHour is the maximum number of `infected` and `returned` (reinfected) notices per hour.
 	// Above this limit, notices are held until you run `flowhound report resume`. Default: 100.
 	MaxPerHour int `yaml:"max_per_hour"`
@@ -71,6 +75,9 @@ func (c Config) Validate() error {
 		if kind != allKinds && !slices.Contains(score.Kinds(), kind) {
 			return fmt.Errorf("automatic: kind %q: want %s, or one of %s", kind, allKinds, strings.Join(score.Kinds(), ", "))
 		}
+	}
+	if c.Texts != "" && !filepath.IsAbs(c.Texts) {
+		return fmt.Errorf("texts %q: want an absolute path", c.Texts)
 	}
 	times := map[string]time.Duration{"remind_after": c.RemindAfter, "quiet_after": c.QuietAfter, "forget_after": c.ForgetAfter, "interval": c.Interval}
 	for _, key := range slices.Sorted(maps.Keys(times)) {

@@ -116,6 +116,7 @@ func (c *courier) deliver(ctx context.Context) (int, error) {
 	if keys.Wipe(); err != nil {
 		return 0, err
 	}
+	output.Advise(events, c.texts.Load())
 	sent, err := c.out.Send(ctx, events)
 	if sent > 0 {
 		c.cursor.Store(batch[sent-1].Seq)

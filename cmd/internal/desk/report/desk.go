@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
@@ -27,6 +28,7 @@ type Desk struct {
 	store        Store
 	keyFile      string
 	isConfigured atomic.Bool
+	texts        atomic.Pointer[advice.Texts]
 
 	mu    sync.Mutex // guards index
 	index *index
@@ -40,8 +42,11 @@ func NewDesk(cfg Config, store Store, keyFile string) *Desk {
 	return d
 }
 
-// Reload takes over whether the service has outputs, which is all that a desk needs of cfg.
-func (d *Desk) Reload(cfg Config) { d.isConfigured.Store(len(cfg.Outputs) > 0) }
+// Reload takes over whether the service has outputs, and the texts for subscribers.
+func (d *Desk) Reload(cfg Config) {
+	d.isConfigured.Store(len(cfg.Outputs) > 0)
+	d.reloadTexts(cfg)
+}
 
 // Selection says which tickets are wanted. An empty filter selects all.
 type Selection struct {

@@ -44,6 +44,10 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	if len(deps.Customers) == 0 {
 		return nil, errNoCustomers
 	}
+	texts, err := cfg.LoadTexts()
+	if err != nil {
+		return nil, err
+	}
 	keys, err := openKeyring(deps.KeyFile)
 	if err != nil {
 		return nil, err
@@ -81,6 +85,7 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	if err != nil {
 		return nil, err
 	}
+	output.Advise(revealed, texts)
 	for i := range revealed {
 		e, err := encodeForAll(&revealed[i], cfg)
 		if err != nil {
@@ -174,6 +179,7 @@ func (d *Desk) Notices(g holder.Register, subscribersFile string, names []string
 	if err != nil {
 		return nil, err
 	}
+	output.Advise(events, d.texts.Load())
 	notices := map[string]json.RawMessage{}
 	for i, name := range waiting {
 		if notices[name], err = output.Native.Encode(&events[i]); err != nil {

@@ -69,6 +69,9 @@ func TestPreviewIsTheNotice(t *testing.T) {
 		t.Fatalf("got %s and %s, want one notice in review", shown, preview.Revealed)
 	}
 	want := timeless(t, sent)
+	if want["subscriber_text"] == nil {
+		t.Errorf("got %s, want a text for the subscriber", sent)
+	}
 	for _, got := range []json.RawMessage{shown[name], preview.Revealed[0].Event, preview.Revealed[0].Outputs["prompt"]} {
 		if !reflect.DeepEqual(timeless(t, got), want) || want["subscriber"] != "anna@isp.example" {
 			t.Errorf("got %s, want %s", got, sent)

@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -52,6 +53,7 @@ type Service struct {
 	customers atomic.Pointer[[]netip.Prefix]
 	automatic atomic.Pointer[[]string] // replaces that of cfg
 	queue     atomic.Pointer[[]queued] // as it is on disk; never changed
+	texts     atomic.Pointer[advice.Texts]
 	couriers  []*courier
 	metrics   *Metrics
 
@@ -63,7 +65,7 @@ type Service struct {
 	dates  *dates              // likewise
 }
 
-// New validates the configuration and reads the outputs' secrets.
+// New validates the configuration and reads the texts and the outputs' secrets.
 func New(cfg Config, deps Deps) (*Service, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -76,6 +78,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	s.lines = subscribers.NewReader(deps.SubscribersFile)
 	s.dates = &dates{started: time.Now()}
 	s.SetAutomatic(cfg.Automatic)
+	if err := s.ReloadTexts(cfg); err != nil {
+		return nil, err
+	}
 	for _, name := range names {
 		out, err := output.New(cfg.Outputs[name])
 		if err != nil {
