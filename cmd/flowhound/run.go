@@ -145,11 +145,12 @@ template. JSON always has every key.`,
 		for _, w := range cfg.Warnings {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
 		}
-		if err := cfg.CheckASNDatabase(); err != nil {
+		_, textsErr := cfg.Report.LoadTexts()
+		if err := errors.Join(cfg.CheckASNDatabase(), textsErr); err != nil {
 			if !*reload {
 				return err
 			}
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err) // a reload succeeds without it
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err) // a reload succeeds without them
 		}
 		if *reload {
 			for _, w := range cfg.Collector.Subscribers.LineWarnings() {

@@ -36,7 +36,8 @@ with a stable event id.
 
 The service needs the key file and collector.customers, and writes an audit line for each
 event. If new notices exceed report.max_per_hour, it holds them until you run
-flowhound report resume. SIGHUP reloads collector.customers and report.automatic.`,
+flowhound report resume. SIGHUP reloads collector.customers, report.automatic and
+report.texts.`,
 		Example: "  flowhound report --config /etc/flowhound/flowhound.yaml --dry-run\n  systemctl enable --now flowhound-report",
 		Args:    cobra.NoArgs,
 	}
@@ -119,6 +120,10 @@ func ReportProcess(cfg report.Config, deps report.Deps, load reportLoader) (*lif
 			}
 			s.SetAutomatic(loaded.Report.Automatic)
 			cfg.Automatic = loaded.Report.Automatic
+			if err := s.ReloadTexts(loaded.Report); err != nil {
+				deps.Logger.Warn("texts for subscribers not reloaded", "err", err)
+			}
+			cfg.Texts = loaded.Report.Texts
 			if !reflect.DeepEqual(cfg, loaded.Report) {
 				deps.Logger.Warn("some changed settings need a restart", "keys", "report")
 			}

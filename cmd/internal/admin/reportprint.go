@@ -44,6 +44,9 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 			list.Outro += fmt.Sprintf("%s skipped: %s\n", finding.Plural(n, "infected host"), reason)
 		}
 	}
+	if list.Short != nil {
+		list.Short.Outro = list.Outro
+	}
 	if err := list.Print(w, output); err != nil {
 		return err
 	}
@@ -52,11 +55,13 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 
 // listRevealed lists events as a ticket system reads them.
 func listRevealed(events []report.RevealedEvent) (cli.Listing, error) {
-	list := cli.Listing{Columns: []string{"event", "waits", "flow", "host"}, Sentences: true}
+	list := cli.Listing{Columns: []string{"event", "waits", "flow", "host", "subscriber_text"}}
+	list.Short = &cli.Listing{Columns: []string{"event", "waits", "flow", "host"}, Sentences: true}
 	for _, revealed := range events {
 		var e struct {
 			Type, Address, Subscriber, Attribution, Message string
 			flow.Evidence
+			SubscriberText string `json:"subscriber_text"`
 		}
 		if err := json.Unmarshal(revealed.Event, &e); err != nil {
 			return list, err
@@ -69,7 +74,14 @@ func listRevealed(events []report.RevealedEvent) (cli.Listing, error) {
 			host += fmt.Sprintf(", %s (%s)", e.Subscriber, e.Attribution)
 		}
 		e.Public = ""
-		list.Rows = append(list.Rows, []any{e.Type, cmp.Or(revealed.Waits, "-"), words.Flow(&e.Evidence), escape.Line(host) + "\n" + e.Message})
+		waits := cmp.Or(revealed.Waits, "-")
+		evidence := words.Flow(&e.Evidence)
+		cell := escape.Line(host) + "\n" + e.Message
+		list.Rows = append(list.Rows, []any{e.Type, waits, evidence, cell, e.SubscriberText})
+		if e.SubscriberText != "" {
+			cell += "\nText for the subscriber:\n" + strings.ReplaceAll(e.SubscriberText, "\n\n", "\n")
+		}
+		list.Short.Rows = append(list.Short.Rows, []any{e.Type, waits, evidence, cell})
 	}
 	return list, nil
 }
