@@ -30,6 +30,23 @@ func TestWeek(t *testing.T) {
 	tellStories(t, "testdata/stories/isp")
 }
 
+// The same week in nine more networks prints the truth of each.
+func TestOtherWeeks(t *testing.T) {
+	if os.Getenv("FLOWHOUND_WEEKS") == "" {
+		t.Skip("takes hours; docs/accuracy.md has the command")
+	}
+	week, err := os.ReadFile("testdata/stories/isp/week.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for network := uint64(1); network < 10; network++ {
+		t.Run(fmt.Sprint(network), func(t *testing.T) {
+			_, truth, _ := strings.Cut(retell(t, string(week), network), "\n$ truth\n")
+			fmt.Printf("# %s\n%s", t.Name(), truth)
+		})
+	}
+}
+
 // Three weeks in ten networks give the table "moves" of docs/accuracy.md. Each run prints its digest, and
 // -artifacts keeps its story.
 func TestMoves(t *testing.T) {
@@ -49,16 +66,21 @@ func TestMoves(t *testing.T) {
 }
 
 func tellMoves(t *testing.T, text string) {
-	path := filepath.Join(t.ArtifactDir(), "moves.txt")
+	fmt.Printf("# %s\n%s", t.Name(), moves.Digest(retell(t, text, 0)))
+}
+
+// retell returns a story with the results that it has in a network.
+func retell(t *testing.T, text string, network uint64) string {
+	path := filepath.Join(t.ArtifactDir(), "story.txt")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	story.Run(t, path, story.Config{Root: newRoot, Update: true})
+	story.Run(t, path, story.Config{Root: newRoot, Update: true, Network: network})
 	told, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	fmt.Printf("# %s\n%s", t.Name(), moves.Digest(string(told)))
+	return string(told)
 }
 
 func tellStories(t *testing.T, folder string) {

@@ -198,7 +198,10 @@ var eventWords = map[string]string{
 
 func (e *TicketEvent) describe() {
 	e.Says = eventWords[e.Type]
-	if why := reasonWords[e.Reason]; why != "" {
+	switch why := reasonWords[e.Reason]; {
+	case e.Reason == Cleaned: // the cleanup has its own step
+		e.Says = "closed by the cleanup"
+	case why != "":
 		e.Says += ": " + why
 	}
 }

@@ -47,11 +47,13 @@ var verbs = map[string]func(*world, *call) error{
 	"post":      (*world).post,
 	"confirm":   (*world).confirm,
 	"triage":    (*world).triage,
+	"claim":     (*world).claim,
 
 	"infected":  (*world).infected,
 	"watched":   (*world).watched,
 	"cases":     (*world).cases,
 	"tickets":   (*world).tickets,
+	"ticket":    (*world).ticket,
 	"events":    (*world).allEvents,
 	"log":       (*world).log,
 	"innocents": (*world).innocents,
@@ -100,6 +102,7 @@ func (w *world) finishMinute() error {
 	if err := w.network.advance(now, w.rng); err != nil {
 		return err
 	}
+	w.followClaims(now)
 	return w.sendAccounting()
 }
 

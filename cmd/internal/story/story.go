@@ -28,6 +28,8 @@ type Config struct {
 	Root func() *cobra.Command
 	// Update writes the results into the file, instead of comparing them.
 	Update bool
+	// Network selects another sequence of random numbers for the lines and their traffic.
+	Network uint64
 }
 
 // begin is when every story begins: a Monday. It is in the past, so files that the appliance writes always
@@ -71,7 +73,7 @@ func tell(t *testing.T, s *script, cfg Config) (err error) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(begin))
-		w := newWorld(t, dir, cfg.Root)
+		w := newWorld(t, dir, cfg)
 		defer w.appliance.abandon()
 		err = w.play(s, cfg.Update)
 	})
@@ -101,11 +103,12 @@ type world struct {
 	network   network
 	traffic   traffic
 	events    eventFile
+	claims    []*claim
 	decisions int // of the operator
 }
 
-func newWorld(t *testing.T, dir string, root func() *cobra.Command) *world {
-	w := &world{t: t, dir: dir, root: root, rng: rand.New(rand.NewPCG(1, 1)), appliance: newAppliance(dir)}
+func newWorld(t *testing.T, dir string, cfg Config) *world {
+	w := &world{t: t, dir: dir, root: cfg.Root, rng: rand.New(rand.NewPCG(1, 1+cfg.Network)), appliance: newAppliance(dir)}
 	w.ctx = query.WithTransport(t.Context(), w.appliance)
 	w.network = newNetwork()
 	w.traffic = newTraffic()

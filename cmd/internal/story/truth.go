@@ -40,6 +40,7 @@ type ticket struct {
 	line           *line // nil if its notice names nobody who is known
 	opened, closed time.Time
 	isMerged       bool
+	isClaimed      bool // the customer has ended it
 }
 
 func (t *ticket) isOpen(at time.Time) bool {
@@ -74,6 +75,7 @@ func (n *network) ticketsOf(events []event) (tickets []*ticket) {
 		if !e.Type.Accuses() && t.closed.IsZero() {
 			t.closed = e.Created
 			t.isMerged = e.Reason == notice.Merged
+			t.isClaimed = e.Reason == notice.Cleaned
 		}
 	}
 	return tickets
@@ -106,6 +108,9 @@ func (w *world) truth(c *call) error {
 	w.printf("innocents notified: %d", sum.innocents)
 	w.printf("tickets closed while infected: %d of %d", sum.closedWhileInfected, sum.closed)
 	w.printf("the operator's decisions: %d", w.decisions)
+	if len(w.claims) > 0 {
+		w.printClaims()
+	}
 	return nil
 }
 
@@ -131,10 +136,10 @@ func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, f
 	}
 }
 
-// countClosed leaves out a ticket that goes on in another one.
+// countClosed leaves out a ticket that goes on in another one, or that its customer has ended.
 func (sum *tally) countClosed(infections map[*line]infection, tickets []*ticket) {
 	for _, t := range tickets {
-		if t.closed.IsZero() || t.isMerged {
+		if t.closed.IsZero() || t.isMerged || t.isClaimed {
 			continue
 		}
 		sum.closed++

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,7 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	}
 	r := &reading{slice: time.Duration(d.SliceSeconds * float64(time.Second)), contacts: d.Contacts}
 	r.window = time.Duration(d.WindowSeconds * float64(time.Second))
-	r.held = min(time.Duration(d.WindowHeldSeconds*float64(time.Second))+r.slice, r.window)
+	r.held = cmp.Or(time.Duration(d.WindowHeldSeconds*float64(time.Second)), r.window)
 	var err error
 	if r.list, err = readList(ctx, a); err != nil {
 		return nil, err

@@ -85,7 +85,8 @@ func TestLostStartAfterAPause(t *testing.T) {
 	})
 	t.Run("a closed one does not", func(t *testing.T) {
 		n := start(t, 5*time.Minute)
-		n.step("quiet 198.51.100.1 alice a@198.51.100.1/32")
+		n.list.Cleanups = []api.Cleanup{{Pseudonym: n.list.Hosts[0].Pseudonym, Time: n.at(57)}}
+		n.step("quiet 198.51.100.1 alice a@198.51.100.1/32 cleaned")
 		n.list.Hosts = nil // its traffic has left the window
 		n.finds("", second, 1, 66)
 		n.account(subscribers.Interim, "alice", 60, 70, second+"/32")
@@ -186,6 +187,7 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		wantIncidents(t, slices.DeleteFunc(events, func(e delivered) bool { return e.Type == "infected" }), opened)
 		n.account(subscribers.Stop, "bob", 30, 70, address+"/32")
 		n.step("still_infected 198.51.100.1 bob b@198.51.100.1/32 named") // proven now
+		n.online("bob", 70, 100, "198.51.100.2/32")
 		n.idle(2)
 		n.step("quiet 198.51.100.1 bob b@198.51.100.1/32")
 	})

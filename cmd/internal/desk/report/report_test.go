@@ -81,7 +81,7 @@ type bench struct {
 
 func newBench(t testing.TB) *bench {
 	dir := t.TempDir()
-	b := &bench{t: t, cfg: DefaultConfig(), script: &script{status: api.Status{Ready: true, SliceSeconds: 300}, list: api.Infected{CustomersKnown: true}}}
+	b := &bench{t: t, cfg: DefaultConfig(), script: &script{status: api.Status{Ready: true, SliceSeconds: 300, WindowHeldSeconds: 3600}, list: api.Infected{CustomersKnown: true}}}
 	b.list.Epoch.End = time.Date(2026, 12, 17, 10, 5, 0, 0, time.UTC)
 	b.cfg.Listen, b.cfg.QuietAfter = "", 10*time.Minute
 	b.cfg.Outputs = map[string]output.Config{
@@ -116,7 +116,7 @@ func (b *bench) infect(addresses ...string) *flow.Evidence {
 	sent := &flow.Evidence{Time: b.list.Epoch.End.Add(-time.Minute), Proto: 6, SrcPort: 51234, DstPort: 23}
 	for _, a := range addresses {
 		b.list.Hosts = append(b.list.Hosts, api.ListedHost{Pseudonym: b.name(a), Score: 85,
-			Findings: []score.Part{{Kind: "scan", Text: "scanned", Weight: 85, Case: 1, Time: sent.Time, Flow: sent}}})
+			Findings: []score.Part{{Kind: "scan", Text: "scanned", Count: 8048, Weight: 85, Case: 1, Time: sent.Time, Flow: sent}}})
 	}
 	return sent
 }

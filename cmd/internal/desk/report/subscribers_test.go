@@ -117,7 +117,7 @@ func (n *isp) finds(subscriber, address string, number uint32, minute int) {
 	}
 	h := &n.list.Hosts[i]
 	h.Findings = slices.DeleteFunc(h.Findings, func(p score.Part) bool { return p.Case == number })
-	h.Findings = append(h.Findings, score.Part{Kind: "scan", Text: "scanned", Weight: 85, Case: number, Time: sent.Time, Flow: sent})
+	h.Findings = append(h.Findings, score.Part{Kind: "scan", Text: "scanned", Count: 8048, Weight: 85, Case: number, Time: sent.Time, Flow: sent})
 }
 
 type delivered struct {
@@ -311,6 +311,7 @@ func TestTicketsThatMove(t *testing.T) {
 		n.finds("", address, 1, 40)
 		opened := n.step("infected " + address)
 		n.session("alice", 0, 45, address+"/32")
+		n.online("alice", 46, 200, "198.51.100.2/32")
 		n.session("bob", 50, 200, address+"/32")
 		n.finds("", address, 1, 64)
 		n.step("infected 198.51.100.1 bob b@198.51.100.1/32", "still_infected 198.51.100.1 alice a@198.51.100.1/32 named")
@@ -368,7 +369,7 @@ func TestTicketsThatMove(t *testing.T) {
 // An undelivered event keeps its name over a rotation, and none outlives the erasure of its key.
 func TestNamesAndKeys(t *testing.T) {
 	n := newISP(t)
-	n.session("alice", 0, 60, "198.51.100.1/32")
+	n.online("alice", 0, 70, "198.51.100.1/32")
 	n.finds("alice", "198.51.100.1", 1, 50)
 	n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
 	before, _, err := n.deps.Store.load()

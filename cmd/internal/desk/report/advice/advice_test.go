@@ -65,16 +65,16 @@ func TestDevice(t *testing.T) {
 		}
 	}
 	const (
-		mirai   = "probably a security camera, a video recorder or your router"
+		mirai   = "If you have neither, it is probably your router"
 		windows = "probably a Windows computer"
 		android = "probably an Android TV box"
 		unknown = "cannot tell which device"
 	)
-	f(Infection{Kind: "scan", Port: 23, Time: sent}, "2026-12-17 at about 23:03 (UTC)", mirai, "factory settings", "let us know")
+	f(Infection{Kind: "scan", Port: 23, Time: sent}, "2026-12-17 at about 23:03 (UTC)", mirai, "Reset", "let us know")
 	f(Infection{Kind: "scan", Port: 5555}, android, "Play Protect")
 	f(Infection{Kind: "brute-force", Port: 3389}, windows, "virus scan")
 	f(Infection{Kind: "spam", Port: 25}, windows)
-	f(Infection{Kind: "flood", Port: 445}, "always on")
+	f(Infection{Kind: "flood", Port: 445}, "cheap streaming box")
 	f(Infection{Kind: "scan", Port: 9}, unknown)
 	f(Infection{Kind: "of-a-later-release"}, "typical of infected devices", unknown)
 
@@ -84,7 +84,7 @@ func TestDevice(t *testing.T) {
 	f(Infection{Kind: "listed", Family: "andromeda", Reported: details{UserAgent: "Dalvik/2.1.0"}}, android)
 	f(Infection{Kind: "spam", Reported: details{Device: "QNAP TS-231 nas", UserAgent: "Windows"}}, `"QNAP TS-231 nas"`, "network drive")
 	f(Infection{Kind: "spam", Reported: details{DeviceName: "Jonas"}}, `"Jonas"`, windows)
-	f(Infection{Kind: "c2", Reported: details{Device: "AVM FRITZ!Box 7590"}}, "\"AVM FRITZ!Box 7590\".\n")
+	f(Infection{Kind: "c2", Reported: details{Device: "AVM FRITZ!Box 7590"}}, "\"AVM FRITZ!Box 7590\". You may find this name on its label.\n")
 }
 
 func TestEnglishIsCompleteAndPlain(t *testing.T) {

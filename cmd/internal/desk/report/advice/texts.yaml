@@ -15,7 +15,7 @@ message: |
   What to do
   {steps}
 
-  When you have finished, please let us know, so that we can record it. If you need help, contact us.
+  When you have finished, please let us know, and we will check that the problem has gone. If you have no such device or get stuck, contact us and we will help.
 
 # A name such as Europe/Berlin.
 zone: UTC
@@ -39,19 +39,19 @@ activities:
   - kinds: [overlay, seeded, shared-peers, league]
     text: On {time}, a device on your connection was in contact with a group of infected devices that criminals control.
   - kinds: [listed]
-    text: A security organisation has reported signs of an infected device on your connection. It saw them on {time}.
+    text: An organisation that tracks harmful software on the internet has told us that it saw an infected device on your connection on {time}.
 # For all other kinds, also those of later releases.
 other_activity: On {time}, a device on your connection behaved in a way that is typical of infected devices.
 
 # {device} begins with these if an abuse report has a plain model or name.
-reported_model: A security report describes the device as "{model}".
+reported_model: A security report describes the device as "{model}". You may find this name on its label.
 reported_name: According to a security report, the device calls itself "{name}".
 
 # {device} goes on with a guess. FlowHound looks for a device with a word of `reported` in the abuse
 # report, then for one of `families` in the malware's name, then for one of `behaviours`. The first
 # device that fits is taken. Translate only `guess`.
 devices:
-  - guess: We cannot be sure, but it is probably a security camera or a video recorder.
+  - guess: We cannot be sure, but it is probably a security camera, or the box that records its pictures.
     steps: reset
     reported: [camera, ipcam, webcam, cctv, dvr, nvr, video system, hikvision, dahua]
   - guess: We cannot be sure, but it is probably your router, the box that connects you to the internet.
@@ -82,14 +82,14 @@ devices:
     steps: computer
     reported: [macintosh, macbook, imac]
     families: [flashback, shlayer]
-  - guess: We cannot be sure, but it is probably a security camera, a video recorder or your router (the box that connects you to the internet).
+  - guess: We cannot be sure, but it is probably a security camera, or the box that records its pictures. If you have neither, it is probably your router, the box that connects you to the internet.
     steps: reset
     families: [mirai, aisuru, bashlite, gafgyt, hajime, moobot, mozi, okiru, satori]
     behaviours:
       # SSH, Telnet, TR-069, and the management ports of routers and recorders
       - {kinds: [scan, brute-force, listed], ports: [22, 2222, 23, 2323, 7547, 8291, 34567, 37215, 37777, 52869]}
-  - guess: We cannot be sure, but it is probably a device that is always on, such as a security camera, a TV box or your router (the box that connects you to the internet).
-    steps: reset
+  - guess: We cannot be sure, but it is probably a security camera or a cheap streaming box for your TV. If you have neither, it is probably your router, the box that connects you to the internet.
+    steps: unplug
     behaviours:
       - {kinds: [flood]}
 # If none fits. The guess is left out if the report has named the device.
@@ -100,10 +100,15 @@ unknown_device:
 # {steps}: three or four for each sort of device.
 steps:
   reset:
-    - Unplug the device from the power for a minute, then plug it in again. If you have several such devices, follow all the steps for each one.
-    - Reset it to its factory settings, which may erase recordings on it. Its manual explains how, usually by holding down a small button. Ask us before you reset your router, because you may need details from us to get back online.
-    - Straight away, give it a new, long password in its app or on its settings page (see the manual). Do not keep the password that it came with.
-    - Install the latest update in the same place. If the maker no longer offers updates, replace the device.
+    - Pull out the device's power plug for a minute, then plug it in again. This usually stops the harmful software for a few hours.
+    - If it is your router, stop here and contact us, and we will do the rest with you. Otherwise, reset it. On most devices, you hold down the small button marked Reset for 15 seconds. This erases its settings, and perhaps its recordings.
+    - Set the device up again as when it was new, usually with its maker's app. When it asks for a password, choose a new one of 12 characters or more. This is the device's own password, not that of your Wi-Fi.
+    - Choose Update in that app. If you cannot finish these steps, leave the device unplugged and contact us.
+  unplug:
+    - If you have a streaming box or stick from a little-known brand, unplug it and stop using it. Some are sold already infected, and cannot be cleaned.
+    - If you have a security camera, hold down its small Reset button for 15 seconds. This erases its settings, and perhaps its recordings.
+    - Set the camera up again with its maker's app, choose a new password of 12 characters or more, and choose Update.
+    - If you have neither, pull out your router's power plug for a minute, plug it in again, and contact us. We will do the rest with you.
   storage:
     - Copy your important files from the device to another disk.
     - Install the latest update on its settings page, and run the maker's tool for removing harmful software.
@@ -114,10 +119,10 @@ steps:
     - On each of them, open the Play Store, tap your profile picture, choose Play Protect and start a scan. Then install all updates in Settings.
     - Change your important passwords, starting with email and banking. Use a different device for this.
   computer:
-    - Run a full virus scan on each such computer, and remove what it finds. On Windows, open Windows Security from the Start menu, and choose Virus & threat protection, Scan options, Full scan.
-    - Install all updates in the computer's settings, and restart it.
+    - Run a full virus scan on each of these computers, and remove what it finds. On Windows, open Windows Security from the Start menu, and choose Virus & threat protection, Scan options, Full scan.
+    - Open the computer's Settings, search for Update, and install all updates. Then restart it.
     - Change your important passwords, starting with email and banking. Use a different device for this, such as your phone.
-    - If the scan finds nothing or the problem comes back, save your files and have a computer shop reinstall the system.
+    - If we write to you again, the harmful software is well hidden. Take the computer to a repair shop, and show them this message.
   any:
     - Run a full virus scan on each of your computers, and remove what it finds.
     - Install all updates on your computers, phones and tablets, and remove apps that you do not know.

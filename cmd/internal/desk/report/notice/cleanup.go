@@ -33,7 +33,9 @@ func (t *step) clean(name string, in *Incident) {
 // continuesClaimed reports whether a claim is of a finding that the desk had until the customer said that it had
 // cleaned up. A false claim must not have to wait for another review.
 func (in *Incident) continuesClaimed(cl *Claim) bool {
-	isSame := func(sent *Claim) bool { return sent.stands() && sent.source() == cl.source() }
+	isSame := func(sent *Claim) bool {
+		return sent.stands() && sent.source() == cl.source() && sent.Finding.Server == cl.Finding.Server
+	}
 	return in.state() == Quiet && in.Last.Reason == Cleaned && slices.ContainsFunc(in.Claims, isSame)
 }
 

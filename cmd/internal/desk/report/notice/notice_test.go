@@ -19,7 +19,7 @@ func at(hour int) time.Time { return begin.Add(time.Duration(hour) * time.Hour) 
 
 // part is a finding of a case whose evidence flow is of an hour.
 func part(number uint32, hour int) score.Part {
-	return score.Part{Kind: "scan", Weight: 85, Case: number, Time: at(hour), Flow: &flow.Evidence{Time: at(hour), Proto: 6, DstPort: 23}}
+	return score.Part{Kind: "scan", Count: 8048, Weight: 85, Case: number, Time: at(hour), Flow: &flow.Evidence{Time: at(hour), Proto: 6, DstPort: 23}}
 }
 
 // addresses is a network without accounting.
@@ -33,13 +33,14 @@ func (addresses) Seal(_, _ *Event) Sealed             { return Sealed{} }
 // desk steps a state, and passes it through JSON each time, as the service does.
 type desk struct {
 	*State
-	t      *testing.T
-	view   View
-	hour   int
-	blind  bool
-	review []string // the kinds that need one
-	events []Event
-	last   Outcome
+	t        *testing.T
+	view     View
+	hour     int
+	blind    bool
+	review   []string // the kinds that need one
+	selected []string
+	events   []Event
+	last     Outcome
 }
 
 func newDesk(t *testing.T) *desk {
@@ -55,6 +56,12 @@ func (d *desk) list(names string, parts ...score.Part) {
 	}
 }
 
+func (d *desk) rules() Rules {
+	r := Rules{RemindAfter: 24 * time.Hour, QuietAfter: 6 * time.Hour, ForgetAfter: 100 * time.Hour, MaxPerHour: 3, Selected: d.selected}
+	r.NeedsReview = func(kind string) bool { return slices.Contains(d.review, kind) }
+	return r
+}
+
 // step wants the events at an hour, each as "name:type@hour of its evidence".
 func (d *desk) step(hour int, want string) {
 	d.t.Helper()
@@ -63,9 +70,8 @@ func (d *desk) step(hour int, want string) {
 		d.view.Watched = 0
 	}
 	d.view.WindowStart = at(hour - 24)
-	r := Rules{RemindAfter: 24 * time.Hour, QuietAfter: 6 * time.Hour, ForgetAfter: 100 * time.Hour, MaxPerHour: 3}
-	r.NeedsReview = func(kind string) bool { return slices.Contains(d.review, kind) }
-	d.last = d.Step(d.view, r)
+	d.view.Window = 24 * time.Hour
+	d.last = d.Step(d.view, d.rules())
 	events := d.last.Events
 	if got := describe(events); got != want {
 		d.t.Fatalf("hour %d: got %q, want %q", hour, got, want)
@@ -96,8 +102,10 @@ func TestLifeOfACustomer(t *testing.T) {
 	d := newDesk(t)
 	d.list("a", part(1, 0))
 	d.step(1, "a:infected@0")
-	d.list("a", part(1, 23))
-	d.step(24, "")
+	for hour := 2; hour <= 23; hour++ {
+		d.list("a", part(1, hour))
+		d.step(hour, "")
+	}
 	d.list("a", part(1, 24))
 	d.step(25, "a:still_infected@24")
 	d.list("a", part(1, 26))
@@ -108,13 +116,14 @@ func TestLifeOfACustomer(t *testing.T) {
 	d.list("a", part(1, 26), part(2, 50))
 	d.step(50, "a:returned@50")
 	clear(d.view.Hosts)
-	d.step(56, "a:quiet@50")
-	d.step(156, "")
+	d.step(97, "") // it has paused for a day before
+	d.step(98, "a:quiet@50")
+	d.step(198, "")
 	if len(d.Customers) != 0 {
 		t.Errorf("got %v, want the customer forgotten", d.Customers)
 	}
-	d.list("a", part(1, 157))
-	d.step(157, "a:infected@157")
+	d.list("a", part(1, 199))
+	d.step(199, "a:infected@199")
 
 	ids := map[string]bool{}
 	for i, first := range []int{0, 0, 0, 3, 3, 5} {
@@ -186,8 +195,9 @@ func TestOnlyConvictingFlowsAreEvidence(t *testing.T) {
 	}
 	d.list("a", part(1, 1), listed, hint)
 	d.step(1, "a:infected@1")
-	d.list("a", part(1, 1), score.Part{Kind: "spam", Weight: 70, Time: at(7)}, listed, hint)
+	d.list("a", part(1, 1), score.Part{Kind: "spam", Count: 679, Weight: 70, Time: at(7)}, listed, hint)
 	d.step(7, "") // a finding without a flow dates nothing, but shows that the host goes on
+	d.step(12, "")
 	d.step(13, "a:quiet@1")
 }
 
@@ -258,12 +268,12 @@ func TestDiscard(t *testing.T) {
 
 func TestDiscardFollowsAServer(t *testing.T) {
 	d := newDesk(t)
-	d.list("a b c d", c2("s", 1, 0))
+	d.list("a b c d", contact("s", 1, 0))
 	d.step(0, "")
 	d.Discard(1)
 	d.Resume()
-	d.list("a", c2("s", 2, 1))
-	d.list("b", c2("t", 3, 1))
+	d.list("a", contact("s", 2, 1))
+	d.list("b", contact("t", 3, 1))
 	d.step(1, "b:infected@1")
 }
 

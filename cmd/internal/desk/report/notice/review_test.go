@@ -65,13 +65,13 @@ func TestOneReviewLastsForAnIncident(t *testing.T) {
 	d.step(0, "a:infected@0")
 	d.list("a", part(1, 24))
 	d.step(24, "a:still_infected@24")
-	d.step(30, "a:quiet@24")
-	d.step(31, "")
+	d.step(72, "a:quiet@24")
+	d.step(73, "")
 	d.wantReview("") // the old evidence is still listed
-	d.list("a", part(1, 32))
-	d.step(32, "")
+	d.list("a", part(1, 74))
+	d.step(74, "")
 	d.release("a", "scan")
-	d.step(32, "a:returned@32")
+	d.step(74, "a:returned@74")
 }
 
 func TestNoticeHasNoUnreviewedFinding(t *testing.T) {

@@ -12,8 +12,8 @@ func ofKind(kind string, number uint32, hour int) score.Part {
 	return p
 }
 
-// c2 is a connection to port 23 of a listed server.
-func c2(server string, number uint32, hour int) score.Part {
+// contact is a connection to port 23 of a listed server.
+func contact(server string, number uint32, hour int) score.Part {
 	p := ofKind("c2", number, hour)
 	p.Server = server
 	return p
@@ -65,16 +65,16 @@ func TestOneStandingClaimKeepsTheIncident(t *testing.T) {
 func TestRetractionFollowsTheFinding(t *testing.T) {
 	t.Run("seen in its new case", func(t *testing.T) {
 		d := newDesk(t)
-		d.list("a", c2("s", 1, 0))
+		d.list("a", contact("s", 1, 0))
 		d.step(0, "a:infected@0")
-		d.list("a", c2("s", 2, 1))
+		d.list("a", contact("s", 2, 1))
 		d.step(1, "")
 		d.view.Harmless[1] = true // the server is no longer in that case
 		d.step(2, "")
 		clear(d.view.Hosts)
-		d.step(8, "a:quiet@1")
+		d.step(85, "a:quiet@1")
 		d.view.Harmless[2] = true
-		d.step(40, "a:retracted@1")
+		d.step(120, "a:retracted@1")
 		d.wantReason(ByVerdict)
 	})
 	t.Run("moved and judged between two views", func(t *testing.T) {
@@ -100,10 +100,11 @@ func TestRetractionFollowsTheFinding(t *testing.T) {
 func TestCorrectedFeedRetracts(t *testing.T) {
 	f := func(hours ...int) (d *desk) {
 		d = newDesk(t)
-		d.list("a", c2("s", 1, 0))
+		d.list("a", contact("s", 1, 0))
 		d.step(0, "a:infected@0")
 		clear(d.view.Hosts)
 		for _, hour := range hours {
+			d.clean("a", hour)
 			d.step(hour, "a:quiet@0")
 		}
 		d.view.Ended[Subject{"a", "c2"}] = Ending{By: ByFeed}
@@ -112,7 +113,7 @@ func TestCorrectedFeedRetracts(t *testing.T) {
 	d := f()
 	d.step(1, "a:retracted@0")
 	d.wantReason(ByFeed)
-	f().step(25, "a:quiet@0")
+	f().step(25, "")
 	f(6).step(7, "")
 }
 
@@ -126,7 +127,8 @@ func TestTrafficThatGoesOnIsNotQuiet(t *testing.T) {
 	d.step(3, "")
 	d.view.Ended[Subject{"a", "p2p"}] = Ending{By: ByEvidence, Seen: at(6)}
 	d.step(6, "a:retracted@0")
-	d.step(9, "b:quiet@0")
+	d.step(86, "")
+	d.step(87, "b:quiet@0")
 	d.wantReason(ByEvidence)
 }
 
@@ -143,7 +145,7 @@ func TestOutageHoldsEarlierCustomers(t *testing.T) {
 
 func TestClaimsFollowARotation(t *testing.T) {
 	d := newDesk(t)
-	d.list("a", c2("s", 1, 0))
+	d.list("a", contact("s", 1, 0))
 	d.step(0, "a:infected@0")
 	d.Rename(func(name string) string { return name + "2" })
 	clear(d.view.Hosts)
