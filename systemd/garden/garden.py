@@ -77,7 +77,8 @@ def record(event):
         db.execute("UPDATE incidents SET open = 0 WHERE id = ?", (incident,))
     row = db.execute("SELECT subscriber, since FROM incidents WHERE id = ?", (incident,)).fetchone()
     subscriber, since = row or (None, None)
-    if subscriber and event["type"] == "quiet":
+    has_fallen_silent = event["type"] == "quiet" and event.get("reason") != "cleaned"
+    if subscriber and has_fallen_silent:
         last_evidence = datetime.fromisoformat(event["time"].replace("Z", "+00:00")).timestamp()
         if last_evidence < since + 300:
             logging.warning("incident %s: no evidence since the garden began. Does it hide the traffic?", incident)
