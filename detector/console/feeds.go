@@ -4,20 +4,22 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
 // feeds is what the page of the threat feeds says.
 type feeds struct {
 	api.Feeds
-	Scoreboard api.Scoreboard // empty without reports
-	Problem    string         // why there is nothing to show, "" if there is
+	Scoreboard api.Scoreboard
+	Problem    string // why there is nothing to show, "" if there is
 }
 
 func newFeeds(s source) any {
 	f := new(feeds)
 	err := s.get("/api/v1/feeds", &f.Feeds)
-	if err == nil && f.HasRows() {
+	if err == nil {
 		err = s.get("/api/v1/scoreboard", &f.Scoreboard)
 	}
 	if err != nil {
@@ -32,6 +34,32 @@ func (f *feeds) Rows() (rows []feedRow) {
 		rows = append(rows, feedRow{x})
 	}
 	return rows
+}
+
+// Tallies returns the rows of the scoreboard that compare FlowHound with reports, none without reports.
+func (f *feeds) Tallies() []roster.Tally {
+	if !f.HasRows() {
+		return nil
+	}
+	return f.Scoreboard.Rows
+}
+
+// Outcomes returns the rows of the scoreboard that count tickets.
+func (f *feeds) Outcomes() (rows []outcomesRow) {
+	for _, o := range f.Scoreboard.Tickets {
+		rows = append(rows, outcomesRow{o})
+	}
+	return rows
+}
+
+type outcomesRow struct{ api.TicketOutcomes }
+
+// Median returns the hours from the first notice to the end.
+func (r outcomesRow) Median() string {
+	if r.HoursToEnd == nil {
+		return "–"
+	}
+	return finding.English.Sprintf("%.1f", *r.HoursToEnd)
 }
 
 // Unread returns the files of all inboxes that were not read.

@@ -37,6 +37,7 @@ Entries that are set aside put nobody on that list. STATE is one of:
 
 For a feed of abuse reports, it counts the rows by outcome, and ends with the scoreboard: the
 infected customers that only the reports have, those that only FlowHound found, and both.
+Where flowhound report runs, it also counts the tickets that were opened, and how they ended.
 
 With --config, it reads the files of a configuration instead of asking an appliance.`,
 		Example: "  flowhound feeds\n  flowhound feeds --output json",

@@ -17,9 +17,14 @@ func PrintFeeds(cmd *cobra.Command, c *Client, output cli.Format) error {
 	return printAnswer(cmd, c, "/api/v1/feeds", output, func(answer *api.Feeds) cli.Listing {
 		list := ListFeeds(answer, true)
 		var board api.Scoreboard
-		if answer.HasRows() && c.Get(cmd.Context(), "/api/v1/scoreboard", &board) == nil {
-			list.Short.Outro = words.Scoreboard(board) + list.Short.Outro
+		if c.Get(cmd.Context(), "/api/v1/scoreboard", &board) != nil {
+			return list
 		}
+		tables := words.Outcomes(board.Tickets)
+		if answer.HasRows() {
+			tables = words.Scoreboard(board) + tables
+		}
+		list.Short.Outro = tables + list.Short.Outro
 		return list
 	})
 }
