@@ -32,12 +32,14 @@ type lookedUp struct {
 	Suspect    bool     `json:"suspect"`
 	Case       uint32   `json:"case"`            // that it is in, or was in last; 0 for none
 	Cases      []uint32 `json:"cases,omitempty"` // all that it is in now
-	// BotScore, List, Findings, Standing and Withdrawn are as in [api.Host].
+	// The fields from BotScore to BeforeCleanup are as in [api.Host].
 	BotScore int          `json:"bot_score"`
 	List     string       `json:"list"`
 	Findings []score.Part `json:"findings,omitempty"`
 	api.Standing
-	Withdrawn []api.WithdrawnFinding `json:"withdrawn,omitempty"`
+	Withdrawn     []api.WithdrawnFinding `json:"withdrawn,omitempty"`
+	Cleanup       *api.Cleanup           `json:"cleanup,omitempty"`
+	BeforeCleanup []score.Part           `json:"before_cleanup,omitempty"`
 
 	Tenure   *holder.Tenure `json:"tenure,omitempty"`   // if it is the holder of the address
 	Revealed []disclosure   `json:"revealed,omitempty"` // who was told its address
@@ -282,6 +284,8 @@ func (h *lookedUp) ask(ctx context.Context, c *query.Client) error {
 	h.known, h.in = &answer, query.CaseOf(&answer)
 	h.Suspect, h.Case, h.Cases = answer.Suspect != nil, answer.Case, query.CasesOf(&answer)
 	h.Standing, h.Withdrawn = answer.Standing, answer.Withdrawn
+	h.Cleanup = answer.Cleanup
+	h.BeforeCleanup = answer.BeforeCleanup
 	h.BotScore, h.List, h.Findings = answer.BotScore, answer.List, answer.Findings
 	return nil
 }

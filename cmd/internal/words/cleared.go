@@ -16,10 +16,25 @@ func WhyDismissed(d api.Dismissal) string {
 	return "by " + d.By + ": " + d.Reason
 }
 
+// sayCleanup says the time and the author of a cleanup: "cleaned at 2026-12-17 10:03 UTC, recorded by anna".
+func sayCleanup(c *api.Cleanup) string {
+	text := "cleaned at " + cli.Minute(c.Time)
+	if c.By != "" {
+		text += ", recorded by " + c.By
+	}
+	return text
+}
+
 // SayCleared writes which findings do not count against a host, and why, each after an indent.
 func SayCleared(b *strings.Builder, indent string, h *api.Host) {
 	say := func(format string, a ...any) {
 		b.WriteString(cli.Wrap(indent+fmt.Sprintf(format, a...), len(indent)+2, len(indent)+2) + "\n")
+	}
+	if h.Cleanup != nil {
+		say("%s: only newer evidence counts", sayCleanup(h.Cleanup))
+	}
+	for _, p := range h.BeforeCleanup {
+		say("before the cleanup: %s", Finding(p))
 	}
 	for _, d := range h.Dismissals {
 		say("%s is dismissed until %s, %s", d.Kind, cli.Minute(d.Until), WhyDismissed(d))
