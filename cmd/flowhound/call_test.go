@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -62,7 +63,8 @@ func startISPWithDesk(t *testing.T, stateDir, webhook, collector, report string)
 }
 
 // The owner of a mail relay phones about a notice. The desk finds the address, reads the finding and
-// dismisses it, and the ticket system hears of that. A real spammer in the same case keeps its ticket.
+// dismisses it, and the ticket system hears of that. A real spammer in the same case keeps its ticket, until
+// its owner phones to say that the device is clean.
 func TestCallFromSearchToRetraction(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -112,6 +114,10 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	if rows := v.Eval("document.querySelectorAll('main tbody tr').length"); rows != 1. {
 		t.Errorf("got %v infected customers, want the spammer", rows)
 	}
+	recordCleanup(v, a)
+	if got := system.await(a, "end of the ticket", &system.accepted, 4)[3]; got.Type != "quiet" || got.Address != spammer.String() {
+		t.Errorf("got %+v, want the spammer to be quiet", got)
+	}
 	audit := textOf(filepath.Join(stateDir, "audit.jsonl"))
 	if !strings.Contains(audit, `"desk`) || strings.Contains(audit+a.log.String(), relay.String()) {
 		t.Errorf("want the login in the audit file, and the address neither there nor in the log:\n%s", audit)
@@ -119,4 +125,38 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	if len(v.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", v.Faults)
 	}
+}
+
+// recordCleanup ends the only open ticket in the console, and reads the outcome there and in a terminal.
+func recordCleanup(v reviewer, a *appliance) {
+	v.t.Helper()
+	pseudonym := a.awaitTickets(api.TicketNotified, 1)[0].Pseudonym
+	page := "host?pseudonym=" + pseudonym
+	v.open("tickets", "closes after another")
+	v.open(page, "Infected: Spam", "It closes after another")
+	v.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Asia/Kolkata"}, nil)
+	india := time.FixedZone("IST", 5*3600+1800)
+	record := func(at time.Time) {
+		v.t.Helper()
+		v.press("#offer-cleanup")
+		if !at.IsZero() {
+			v.Eval(fmt.Sprintf("document.querySelector('#record-cleanup input').value = %q", at.In(india).Format("2006-01-02T15:04")))
+		}
+		v.check("cleanup-dialog")
+		v.press("#record-cleanup .main")
+		v.Await("!document.querySelector('#record-cleanup')")
+	}
+
+	beforeSpam := time.Now().Add(-time.Hour)
+	record(beforeSpam)
+	v.reads("Cleaned at "+beforeSpam.In(india).Format("2006-01-02 15:04 -07:00"), "There is newer evidence")
+	record(time.Time{})
+	v.Await("document.querySelector('h1').innerText.startsWith('Cleaned at')")
+	a.awaitTickets(api.TicketQuiet, 1)
+	v.look(page, "recorded by desk", "before the cleanup", "600 servers", "flows cannot tell yet", "notice (Spam)", "the customer cleaned up")
+	v.look("tickets", "cleaned")
+	v.look("feeds", "No collector has a feed", "Scoreboard", "Hours to the end")
+
+	v.run([]string{"explain", pseudonym, "--server", a.http}, "cleaned at", "recorded by desk", "before the cleanup: spam")
+	v.run([]string{"feeds", "--server", a.http}, "HOURS_TO_END", "7       1         0        1      0")
 }

@@ -75,7 +75,7 @@ var projectTerms = []word{
 	{Name: "Real session", Text: "An answered connection that carries [more than a banner or a failed login](thresholds.md#findings)."},
 	{Name: "Ring", Text: "The detector nodes that share one graph. Each node holds some of the shards."},
 	{Name: "Score", Text: "In `flowhound suspects` and `flowhound explain`, the field `score` is the former name of `gain`. It is not the *Bot score*."},
-	{Name: "Scoreboard", Text: "The table that compares the findings of FlowHound with [abuse reports](manual/inbox.md#the-scoreboard)."},
+	{Name: "Scoreboard", Text: "The table that compares the findings of FlowHound with [abuse reports](manual/inbox.md#the-scoreboard), and counts how tickets ended."},
 	{Name: "Seed", Text: "The name for a listed host in configuration keys, flags and API routes."},
 	{Name: "Set aside", Text: "Said of a feed entry that FlowHound [doubts](manual/feeds.md#protection-against-false-positives), so that it convicts nobody."},
 	{Name: "Shard", Text: "One of the 256 partitions of the graph."},

@@ -1,9 +1,11 @@
 package console
 
 import (
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -134,9 +136,31 @@ func (s ticketSection) Range() string {
 
 // lastEvent returns the time of the event that a ticket's state is named after, zero for another state.
 func lastEvent(t api.Ticket) time.Time {
+	if t.State == api.TicketQuiet && !t.Cleaned.IsZero() {
+		return t.Cleaned
+	}
 	switch t.State {
 	case api.TicketNotified, api.TicketQuiet, api.TicketRetracted:
 		return t.Since
 	}
 	return time.Time{}
+}
+
+// closes says in a few words what an open ticket waits for, "" for another ticket.
+func closes(t api.Ticket) string {
+	if t.Wait == nil {
+		return ""
+	}
+	var needs []string
+	if t.Wait.Seconds > 0 {
+		silence := time.Duration(math.Ceil(t.Wait.Seconds)) * time.Second
+		needs = append(needs, "another "+finding.Lasting(silence)+" without evidence")
+	}
+	if t.Wait.Reports > 0 {
+		needs = append(needs, finding.Plural(t.Wait.Reports, "more abuse report")+" without the customer")
+	}
+	if needs == nil {
+		return ""
+	}
+	return "closes after " + strings.Join(needs, " and ")
 }

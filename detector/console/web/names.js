@@ -13,9 +13,15 @@ const nothing = () => ({ pseudonyms: new Map(), tickets: new Map() });
 let known = nothing();
 let fault = "";
 
+// versionOf leaves out what changes while a ticket only waits, which is no reason to reveal and audit it again.
+function versionOf(text) {
+  const { wait, activities, says, ...rest } = JSON.parse(text);
+  return JSON.stringify(rest);
+}
+
 const marks = () => [...byId("main").querySelectorAll("[data-reveal]")].map((place) => {
   const around = place.closest("[data-ticket]");
-  return { place, around, pseudonym: place.dataset.reveal, field: around ? "tickets" : "pseudonyms", version: around?.dataset.ticket ?? "" };
+  return { place, around, pseudonym: place.dataset.reveal, field: around ? "tickets" : "pseudonyms", version: around ? versionOf(around.dataset.ticket) : "" };
 });
 
 // load reveals the hosts of the page that are new, and the tickets that have changed.

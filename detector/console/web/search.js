@@ -1,8 +1,8 @@
 // Keeps addresses and names out of URLs. A search for ports, pseudonyms and keywords goes to the list.
 // Any other text goes to the key holder's route, or stays in the browser. The appliance says which is which.
 import { byId, el, show } from "./dom.js";
-import { get, post, Refusal } from "./server.js";
-import { second, zone } from "./words.js";
+import { get, post, Refusal, unless } from "./server.js";
+import { second, zoneName } from "./words.js";
 
 const pseudonym = /^p1\.\d+\.[a-z2-7]{26}$/;
 
@@ -37,9 +37,7 @@ function begin(text) {
 
 // showZone says in which zone the time is read. With daylight saving time, that depends on the date.
 function showZone() {
-  const offset = zone(form.time.value ? new Date(form.time.value) : new Date());
-  const place = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  byId("time-zone").textContent = offset === "UTC" ? offset : `UTC${offset} (${place})`;
+  byId("time-zone").textContent = zoneName(form.time.value ? new Date(form.time.value) : new Date());
 }
 
 function clear() {
@@ -70,6 +68,7 @@ function tenure(t) {
 function match(host, result) {
   const name = host.subscriber ? `Subscriber ${host.subscriber}` : `Address ${host.address}`;
   if (result === "unchecked") return [`${name}: `, el("span", { class: "code" }, host.pseudonym)];
+  if (host.hasTicket) return [el("a", { href: hostPage(host.pseudonym) }, name), ": no traffic, but a ticket"];
   if (!host.known) return `${name}: no traffic`;
   const standing = result === "outside" ? "an outside host" : lists[host.list] ?? "no findings";
   return [el("a", { href: hostPage(host.pseudonym) }, name), `: ${standing}`];
@@ -89,12 +88,23 @@ function answered({ result, says, hosts }, time) {
   show(byId("looked-up"), el("div", { class: "blind" }, el("strong", {}, isOneHost ? "Found" : titles[result]), el("p", {}, says), list));
 }
 
+// markTickets finds the hosts that the detector has forgotten, and whose ticket is still remembered.
+async function markTickets({ result, hosts }) {
+  if (result !== "no_traffic") return;
+  for (const host of hosts) {
+    const page = await unless(get(`api/v1/tickets?host=${host.pseudonym}`));
+    host.hasTicket = Boolean(page.host?.ticket);
+  }
+}
+
 async function lookUp(event) {
   event.preventDefault();
   clear();
   const time = form.time.value ? new Date(form.time.value) : undefined;
   try {
-    answered(await post("api/v1/lookup", { search: form.search.value, reason: form.reason.value, time }), time);
+    const found = await post("api/v1/lookup", { search: form.search.value, reason: form.reason.value, time });
+    await markTickets(found);
+    answered(found, time);
   } catch (error) {
     form.querySelector("[role=alert]").textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
   }

@@ -2,15 +2,25 @@
 import { el, fact } from "./dom.js";
 import { behaviour } from "./findings.js";
 import { nameOf, namesBar } from "./names.js";
+import { activities, incidents } from "./progress.js";
 import { askToSend } from "./send.js";
 import { get } from "./server.js";
 import { count, host, minute, plural } from "./words.js";
+
+// dropCounters removes what changes with each poll, and would have the page drawn anew. A ticket says it in words too.
+function dropCounters(page) {
+  delete page.service.polled;
+  for (const ticket of [...page.tickets, page.host?.ticket]) {
+    delete ticket?.wait?.seconds;
+    for (const activity of ticket?.activities ?? []) delete activity.silent_seconds;
+  }
+}
 
 // readTickets never fails: a page is of use without its tickets.
 export async function readTickets(query) {
   try {
     const page = await get(`api/v1/tickets?${new URLSearchParams(query)}`);
-    delete page.service.polled; // it would have the page drawn anew after each poll
+    dropCounters(page);
     return page;
   } catch (error) {
     const service = { state: "unreadable", says: `The tickets cannot be read: ${error.message}`, halted: true, outputs: [] };
@@ -32,7 +42,8 @@ function facts(t) {
     t.state === "review" ? when("Waiting since", t.since) : null,
     when("First notice", t.first_notice),
     t.last_notice !== t.first_notice ? when("Last notice", t.last_notice) : null,
-    when("Quiet", t.quiet),
+    when("Cleaned", t.cleaned),
+    t.reason === "cleaned" ? null : when("Quiet", t.quiet),
     when("Retracted", t.retracted),
     t.why ? fact("Reason", t.why) : null,
     t.undelivered ? fact("Queued for", t.undelivered.join(", ")) : null,
@@ -52,7 +63,8 @@ function describe(t) {
   const waiting = t.state === "review" ? ` Findings: ${t.findings.map(behaviour).join(", ")}.` : "";
   const notice = el("details", { class: "notice", id: "ticket-notice", hidden: "" }, el("summary", {}, "The notice as it will be sent"), el("div"));
   return el("div", { "data-ticket": JSON.stringify(t) },
-    el("p", {}, badge(t), " ", t.says, waiting), nameOf(t.pseudonym), facts(t), notice, namesBar(), sendButton(t));
+    el("p", {}, badge(t), " ", t.says, waiting), nameOf(t.pseudonym), facts(t), notice, namesBar(), sendButton(t),
+    activities(t), incidents(t));
 }
 
 // hostTicket is the section of a host's page, null if there is nothing to say. page was asked for the host.

@@ -33,6 +33,13 @@ export function zone(t) {
   return ahead ? `${ahead < 0 ? "-" : "+"}${two(Math.floor(away / 60))}:${two(away % 60)}` : "UTC";
 }
 
+// zoneName names that zone for a field in which a time is typed: "UTC+02:00 (Europe/Berlin)".
+export function zoneName(t) {
+  const offset = zone(t);
+  const place = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return offset === "UTC" ? offset : `UTC${offset} (${place})`;
+}
+
 export const clock = (t) => `${two(t.getHours())}:${two(t.getMinutes())}:${two(t.getSeconds())} ${zone(t)}`;
 
 // minute says a time of the API by the clock of whoever looks, with its zone: people look
