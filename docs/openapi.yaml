@@ -18,7 +18,8 @@ info:
     previous one. If `http.roles` is empty, every login has the role `admin`. `x-role` gives the
     minimum role for each operation. An operation with `x-role: none` accepts any valid login.
     One with `x-right: reveal` also needs that right, which no role includes. It comes from
-    `flowhound login add --reveal` or `http.roles.reveal`.
+    `flowhound login add --reveal` or `http.roles.reveal`. A login in `http.roles.portal` has no role,
+    and may only record a cleanup.
 
     ## Conventions
 
@@ -219,6 +220,40 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/LogFailed"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/cleanups:
+    post:
+      operationId: recordCleanup
+      tags: [Customers]
+      summary: Record that a customer has cleaned up
+      description: Earlier evidence stops counting at once, and the next poll of `flowhound report` ends the ticket. A `pseudonym` requires the role `triage`. A `customer` also requires the right `reveal`, or else a login in `http.roles.portal`, and a node with a collector and a detector.
+      x-role: triage
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/CleanupRequest"}
+            example: {pseudonym: p1.1.abcdefghijklmnopqrstuvwxya}
+      responses:
+        "200":
+          description: The cleanup. For a `customer`, it has only the time.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Cleanup"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: There is no such `customer`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "409":
+          description: Several customers fit the address, the limit of cleanups is reached, or another node recorded one at the same time.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "415": {$ref: "#/components/responses/NotJSON"}
         "421": {$ref: "#/components/responses/UnknownHost"}
         "500": {$ref: "#/components/responses/LogFailed"}
@@ -1503,6 +1538,14 @@ components:
           description: The findings that have convicted within the last window and no longer do, and all that `/api/v1/withdrawn` has. Omitted without `ended=true`.
           type: array
           items: {$ref: "#/components/schemas/Ending"}
+        cleanups:
+          description: The latest cleanup of each customer in the last 30 days. Omitted without `ended=true`.
+          type: array
+          items: {$ref: "#/components/schemas/Cleanup"}
+        botnet_uses:
+          description: The customers who have used a server of a confirmed botnet's case since their newest evidence. Omitted without `ended=true`.
+          type: array
+          items: {$ref: "#/components/schemas/BotnetUse"}
         harmless_cases:
           description: The numbers of the harmless cases. Omitted without `ended=true`.
           type: array
@@ -1524,9 +1567,9 @@ components:
           description: The kind of finding.
           allOf: [{$ref: "#/components/schemas/FindingKind"}]
         by:
-          description: The reason. `verdict` also stands for a verdict `botnet` that was taken back. `feed` says that its entries are gone or doubted, `evidence` that its traffic is only a hint, and `attribution` that its flows are another customer's. `expired` says that its traffic has left the window, or was not found again.
+          description: The reason. `verdict` also stands for a verdict `botnet` that was taken back. `feed` says that its entries are gone or doubted, `evidence` that its traffic is only a hint, and `attribution` that its flows are another customer's. `cleanup` says that the customer has cleaned up since. `expired` says that its traffic has left the window, or was not found again.
           type: string
-          enum: [verdict, dismissal, exemption, feed, evidence, attribution, expired]
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, cleanup, expired]
         seen:
           description: The time of the hint that the finding has become.
           type: string
@@ -1691,6 +1734,13 @@ components:
               description: The cases of these findings.
               type: array
               items: {$ref: "#/components/schemas/JoinedCase"}
+            cleanup:
+              description: The customer's latest cleanup of the last 30 days.
+              allOf: [{$ref: "#/components/schemas/Cleanup"}]
+            before_cleanup:
+              description: The findings that do not count, because nothing proves them newer than the cleanup.
+              type: array
+              items: {$ref: "#/components/schemas/Finding"}
             withdrawn:
               description: The findings that do not count, and the host's exemptions.
               type: array
@@ -1844,6 +1894,51 @@ components:
           format: date-time
         until:
           description: The time when the findings count again.
+          type: string
+          format: date-time
+
+    CleanupRequest:
+      description: A cleanup. It has either a `pseudonym` or a `customer`.
+      type: object
+      additionalProperties: false
+      properties:
+        pseudonym:
+          description: The pseudonym of the host.
+          type: string
+        customer:
+          description: A subscriber's name, or an address with an optional source port, which stands for its holder.
+          type: string
+        time:
+          description: When the customer cleaned up, within the last 30 days. The default is now.
+          type: string
+          format: date-time
+
+    Cleanup:
+      description: The word of a customer that it has cleaned its devices.
+      type: object
+      required: [time]
+      properties:
+        pseudonym:
+          description: The pseudonym of the customer.
+          type: string
+        time:
+          description: When it cleaned up.
+          type: string
+          format: date-time
+        by:
+          description: The login that recorded it.
+          type: string
+
+    BotnetUse:
+      description: A customer's use of a server that a confirmed case lists, or has not ruled out. It is no evidence, but keeps a ticket open.
+      type: object
+      required: [pseudonym, time]
+      properties:
+        pseudonym:
+          description: The pseudonym of the customer.
+          type: string
+        time:
+          description: The beginning of the newest slice with such a use.
           type: string
           format: date-time
 
@@ -2881,13 +2976,136 @@ components:
           type: string
           format: date-time
         reason:
-          description: Why it was retracted, or `named` if the last event brought the subscriber's name.
+          description: Why it was retracted, `named` or `new_kind` if the last event brought the subscriber's name or a new kind of finding, or `cleaned` if a cleanup ended it.
           type: string
-          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged, named]
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged, named, new_kind, cleaned]
+        wait:
+          description: What the incident waits for before it becomes quiet. Omitted unless it is open.
+          allOf: [{$ref: "#/components/schemas/Wait"}]
+        cleaned:
+          description: When the customer cleaned up, if that ended the incident or came after its end.
+          type: string
+          format: date-time
+        verified:
+          description: True if some traffic of the cleaned customer has stopped, and none goes on.
+          type: boolean
+        activities:
+          description: What flows and reports have shown of each kind of finding.
+          type: array
+          items: {$ref: "#/components/schemas/Activity"}
+        history:
+          description: The customer's remembered incidents, the oldest step first. Omitted unless the request names customers.
+          type: array
+          items: {$ref: "#/components/schemas/TicketEvent"}
         undelivered:
           description: The outputs that have not accepted an event of this customer.
           type: array
           items: {type: string}
+
+    Wait:
+      description: What an open incident waits for.
+      type: object
+      required: [seconds, for]
+      properties:
+        seconds:
+          description: How much longer the customer must be watched without new evidence.
+          type: number
+        for:
+          description: What decides that time. `rate` is the bot's own, `unknown` says that it was seen too rarely to have one, `offline` that the subscriber has no session, and `server` that it uses a server of its botnet's case.
+          type: string
+          enum: [quiet_after, rate, unknown, offline, server]
+        kind:
+          description: The kind of finding that needs the time.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        reports:
+          description: The number of later abuse reports that must also lack the customer.
+          type: integer
+
+    Activity:
+      description: How often flows have shown one kind of finding, and what they show since.
+      type: object
+      required: [kind, last, state, silent_seconds]
+      properties:
+        kind:
+          description: The kind of finding.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
+        last:
+          description: The time of its newest evidence.
+          type: string
+          format: date-time
+        per_day:
+          description: The probes or sightings per day, not scaled by the sampling rate. Omitted if they are not known.
+          type: number
+        state:
+          description: The state `stopped` says that flows would almost surely have shown it again. `silent` says the same of a line that may not have been in use.
+          type: string
+          enum: [goes_on, unknown, silent, stopped]
+        silent_seconds:
+          description: For how long the line has been watched since, or since a later cleanup.
+          type: number
+        needed_seconds:
+          description: The silence that means something. Omitted if none does.
+          type: number
+        did:
+          description: The beginning of `says`, before the time.
+          type: string
+        since:
+          description: The end of `says`, after the time.
+          type: string
+        says:
+          description: All this in a sentence.
+          type: string
+
+    TicketEvent:
+      description: A step in the history of a customer.
+      type: object
+      required: [time, type, incident]
+      properties:
+        time:
+          description: When the event was queued, or the customer cleaned up.
+          type: string
+          format: date-time
+        type:
+          description: The type of the event, or `cleaned`.
+          type: string
+          enum: [infected, still_infected, quiet, returned, retracted, cleaned]
+        reason:
+          description: The reason of the event.
+          type: string
+        incident:
+          description: The ID of the incident.
+          type: string
+        kinds:
+          description: The kinds of the event's findings.
+          type: array
+          items: {type: string}
+        says:
+          description: The step in words.
+          type: string
+
+    TicketOutcomes:
+      description: What became of the tickets of a period. Retracted ones are left out.
+      type: object
+      required: [days, opened, returned, cleaned, quiet]
+      properties:
+        days:
+          description: The length of the period, which ends now.
+          type: integer
+        opened:
+          description: The incidents that began.
+          type: integer
+        returned:
+          description: Those of them that followed an ended one.
+          type: integer
+        cleaned:
+          description: The incidents that a cleanup ended.
+          type: integer
+        quiet:
+          description: The incidents that silence ended.
+          type: integer
+        hours_to_end:
+          description: The median time from the first notice to such an end. Omitted if there was none.
+          type: number
 
     SendAllRequest:
       description: The tickets to release from the review queue.
@@ -3074,6 +3292,10 @@ components:
           description: For each period, the family `all` and then the largest family first.
           type: array
           items: {$ref: "#/components/schemas/ScoreboardRow"}
+        tickets:
+          description: The outcomes of tickets in each period. Omitted unless `flowhound report` has run on this node.
+          type: array
+          items: {$ref: "#/components/schemas/TicketOutcomes"}
 
     ScoreboardRow:
       description: The infected customers of one family in one period.
