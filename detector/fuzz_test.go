@@ -102,6 +102,9 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 	case 5:
 		return corrupted(rng, wire.Commit{Collector: "pop-b", Ended: r.Status().Closed})
 	case 6:
+		if g == 0 {
+			return corrupted(rng, wire.Cleanup{Host: name(g), Time: math.MaxUint32})
+		}
 		return corrupted(rng, wire.Dismissal{Host: name(g), Kind: "overlay", Undo: rng.IntN(3) == 0, Days: 1, Reason: "a game"})
 	case 7:
 		held := wire.Tenure{Question: wire.Question{Host: name(0)}, Subscriber: hosts[0], Until: math.MaxUint32}

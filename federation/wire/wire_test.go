@@ -148,6 +148,7 @@ func goldens() []golden {
 		{name: "verdict-note", c: Verdict{Case: 7, Is: "botnet", By: "anna", Note: "ticket 2026-117"}},
 		{name: "dismissal", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Days: 30, Reason: "mail relay", By: "anna"}},
 		{name: "dismissal-undo", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Undo: true}},
+		{name: "cleanup", c: Cleanup{Host: Name{host.Pseudonym, 1}, Time: 1_797_994_800, By: "portal"}},
 		{name: "verdict-later", c: Verdict{Case: math.MaxUint32, Is: "later", Days: 7}},
 	}
 }

@@ -9,11 +9,11 @@ import (
 
 // A portal records the cleanup of the customer whom it names, and learns nothing.
 func TestPortalRecordsCleanups(t *testing.T) {
-	d := startDeskWith(t, deskLogins(t), RolesConfig{Read: []string{"desk"}, Triage: []string{"ben"}, Portal: []string{"anna"}, Reveal: []string{"desk", "anna"}})
+	d := startDeskWith(t, deskLogins(t), RolesConfig{Read: []string{"desk"}, Triage: []string{"anna"}, Portal: []string{"ben"}, Reveal: []string{"desk", "ben"}})
 	post := func(login, body string, status int) {
 		t.Helper()
 		got, text := d.ask(login, http.MethodPost, "/api/v1/cleanups", body)
-		tellsMore := login == "anna" && strings.Contains(text, "p1.1.")
+		tellsMore := login == "ben" && strings.Contains(text, "p1.1.")
 		if got != status || personal.MatchString(text) || tellsMore {
 			t.Errorf("%s, %s: got %d %s, want %d without a name", login, body, got, text, status)
 		}
@@ -27,24 +27,24 @@ func TestPortalRecordsCleanups(t *testing.T) {
 	pseudonym := `{"pseudonym": "` + d.lookUp("100.64.0.2", time.Time{}).Hosts[0].Pseudonym + `"}`
 	post("desk", `{"customer": "ottoline"}`, http.StatusForbidden)
 	post("desk", pseudonym, http.StatusForbidden)
-	post("ben", `{"customer": "ottoline"}`, http.StatusForbidden)
-	post("anna", pseudonym, http.StatusBadRequest)
-	post("anna", `{"customer": "mallory"}`, http.StatusNotFound)
-	post("anna", `{"customer": "192.0.2.99"}`, http.StatusNotFound)
-	post("anna", `{"customer": "100.64.0.0/30"}`, http.StatusBadRequest)
-	post("anna", `{"customer": "198.51.100.1"}`, http.StatusConflict)
-	post("anna", `{"customer": "ottoline", "time": "9999-01-01T00:00:00Z"}`, http.StatusBadRequest)
-	post("anna", `{"customer": "ottoline", "at": "ottoline"}`, http.StatusBadRequest)
-	post("anna", `{"customer": "perpetua"}`, http.StatusOK) // she is not infected, and had the address before
+	post("anna", `{"customer": "ottoline"}`, http.StatusForbidden)
+	post("ben", pseudonym, http.StatusBadRequest)
+	post("ben", `{"customer": "mallory"}`, http.StatusNotFound)
+	post("ben", `{"customer": "192.0.2.99"}`, http.StatusNotFound)
+	post("ben", `{"customer": "100.64.0.0/30"}`, http.StatusBadRequest)
+	post("ben", `{"customer": "198.51.100.1"}`, http.StatusConflict)
+	post("ben", `{"customer": "ottoline", "time": "9999-01-01T00:00:00Z"}`, http.StatusBadRequest)
+	post("ben", `{"customer": "ottoline", "at": "ottoline"}`, http.StatusBadRequest)
+	post("ben", `{"customer": "perpetua"}`, http.StatusOK) // she is not infected, and had the address before
 	wantList("ottoline", "infected")
 	wantList("100.64.0.2", "infected")
 
-	post("anna", `{"customer": "100.64.0.1"}`, http.StatusOK)
+	post("ben", `{"customer": "100.64.0.1"}`, http.StatusOK)
 	wantList("ottoline", "")
 	wantList("natalie", "infected")
-	post("anna", `{"customer": "natalie"}`, http.StatusOK)
+	post("ben", `{"customer": "natalie"}`, http.StatusOK)
 	wantList("natalie", "")
-	post("ben", pseudonym, http.StatusOK)
+	post("anna", pseudonym, http.StatusOK)
 	wantList("100.64.0.2", "")
 
 	for _, pattern := range d.routes.Patterns() {
@@ -52,7 +52,7 @@ func TestPortalRecordsCleanups(t *testing.T) {
 		if !hasMethod {
 			method, path = http.MethodGet, pattern
 		}
-		if got, text := d.ask("anna", method, path, "{}"); pattern != cleanupRoute && got != http.StatusForbidden {
+		if got, text := d.ask("ben", method, path, "{}"); pattern != cleanupRoute && got != http.StatusForbidden {
 			t.Errorf("the portal got %d %s for %s, want 403", got, text, pattern)
 		}
 	}

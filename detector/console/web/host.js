@@ -67,7 +67,7 @@ function drawForgotten(h, tickets) {
 }
 
 function drawKnown(h, c, window, now, tickets) {
-  const ticket = tickets.host?.ticket;
+  const ticket = tickets.host?.status === "own" ? tickets.host.ticket : undefined; // a holder has its own page
   const searched = c && !c.key; // the findings say why a host is in a rule's case
   show(byId("main"),
     name(h),

@@ -186,8 +186,8 @@ func TestLateRecordsDisproveANotice(t *testing.T) {
 		events := n.step(retracted, "infected 198.51.100.1 bob b@198.51.100.1/32")
 		wantIncidents(t, slices.DeleteFunc(events, func(e delivered) bool { return e.Type == "infected" }), opened)
 		n.account(subscribers.Stop, "bob", 30, 70, address+"/32")
+		n.online("bob", 71, 100, "198.51.100.2/32")
 		n.step("still_infected 198.51.100.1 bob b@198.51.100.1/32 named") // proven now
-		n.online("bob", 70, 100, "198.51.100.2/32")
 		n.idle(2)
 		n.step("quiet 198.51.100.1 bob b@198.51.100.1/32")
 	})

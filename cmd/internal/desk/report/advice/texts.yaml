@@ -108,7 +108,7 @@ steps:
     - If you have a streaming box or stick from a little-known brand, unplug it and stop using it. Some are sold already infected, and cannot be cleaned.
     - If you have a security camera, hold down its small Reset button for 15 seconds. This erases its settings, and perhaps its recordings.
     - Set the camera up again with its maker's app, choose a new password of 12 characters or more, and choose Update.
-    - If you have neither, pull out your router's power plug for a minute, plug it in again, and contact us. We will do the rest with you.
+    - If you have no such box and no camera, pull out your router's power plug for a minute, plug it in again, and contact us. We will do the rest with you.
   storage:
     - Copy your important files from the device to another disk.
     - Install the latest update on its settings page, and run the maker's tool for removing harmful software.
@@ -122,7 +122,7 @@ steps:
     - Run a full virus scan on each of these computers, and remove what it finds. On Windows, open Windows Security from the Start menu, and choose Virus & threat protection, Scan options, Full scan.
     - Open the computer's Settings, search for Update, and install all updates. Then restart it.
     - Change your important passwords, starting with email and banking. Use a different device for this, such as your phone.
-    - If we write to you again, the harmful software is well hidden. Take the computer to a repair shop, and show them this message.
+    - If you get another warning like this one, take the computer to a repair shop, and show them this message.
   any:
     - Run a full virus scan on each of your computers, and remove what it finds.
     - Install all updates on your computers, phones and tablets, and remove apps that you do not know.

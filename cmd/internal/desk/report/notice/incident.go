@@ -109,7 +109,7 @@ func (t *step) observe(name string, in *Incident, isSubscriber bool) {
 	for _, p := range t.sighted[name] {
 		if isSubscriber || !p.HasFlow() || in.isContinuedBy(p, t.view.Slice) {
 			own = append(own, p)
-			in.see(p, t.view)
+			t.see(name, in, p)
 		}
 	}
 	in.seeTraffic(c2.Rule.Name, t.view.BotnetUses[name])

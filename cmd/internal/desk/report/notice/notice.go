@@ -133,7 +133,7 @@ func (t *step) advance(name string, c *Customer) {
 	for _, cl := range append(loose, t.loose[name]...) {
 		in := c.incidentFor(cl.Finding, isSubscriber, t.view.Slice)
 		in.Claims = append(in.Claims, cl)
-		in.see(cl.Finding, t.view)
+		t.see(name, in, cl.Finding)
 	}
 	var remembered []*Incident
 	for _, in := range c.Incidents {

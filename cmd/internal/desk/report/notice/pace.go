@@ -96,8 +96,9 @@ func (p *Pace) observations() (all []observation) {
 // PerDay returns how many attempts or sightings the flows have shown, 0 if that is not known.
 func (p *Pace) PerDay() (rate float64) {
 	const leastSightings = 3
+	const leastTime = 5 * time.Minute // the first flows that an appliance gets began before it
 	for _, o := range p.observations() {
-		if o.sightings >= leastSightings {
+		if o.sightings >= leastSightings && o.during >= leastTime {
 			rate = max(rate, o.sightings*24/o.during.Hours())
 		}
 	}

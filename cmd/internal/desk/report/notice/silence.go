@@ -29,11 +29,14 @@ func (t *step) watch(name string, in *Incident) {
 	}
 }
 
-// see takes a finding that convicts. The pace of a report is that of its reporter, see [Absence].
-func (in *Incident) see(p score.Part, v *View) {
+// see gives an incident of a customer a finding that convicts. The pace of a report is that of its reporter, see [Absence].
+func (t *step) see(name string, in *Incident, p score.Part) {
 	in.noteActivity(p.Time)
-	if p.Kind != c2.Listed.Name && !p.Time.IsZero() {
-		in.paceFor(p.Kind, p.Time).see(p.Time, p.Count, v.Window)
+	hasIt := func(pace *Pace) bool { return pace.Kind == p.Kind && !p.Time.After(pace.Last) }
+	isKnownTo := func(other *Incident) bool { return slices.ContainsFunc(other.Paces, hasIt) }
+	isKnown := slices.ContainsFunc(t.Customers[name].Incidents, isKnownTo) // it may be that of an earlier holder
+	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown {
+		in.paceFor(p.Kind, p.Time).see(p.Time, p.Count, t.view.Window)
 	}
 }
 
