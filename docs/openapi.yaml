@@ -2987,7 +2987,7 @@ components:
           type: string
           format: date-time
         verified:
-          description: True if some traffic of the cleaned customer has stopped, and none goes on.
+          description: True if all traffic that flows have shown of the cleaned customer has stopped.
           type: boolean
         activities:
           description: What flows and reports have shown of each kind of finding.
@@ -3011,9 +3011,9 @@ components:
           description: How much longer the customer must be watched without new evidence.
           type: number
         for:
-          description: What decides that time. `rate` is the bot's own, `unknown` says that it was seen too rarely to have one, `offline` that the subscriber has no session, and `server` that it uses a server of its botnet's case.
+          description: What decides that time. `rate` is the bot's own, `unknown` says that it was seen too rarely to have one, `offline` that the subscriber has no session, `server` that it uses a server of its botnet's case, and `router` that an exporter is silent.
           type: string
-          enum: [quiet_after, rate, unknown, offline, server]
+          enum: [quiet_after, rate, unknown, offline, server, router]
         kind:
           description: The kind of finding that needs the time.
           allOf: [{$ref: "#/components/schemas/FindingKind"}]

@@ -2,10 +2,10 @@ package api
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/c2"
 )
 
 // TicketEvent is a step in the history of a customer.
@@ -37,6 +37,7 @@ const (
 	WaitForUnknown    = "unknown"     // it was seen too rarely to tell its rate
 	WaitForLine       = "offline"     // the subscriber has no session
 	WaitForServer     = "server"      // the customer uses a server of its botnet's case
+	WaitForRouter     = "router"      // an exporter is silent, so that the time does not pass
 )
 
 // Activity says how often flows have shown one kind of finding, and what they show since.
@@ -92,12 +93,21 @@ func (h *Host) lastOutbound() (last time.Time) {
 	return last
 }
 
-// isVerified reports whether some traffic of a cleaned customer has stopped, and none goes on.
-func (t *Ticket) isVerified() bool {
-	has := func(state string) bool {
-		return slices.ContainsFunc(t.Activities, func(a Activity) bool { return a.State == state })
+// stoppedShare reports whether some of the traffic that flows have shown of a cleaned customer has stopped, and
+// whether all has. Neither holds if any goes on.
+func (t *Ticket) stoppedShare() (some, all bool) {
+	all = true
+	for _, a := range t.Activities {
+		switch {
+		case a.State == ActivityGoesOn:
+			return false, false
+		case a.State == ActivityStopped:
+			some = true
+		case a.Kind != c2.Listed.Name: // flows never tell of a report
+			all = false
+		}
 	}
-	return t.isCleaned() && has(ActivityStopped) && !has(ActivityGoesOn)
+	return some && t.isCleaned(), some && all && t.isCleaned()
 }
 
 // isCleaned reports whether the ticket has ended, and the customer has cleaned up.
@@ -141,12 +151,12 @@ func (a *Activity) saySince() string {
 		return "none since, but flows cannot tell yet: nothing shows that the line was in use"
 	case a.Needed > 0:
 		return "none since, but flows cannot tell yet: that takes another " + lasting(a.Needed-a.Seconds) + " with the line in use"
-	case a.Kind == "listed":
+	case a.Kind == c2.Listed.Name:
 		return "only later reports can tell whether that has ended"
 	case a.Kind == "flood":
 		return "none since, but flows cannot tell: a bot floods only on command"
 	}
-	return "none since, but flows cannot tell: they show it too rarely"
+	return "none since, but flows cannot tell: they have shown too little of it"
 }
 
 // about rounds a number to two digits.
@@ -175,11 +185,13 @@ func (w *Wait) say() string {
 func (w *Wait) why() string {
 	switch w.For {
 	case WaitForRate:
-		return "Flows show its " + w.Kind + " traffic so rarely that a shorter silence may be chance."
+		return "Flows show its " + w.Kind + " traffic so rarely, or with such pauses, that a shorter silence may be chance."
 	case WaitForUnknown:
-		return "Flows have shown its " + w.Kind + " traffic too rarely to tell its rate, so this is the longest wait."
+		return "Flows have shown too little of its " + w.Kind + " traffic to tell when it should recur, so this is the longest wait."
 	case WaitForLine:
 		return "The subscriber is offline, so its silence means nothing, and this is the longest wait."
+	case WaitForRouter:
+		return "That time does not pass while an exporter is silent, which may be this customer's."
 	case WaitForServer:
 		return "The wait begins anew whenever the customer uses a server of its botnet's case."
 	}

@@ -57,12 +57,16 @@ func (t *Ticket) describe() {
 	t.Label = ticketWords[t.State].label
 	t.Says = ticketWords[t.State].says
 	t.Why = cmp.Or(reasonWords[t.Reason], t.Reason)
-	t.Verified = t.isVerified()
+	someStopped, allStopped := t.stoppedShare()
+	t.Verified = allStopped
 	isOpen := t.Wait != nil
 	switch {
 	case t.Verified:
 		t.Label = "cleanup verified"
 		t.Says = "The customer cleaned up, and the bot's traffic has stopped."
+	case someStopped:
+		t.Label = "cleanup partly verified"
+		t.Says = "The customer cleaned up, and some of the bot's traffic has stopped. Flows cannot tell yet about the rest."
 	case t.isCleaned():
 		t.Label = "cleaned"
 		t.Says = "The customer cleaned up. Flows cannot tell yet whether that worked. New evidence opens a new ticket."

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -16,6 +17,16 @@ type Proof struct {
 	FoundIn func(Links) (flow.Slice, bool)
 	// Skipped is the newest flow to the targets that the collector only counted, if there are any.
 	Skipped flow.OwnFlow
+}
+
+// SkippedFlow returns the newest flow to the targets of one count of the collector, if they are enough to date an attack.
+// The collector goes on counting for hours after an attack has ended, when the host may try a dozen dead servers.
+func SkippedFlow(sent *graph.Sent) flow.OwnFlow {
+	const leastTargets = 100
+	if uint64(sent.Skipped.Silent)+uint64(sent.Skipped.Answered) < leastTargets {
+		return flow.OwnFlow{}
+	}
+	return sent.Flow
 }
 
 // AttackFlow returns a flow of the attack itself, among all links that a rule weighs. It begins in the middle of the

@@ -1,8 +1,10 @@
 package score
 
 import (
+	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -15,21 +17,33 @@ func (l *Lists) BeforeCleanup(p flow.Pseudonym) []Part { return l.beforeCleanup[
 // applyCleanups takes the earlier parts out of the evidence of each customer who has cleaned up.
 func (s *scorer) applyCleanups(l *Lists) {
 	l.beforeCleanup = map[flow.Pseudonym][]Part{}
-	for _, c := range s.known.Cleanups {
-		ev := s.hosts[c.Host.Pseudonym]
-		if ev == nil {
-			continue
-		}
-		var newer []sourced
-		for _, p := range ev.parts {
-			if s.earliest(ev, p.Part).After(roster.Time(c.Time).UTC()) {
-				newer = append(newer, p)
-			} else {
-				l.beforeCleanup[c.Host.Pseudonym] = append(l.beforeCleanup[c.Host.Pseudonym], p.Part)
-			}
-		}
-		ev.parts = newer
+	if len(s.known.Cleanups) == 0 {
+		return
 	}
+	for name, ev := range s.hosts {
+		ev.parts = slices.DeleteFunc(ev.parts, func(p sourced) bool {
+			earliest := s.earliest(ev, p.Part)
+			if s.isCleanedSince(name, earliest) {
+				l.beforeCleanup[name] = append(l.beforeCleanup[name], p.Part)
+				return true
+			}
+			return s.isCleanedSince(p.presumed, earliest)
+		})
+	}
+}
+
+// isCleanedSince reports whether a host has cleaned up at a time, or later.
+func (s *scorer) isCleanedSince(host flow.Pseudonym, at time.Time) bool {
+	c, isCleaned := s.known.CleanupOf(host)
+	return isCleaned && !at.After(roster.Time(c.Time).UTC())
+}
+
+// presumedBy returns [sourced.presumed]. The join may be nil.
+func presumedBy(j *result.Join) flow.Pseudonym {
+	if j == nil {
+		return flow.Pseudonym{}
+	}
+	return j.Presumed.Host.Pseudonym
 }
 
 // earliest returns the earliest time that the newest evidence of a part can have, zero if nothing bounds it.

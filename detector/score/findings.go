@@ -31,7 +31,7 @@ func (s *scorer) addFinding(subject *finding.Subject, f *finding.Finding, x *cas
 	p.setFlow(j.Flow(f.Flow))
 	p.setListing(f.Listing)
 	p.setCase(s.known, x, ev.host.Pseudonym)
-	part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym}
+	part := sourced{Part: p, key: f.Key, target: s.name(f.Target), name: subject.Pseudonym, presumed: presumedBy(j)}
 	restsOnCampaign := f.Listing.IsConfirmed() && !f.Listing.HasFeed()
 	part.standsAlone = f.Weight >= finding.Convicts && !restsOnCampaign
 	switch dismissal := s.dismissedAs(ev, j, f.Kind, f.Target); {

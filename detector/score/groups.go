@@ -139,7 +139,7 @@ func (s *scorer) addBot(g *searched, m *result.Member, j *result.Join, p Part, g
 	case groupConvicts(ev) && peering == result.ManyPartners && !lacksRank:
 		p.Weight = groupWeight
 	}
-	membership := sourced{Part: p, inGroup: true, name: m.Pseudonym}
+	membership := sourced{Part: p, inGroup: true, name: m.Pseudonym, presumed: presumedBy(j)}
 	membership.standsAlone = g.standsAlone && peering == result.ManyPartners
 	switch {
 	case isHarmless(g.known):

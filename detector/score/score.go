@@ -122,6 +122,8 @@ type sourced struct {
 	target  flow.Pseudonym // by its newest name
 	inGroup bool           // a search found it
 	name    flow.Pseudonym // that the host has in the graph
+	// presumed is the subscriber who fits the flow of an address, if no record proves that.
+	presumed flow.Pseudonym
 	// standsAlone says that it would convict if no bot were known.
 	standsAlone bool
 

@@ -40,7 +40,7 @@ func (w *world) claim(c *call) error {
 	return nil
 }
 
-// followClaims notes which scanners' cleanups are verified by now. It looks every ten minutes, for a day.
+// followClaims notes whose pages say by now that the scan has stopped since the cleanup. It looks every ten minutes, for a day.
 func (w *world) followClaims(now time.Time) {
 	for _, c := range w.claims {
 		isDue := now.Minute()%10 == 0 && now.Sub(c.at) <= day
@@ -48,7 +48,8 @@ func (w *world) followClaims(now time.Time) {
 			continue
 		}
 		t, _ := w.ticketOf(c.line.name) // the appliance may be down
-		if t.Verified && t.Cleaned.Equal(c.at.Truncate(time.Second)) {
+		hasStopped := func(a api.Activity) bool { return a.Kind == "scan" && a.State == api.ActivityStopped }
+		if slices.ContainsFunc(t.Activities, hasStopped) && t.Cleaned.Equal(c.at.Truncate(time.Second)) {
 			c.verified = now
 		}
 	}
@@ -104,9 +105,9 @@ func (w *world) printClaims() {
 			falseVerified++
 		}
 	}
-	w.printf("cleaned scanners verified: %d of %d, the last after %.1f hours", verified.done, verified.all, verified.longest.Hours())
+	w.printf("cleaned scanners seen to have stopped: %d of %d, the last after %.1f hours", verified.done, verified.all, verified.longest.Hours())
 	w.printf("false claims of scanners returned: %d of %d, the last after %.0f minutes", returned.done, returned.all, returned.longest.Minutes())
-	w.printf("false claims of scanners verified: %d", falseVerified)
+	w.printf("false claims of scanners taken for true: %d", falseVerified)
 }
 
 // returnAfter returns the time of the first event returned after a claim, zero if there is none.

@@ -140,7 +140,7 @@ func (w *world) session(c *call) error {
 	if err != nil {
 		return err
 	}
-	now := time.Now()
+	now := thisMinute()
 	for _, name := range names {
 		if n.lines[name] == nil {
 			n.lines[name] = &line{name: name}
@@ -158,7 +158,7 @@ func (w *world) disconnect(c *call) error {
 	isSilent := c.flag("silent")
 	return w.changeSessions(c, func(l *line, s *session) {
 		s.isSilent = s.isSilent || isSilent
-		w.network.end(l, time.Now())
+		w.network.end(l, thisMinute())
 	})
 }
 

@@ -119,7 +119,7 @@ func unanswered(links finding.Links, sent []graph.Sent) map[finding.Service]uint
 // addSkipped adds the targets that a link stands for. That link may have another service by now.
 func (s *service) addSkipped(standIn finding.Link, sent *graph.Sent) {
 	s.skipped[sent.Peer] = sent
-	s.skippedFlow = s.skippedFlow.Newer(sent.Flow)
+	s.skippedFlow = s.skippedFlow.Newer(finding.SkippedFlow(sent))
 	if !s.links.Any(func(l finding.Link) bool { return l.Peer() == sent.Peer }) {
 		s.links.Add(standIn)
 	}

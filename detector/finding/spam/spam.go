@@ -50,7 +50,7 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 			silent, answered := s.Skipped.Unseen()
 			servers += silent + answered
 			last = max(last, s.Last)
-			skippedFlow = skippedFlow.Newer(s.Flow)
+			skippedFlow = skippedFlow.Newer(finding.SkippedFlow(&s))
 		}
 	}
 	hit.Count, hit.Last, hit.Flow = servers, last, evidenceFlow(w, x, links, hit.Weight, skippedFlow)

@@ -185,6 +185,7 @@ func (t *step) file(e *entry) {
 	}
 	if e.isNew && e.Proof == flow.Awaited { // an incident of the address must not end meanwhile
 		t.sighted[origin] = append(t.sighted[origin], e.Finding)
+		t.awaited[Subject{to, e.Finding.Kind}] = true
 	}
 	if to == e.customer && e.in != nil {
 		e.in.Claims = append(e.in.Claims, e.Claim)

@@ -30,19 +30,22 @@ func (t *step) clean(name string, in *Incident) {
 	}
 }
 
+// isClaimed reports whether a cleanup has ended the incident, which may be nil.
+func (in *Incident) isClaimed() bool { return in.state() == Quiet && in.Last.Reason == Cleaned }
+
 // continuesClaimed reports whether a claim is of a finding that the desk had until the customer said that it had
 // cleaned up. A false claim must not have to wait for another review.
 func (in *Incident) continuesClaimed(cl *Claim) bool {
 	isSame := func(sent *Claim) bool {
 		return sent.stands() && sent.source() == cl.source() && sent.Finding.Server == cl.Finding.Server
 	}
-	return in.state() == Quiet && in.Last.Reason == Cleaned && slices.ContainsFunc(in.Claims, isSame)
+	return in.isClaimed() && slices.ContainsFunc(in.Claims, isSame)
 }
 
 // CleanedAt returns when the customer cleaned up, if that ended the incident or came after its end.
 func (in *Incident) CleanedAt() time.Time {
-	if in.state() != Quiet || in.Last.Reason != Cleaned && in.Cleaned.Before(in.Last.Created) {
-		return time.Time{}
+	if in.isClaimed() || in.state() == Quiet && !in.Cleaned.Before(in.Last.Created) {
+		return in.Cleaned
 	}
-	return in.Cleaned
+	return time.Time{}
 }

@@ -89,6 +89,7 @@ type step struct {
 	rules Rules
 
 	sighted map[string][]score.Part // the listed findings, by the customer that they count for
+	awaited map[Subject]bool        // the kinds of those whose flow no record has proven yet
 	loose   map[string][]*Claim     // the claims that need an incident, by customer
 	// These notices are subject to the limit. Events that end an incident never are.
 	opening, reminders []draft
@@ -104,6 +105,7 @@ func (s *State) Step(v View, r Rules) Outcome {
 		return !isListed && s.expiryAt(&v).Sub(at) >= r.ForgetAfter
 	})
 	t := &step{State: s, view: &v, rules: r, sighted: map[string][]score.Part{}, loose: map[string][]*Claim{}}
+	t.awaited = map[Subject]bool{}
 	t.attribute()
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
 		t.advance(name, s.Customers[name])

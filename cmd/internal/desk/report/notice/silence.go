@@ -12,9 +12,7 @@ import (
 
 // watch lets the time of a view pass for a customer's incident.
 func (t *step) watch(name string, in *Incident) {
-	outage := t.view.Outage
-	mayBeUnseen := !outage.IsZero() && !in.Active.After(outage)
-	if mayBeUnseen {
+	if t.mayBeUnseen(in) {
 		return
 	}
 	in.Silence += t.view.Watched
@@ -29,13 +27,19 @@ func (t *step) watch(name string, in *Incident) {
 	}
 }
 
+// mayBeUnseen reports whether a silent router may be that of an incident's customer.
+func (t *step) mayBeUnseen(in *Incident) bool {
+	return !t.view.Outage.IsZero() && !in.Active.After(t.view.Outage)
+}
+
 // see gives an incident of a customer a finding that convicts. The pace of a report is that of its reporter, see [Absence].
 func (t *step) see(name string, in *Incident, p score.Part) {
 	in.noteActivity(p.Time)
 	hasIt := func(pace *Pace) bool { return pace.Kind == p.Kind && !p.Time.After(pace.Last) }
 	isKnownTo := func(other *Incident) bool { return slices.ContainsFunc(other.Paces, hasIt) }
 	isKnown := slices.ContainsFunc(t.Customers[name].Incidents, isKnownTo) // it may be that of an earlier holder
-	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown {
+	mayBeAnothers := t.awaited[Subject{name, p.Kind}] && in.state() == Quiet
+	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown && !mayBeAnothers {
 		in.paceFor(p.Kind, p.Time).see(p.Time, p.Count, t.view.Window)
 	}
 }
@@ -103,6 +107,9 @@ func (t *step) reckon(name string, in *Incident) {
 	}
 	if at, usesServer := t.view.BotnetUses[name]; usesServer && !at.Before(in.Active) {
 		w.For = api.WaitForServer
+	}
+	if t.mayBeUnseen(in) {
+		w.For = api.WaitForRouter
 	}
 	w.Seconds = max(left, 0).Seconds()
 	if in.Absence != nil {
