@@ -51,6 +51,7 @@ func TestOpenAPIResponses(t *testing.T) {
 	c.sendNotice(a)
 	c.triage(a)
 	c.dismiss(a)
+	c.cleanUp(a)
 	c.changeHosts()
 	c.provokeErrors()
 	c.drain(a, log)
@@ -155,6 +156,17 @@ func (c *apiClient) dismiss(a *appliance) {
 	c.noteSuccess(bare)
 	c.want(http.StatusNotFound, bare)
 	c.want(http.StatusUnsupportedMediaType, apiRequest{route: "DELETE /api/v1/seeds", body: "{}", change: func(r *http.Request) { r.Header.Del("Content-Type") }})
+}
+
+// cleanUp records the cleanup of a customer, and reads what follows from that.
+func (c *apiClient) cleanUp(a *appliance) {
+	var list api.Infected
+	a.getJSON("/api/v1/infected?kind=c2", &list)
+	name := list.Hosts[0].Pseudonym
+	const post = "POST /api/v1/cleanups"
+	c.succeed(post, "", fmt.Sprintf(`{"pseudonym": %q}`, name))
+	c.want(http.StatusBadRequest, apiRequest{route: post, body: `{}`})
+	c.succeed("GET /api/v1/hosts/{pseudonym}", name, "")
 }
 
 // absentHost is not in the traffic.

@@ -15,7 +15,7 @@ import (
 
 // Cleanup says when a customer has cleaned its devices. It is the answer of POST /api/v1/cleanups.
 type Cleanup struct {
-	Pseudonym string    `json:"pseudonym"`
+	Pseudonym string    `json:"pseudonym,omitempty"` // "" in the answer to a request that names a customer
 	Time      time.Time `json:"time"`
 	By        string    `json:"by,omitempty"`
 }

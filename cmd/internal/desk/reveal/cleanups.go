@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -18,11 +17,6 @@ const cleanupsPath = "/api/v1/cleanups"
 // cleanupCase stands in the audit line of a cleanup in place of a case.
 const cleanupCase = "cleanup"
 
-// Recorded is the answer to a cleanup that names a customer. It is the same whether or not the customer is infected.
-type Recorded struct {
-	Time time.Time `json:"time"`
-}
-
 // Cleanups serves POST /api/v1/cleanups. It replaces a customer's name or address with the pseudonym, so that
 // the detector gets neither.
 func (h *Handler) Cleanups(w http.ResponseWriter, r *http.Request) {
@@ -31,19 +25,18 @@ func (h *Handler) Cleanups(w http.ResponseWriter, r *http.Request) {
 	write(w, answer, err)
 }
 
-func (h *Handler) cleanup(r *http.Request) (any, error) {
+func (h *Handler) cleanup(r *http.Request) (recorded api.Cleanup, err error) {
 	var asked api.CleanupRequest
 	if err := decode(r, &asked, `{"customer": "NAME", "time": "2027-01-04T09:10:00Z"}`); err != nil {
-		return nil, err
+		return recorded, err
 	}
 	if err := checkCleanup(api.LoginOf(r), asked); err != nil {
-		return nil, err
+		return recorded, err
 	}
 	if asked.Customer != "" {
 		return h.cleanCustomer(r, asked)
 	}
-	var recorded api.Cleanup
-	err := route.Post(r.Context(), h.deps.Detector, cleanupsPath, asked, &recorded)
+	err = route.Post(r.Context(), h.deps.Detector, cleanupsPath, asked, &recorded)
 	return recorded, err
 }
 
@@ -62,7 +55,8 @@ func checkCleanup(login api.Login, asked api.CleanupRequest) error {
 	return nil
 }
 
-func (h *Handler) cleanCustomer(r *http.Request, asked api.CleanupRequest) (recorded Recorded, err error) {
+// cleanCustomer returns only the time, so that the answer is the same whether or not the customer is infected.
+func (h *Handler) cleanCustomer(r *http.Request, asked api.CleanupRequest) (recorded api.Cleanup, err error) {
 	c, err := h.begin(r, "record a cleanup")
 	if err != nil {
 		return recorded, err
@@ -87,7 +81,7 @@ func (h *Handler) cleanCustomer(r *http.Request, asked api.CleanupRequest) (reco
 			return recorded, err
 		}
 	}
-	return recorded, nil
+	return api.Cleanup{Time: recorded.Time}, nil
 }
 
 // customer returns the pseudonyms of the one customer that a text stands for, in each generation of the keys.
