@@ -195,7 +195,7 @@ func (t *Table) addLine(p place, name string, since, now second) {
 func (t *Table) Clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.leases = newLeases(t.hostBits)
+	t.leases = newLeases(t.hostBits, allClasses)
 	t.nasCount.Store(0)
 	t.blocks.Store(0)
 }

@@ -42,11 +42,16 @@ type leases struct {
 
 	// widths has, for IPv4 and IPv6 and the first 16 bits of an address, the sizes of the prefixes there:
 	// bit n for one of 2ⁿ hosts. Most addresses have none, and cost no search.
-	widths  [2][1 << 16]uint64
+	// An excerpt has one entry for all addresses of a family: see [leases.widthsAt].
+	widths  [2][]uint64
 	longest [2]uint8 // the bits of one host
 }
 
-func newLeases(hostBits int) *leases {
+// allClasses is the number of values that [classOf] has for a family.
+const allClasses = 1 << 16
+
+// newLeases returns none. classes is the length of [leases.widths], a power of two.
+func newLeases(hostBits, classes int) *leases {
 	const firstSlots = 256
 	return &leases{
 		all: make([]lease, 1), holders: make([]holder, 1), text: make([]byte, 1), nases: make([]nas, 1),
@@ -55,6 +60,7 @@ func newLeases(hostBits int) *leases {
 		byAddr:   index[holderRef]{slots: make([]holderRef, firstSlots), sparseness: 2},
 		byName:   map[nasKey]nasRef{{}: 0},
 		ports:    ports{pools: map[poolKey]*pool{}},
+		widths:   [2][]uint64{make([]uint64, classes), make([]uint64, classes)},
 		longest:  [2]uint8{128, uint8(hostBits)},
 
 		spellings: map[spelt]textRef{},
@@ -148,11 +154,16 @@ func classOf(a *flow.Addr) (family int, class uint16) {
 	return 1, binary.BigEndian.Uint16(a[:2])
 }
 
+func (ls *leases) widthsAt(family int, class uint16) *uint64 {
+	all := ls.widths[family]
+	return &all[int(class)&(len(all)-1)]
+}
+
 // covering yields the leases of the prefixes that have an address.
 func (ls *leases) covering(a *flow.Addr) iter.Seq[leaseRef] {
 	return func(yield func(leaseRef) bool) {
 		family, class := classOf(a)
-		for widths := ls.widths[family][class]; widths != 0; widths &= widths - 1 {
+		for widths := *ls.widthsAt(family, class); widths != 0; widths &= widths - 1 {
 			length := ls.longest[family] - uint8(bits.TrailingZeros64(widths))
 			network := masked(a, length)
 			for ref := *ls.prefixSlot(&network, length); ref != 0; ref = ls.all[ref].olderHere {
@@ -235,7 +246,7 @@ func (ls *leases) indexPrefix(ref leaseRef) {
 	}
 	family, _ := classOf(&l.addr)
 	for class := range l.classes {
-		ls.widths[family][class] |= 1 << (ls.longest[family] - l.bits)
+		*ls.widthsAt(family, uint16(class)) |= 1 << (ls.longest[family] - l.bits)
 	}
 }
 

@@ -50,7 +50,7 @@ func (t *Table) Prefetch(contacts [][2]flow.Addr) {
 // appendSlots appends the slots at which the searches for an address begin.
 func (ls *leases) appendSlots(slots []*leaseRef, a *flow.Addr) []*leaseRef {
 	family, class := classOf(a)
-	for widths := ls.widths[family][class]; widths != 0; widths &= widths - 1 {
+	for widths := *ls.widthsAt(family, class); widths != 0; widths &= widths - 1 {
 		length := ls.longest[family] - uint8(bits.TrailingZeros64(widths))
 		network := masked(a, length)
 		slots = append(slots, ls.byPrefix.first(ls.hash(&network, length)))

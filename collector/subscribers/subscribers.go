@@ -48,9 +48,11 @@ type Table struct {
 
 // New returns an empty table. IPv6 addresses that share hostBits leading bits are one host, so the table
 // ignores longer prefixes.
-func New(namer pseudonym.Namer, hostBits int) *Table {
+func New(namer pseudonym.Namer, hostBits int) *Table { return newTable(namer, hostBits, allClasses) }
+
+func newTable(namer pseudonym.Namer, hostBits, classes int) *Table {
 	return &Table{
-		namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits),
+		namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits, classes),
 		sharedPools: map[poolID]bool{}, exported: map[string]second{},
 	}
 }
