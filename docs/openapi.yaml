@@ -1542,10 +1542,10 @@ components:
           description: The latest cleanup of each customer in the last 30 days. Omitted without `ended=true`.
           type: array
           items: {$ref: "#/components/schemas/Cleanup"}
-        botnet_uses:
-          description: The customers who have used a server of a confirmed botnet's case since their newest evidence. Omitted without `ended=true`.
+        later_traffic:
+          description: The traffic that is newer than a customer's evidence, and may be its bot's. Omitted without `ended=true`.
           type: array
-          items: {$ref: "#/components/schemas/BotnetUse"}
+          items: {$ref: "#/components/schemas/LaterTraffic"}
         harmless_cases:
           description: The numbers of the harmless cases. Omitted without `ended=true`.
           type: array
@@ -1929,16 +1929,19 @@ components:
           description: The login that recorded it.
           type: string
 
-    BotnetUse:
-      description: A customer's use of a server that a confirmed case lists, or has not ruled out. It is no evidence, but keeps a ticket open.
+    LaterTraffic:
+      description: For the kind `c2`, the use of a server that a confirmed case lists, or has not ruled out. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
       type: object
-      required: [pseudonym, time]
+      required: [pseudonym, kind, time]
       properties:
+        kind:
+          description: The kind of finding.
+          allOf: [{$ref: "#/components/schemas/FindingKind"}]
         pseudonym:
           description: The pseudonym of the customer.
           type: string
         time:
-          description: The beginning of the newest slice with such a use.
+          description: The beginning of the newest slice with such traffic.
           type: string
           format: date-time
 

@@ -29,9 +29,10 @@ type CleanupRequest struct {
 	Time     time.Time `json:"time,omitzero"` // zero for now
 }
 
-// BotnetUse says that a customer has used a server of a confirmed botnet's case, as in a [score.Use].
-type BotnetUse struct {
+// LaterTraffic is a [score.Traffic].
+type LaterTraffic struct {
 	Pseudonym string    `json:"pseudonym"`
+	Kind      string    `json:"kind"`
 	Time      time.Time `json:"time"`
 }
 
@@ -46,9 +47,9 @@ func (c customers) cleanups() (list []Cleanup) {
 	return list
 }
 
-func (c customers) botnetUses() (list []BotnetUse) {
-	for _, u := range c.lists.Uses {
-		list = append(list, BotnetUse{u.Customer.Pseudonym.Text(u.Customer.Generation), u.Time})
+func (c customers) laterTraffic() (list []LaterTraffic) {
+	for _, t := range c.lists.Traffic {
+		list = append(list, LaterTraffic{t.Customer.Pseudonym.Text(t.Customer.Generation), t.Kind, t.Time})
 	}
 	return list
 }

@@ -35,12 +35,12 @@ type Infected struct {
 	// Issues has, for each feed with the role infected, when its newest reports about bots begin. The list is no older.
 	Issues map[string][]time.Time `json:"issues,omitempty"`
 	// Ended says why findings no longer convict, and HarmlessCases has the numbers of the cases that convict nobody.
-	// Cleanups and BotnetUses bear on the end of tickets too. All four are left out unless they were asked for.
-	Ended         []Ending     `json:"ended,omitempty"`
-	HarmlessCases []uint32     `json:"harmless_cases,omitempty"`
-	Cleanups      []Cleanup    `json:"cleanups,omitempty"`
-	BotnetUses    []BotnetUse  `json:"botnet_uses,omitempty"`
-	Hosts         []ListedHost `json:"hosts"` // the highest score first, unless another order was asked for
+	// Cleanups and LaterTraffic bear on the end of tickets too. All four are left out unless they were asked for.
+	Ended         []Ending       `json:"ended,omitempty"`
+	HarmlessCases []uint32       `json:"harmless_cases,omitempty"`
+	Cleanups      []Cleanup      `json:"cleanups,omitempty"`
+	LaterTraffic  []LaterTraffic `json:"later_traffic,omitempty"`
+	Hosts         []ListedHost   `json:"hosts"` // the highest score first, unless another order was asked for
 }
 
 // ListedHost is a host on one of the lists.
@@ -77,7 +77,7 @@ func (a *API) renderInfected(w http.ResponseWriter, s selection) error {
 	if s.withEnded {
 		answer.Ended, answer.HarmlessCases = all.endings(), all.harmlessCases()
 		answer.Cleanups = all.cleanups()
-		answer.BotnetUses = all.botnetUses()
+		answer.LaterTraffic = all.laterTraffic()
 	}
 	answer.Epoch = recent[0]
 	answer.Issues = e.Issues

@@ -43,6 +43,7 @@ func (s *scorer) addFinding(subject *finding.Subject, f *finding.Finding, x *cas
 		ev.cleared = ev.cleared || f.Key != "" // a hint explains no other hint
 	default:
 		ev.add(part)
+		s.addAttack(ev, f, p)
 	}
 }
 

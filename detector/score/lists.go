@@ -68,8 +68,8 @@ type Lists struct {
 	Cleared []Cleared
 	// Ended are the findings that have convicted within the last window, and no longer do.
 	Ended []Ending
-	// Uses are ascending by pseudonym.
-	Uses []Use
+	// Traffic is ascending by pseudonym.
+	Traffic []Traffic
 
 	entries map[flow.Pseudonym]*Entry // by all names
 	kinds   map[[2]string]int         // hosts by list and kind
@@ -165,6 +165,6 @@ func (s *scorer) lists() *Lists {
 	s.listJoins(l)
 	l.Infected, l.Watch = entries[:infected:infected], entries[infected:]
 	s.listEndings(l)
-	s.listUses(l)
+	s.listTraffic(l)
 	return l
 }

@@ -73,6 +73,7 @@ func Compute(from interface{ Self() *result.Result }, known *cases.Cases) *Lists
 	}
 	r := from.Self()
 	s := &scorer{Result: r, known: known, hosts: make(map[flow.Pseudonym]*evidence, len(r.Subjects))}
+	s.traffic = map[trafficKey]Traffic{}
 	s.addFindings()
 	s.addReports()
 	s.addGroups()
@@ -85,7 +86,8 @@ type scorer struct {
 	known *cases.Cases
 	hosts map[flow.Pseudonym]*evidence // by the newest name
 
-	exempt map[exemption]bool // nil until it is needed
+	traffic map[trafficKey]Traffic
+	exempt  map[exemption]bool // nil until it is needed
 }
 
 // name returns the newest name of a host.

@@ -2,27 +2,56 @@ package score
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Use says that a customer has used a server of a confirmed botnet's case after its newest evidence. That
-// convicts nobody, but its bot may only have moved.
-type Use struct {
+// Traffic is newer than a customer's evidence of some kind, and may be its bot's. It convicts nobody, but the bot
+// has not been silent since. For the kind c2 it is the use of a server of a confirmed botnet's case. For an attack it is
+// what came after the evidence flow, which keeps clear of an attack's end.
+type Traffic struct {
 	Customer wire.Name
-	Time     time.Time // the beginning of the newest slice with such a use
+	Kind     string
+	Time     time.Time // the beginning of its newest slice
 }
 
-// listUses notes the uses of the servers that may control a confirmed botnet.
-func (s *scorer) listUses(l *Lists) {
-	newest := map[flow.Pseudonym]Use{}
+type trafficKey struct {
+	customer flow.Pseudonym
+	kind     string
+}
+
+// noteTraffic keeps the newest traffic of each customer and kind.
+func (s *scorer) noteTraffic(customer cases.Member, kind string, last flow.Slice) {
+	key := trafficKey{customer.Host.Pseudonym, kind}
+	if at := s.beginOf(last); at.After(s.traffic[key].Time) {
+		s.traffic[key] = Traffic{wire.Name{Pseudonym: customer.Host.Pseudonym, Generation: customer.Generation}, kind, at}
+	}
+}
+
+func (s *scorer) beginOf(slice flow.Slice) time.Time {
+	return s.EndOf(slice).Add(-s.sliceLength()).UTC()
+}
+
+// addAttack notes the links of an attack that are newer than its evidence flow. p is the customer's part of the finding.
+func (s *scorer) addAttack(ev *evidence, f *finding.Finding, p Part) {
+	isAttack := p.Convicts() && p.HasFlow() && f.Listing == nil && f.Target == flow.Pseudonym{}
+	hasLastFlow := p.Time.Equal(f.Last) // else the later links are another holder's
+	if isAttack && hasLastFlow && s.EndOf != nil && s.beginOf(f.Slice).After(p.Time) {
+		s.noteTraffic(cases.Member{Host: ev.host, Generation: ev.generation}, f.Kind, f.Slice)
+	}
+}
+
+// listTraffic adds the uses of the servers that may control a confirmed botnet, and lists all traffic.
+func (s *scorer) listTraffic(l *Lists) {
 	for _, botnet := range s.Botnets {
 		x := s.known.Find(botnet.Case)
 		if x == nil || !x.ListsServers() {
@@ -30,25 +59,24 @@ func (s *scorer) listUses(l *Lists) {
 		}
 		for _, server := range slices.Concat(botnet.Listed, botnet.Others) {
 			if x.MayBeControlledBy(s.known.Name(cases.Member{Host: server.Host}).Host) {
-				s.addUses(newest, server.Uses, l)
+				s.addUses(server.Uses, l)
 			}
 		}
 	}
-	l.Uses = slices.SortedFunc(maps.Values(newest), func(a, b Use) int {
-		return bytes.Compare(a.Customer.Pseudonym[:], b.Customer.Pseudonym[:])
+	l.Traffic = slices.SortedFunc(maps.Values(s.traffic), func(a, b Traffic) int {
+		return cmp.Or(bytes.Compare(a.Customer.Pseudonym[:], b.Customer.Pseudonym[:]), cmp.Compare(a.Kind, b.Kind))
 	})
 }
 
-func (s *scorer) addUses(newest map[flow.Pseudonym]Use, uses []succession.Use, l *Lists) {
+func (s *scorer) addUses(uses []succession.Use, l *Lists) {
 	for _, u := range uses {
 		m := s.known.Name(cases.Member{Host: u.Client, Generation: u.Generation})
 		client := m.Host.Pseudonym
-		at := s.EndOf(u.Last).Add(-s.sliceLength())
-		isFinding := func(p Part) bool { return p.Kind == c2.Rule.Name && p.Convicts() && !p.Time.Before(at) }
+		isFinding := func(p Part) bool { return p.Kind == c2.Rule.Name && p.Convicts() && !p.Time.Before(s.beginOf(u.Last)) }
 		isEvidence := slices.ContainsFunc(l.Of(client).Parts, isFinding)
 		isExcused := s.isSpared(client, c2.Rule.Name) || s.known.DismissedAs(client, c2.Rule.Name, flow.Pseudonym{}) != ""
-		if !isEvidence && !isExcused && at.After(newest[client].Time) {
-			newest[client] = Use{wire.Name{Pseudonym: client, Generation: m.Generation}, at.UTC()}
+		if !isEvidence && !isExcused {
+			s.noteTraffic(m, c2.Rule.Name, u.Last)
 		}
 	}
 }

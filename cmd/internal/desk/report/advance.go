@@ -45,7 +45,8 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 		v.Harmless[number] = true
 	}
 	v.Window = r.held
-	v.Cleanups, v.BotnetUses = keys.cleanups(r.list.Cleanups), keys.botnetUses(r.list.BotnetUses)
+	v.Cleanups = keys.cleanups(r.list.Cleanups)
+	v.Traffic = keys.traffic(r.list.LaterTraffic)
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	v.Outage = r.outage.lastActivity(r.slice)
 	running := st.Stopped.IsZero()

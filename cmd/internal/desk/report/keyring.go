@@ -195,24 +195,23 @@ func (k *keyring) endings(list []api.Ending) map[notice.Subject]notice.Ending {
 func (k *keyring) cleanups(list []api.Cleanup) map[string]time.Time {
 	times := make(map[string]time.Time, len(list))
 	for _, c := range list {
-		k.noteLatest(times, c.Pseudonym, c.Time)
+		if name := k.newestIfKnown(c.Pseudonym); name != "" && c.Time.After(times[name]) {
+			times[name] = c.Time
+		}
 	}
 	return times
 }
 
-// botnetUses is cleanups for the uses of a confirmed case's servers.
-func (k *keyring) botnetUses(list []api.BotnetUse) map[string]time.Time {
-	times := make(map[string]time.Time, len(list))
-	for _, u := range list {
-		k.noteLatest(times, u.Pseudonym, u.Time)
+// traffic returns [notice.View.Traffic], by the newest pseudonyms.
+func (k *keyring) traffic(list []api.LaterTraffic) map[notice.Subject]time.Time {
+	times := make(map[notice.Subject]time.Time, len(list))
+	for _, t := range list {
+		subject := notice.Subject{Pseudonym: k.newestIfKnown(t.Pseudonym), Kind: t.Kind}
+		if t.Time.After(times[subject]) {
+			times[subject] = t.Time
+		}
 	}
 	return times
-}
-
-func (k *keyring) noteLatest(times map[string]time.Time, name string, at time.Time) {
-	if name = k.newestIfKnown(name); name != "" && at.After(times[name]) {
-		times[name] = at
-	}
 }
 
 // revealSubscriber gives the event of a subscriber its account, and the address of its evidence flow.

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -112,7 +111,7 @@ func (t *step) observe(name string, in *Incident, isSubscriber bool) {
 			t.see(name, in, p)
 		}
 	}
-	in.seeTraffic(c2.Rule.Name, t.view.BotnetUses[name])
+	t.seeLaterTraffic(name, in)
 	in.recheck(name, own, t.view, t.rules)
 }
 

@@ -42,9 +42,9 @@ type View struct {
 	// Ended says why findings no longer convict. It is of the same epoch as Hosts.
 	Ended       map[Subject]Ending
 	WindowStart time.Time
-	Window      time.Duration // what the window holds so far
-	// Cleanups has when customers have cleaned up, and BotnetUses when they last used a server of a confirmed case.
-	Cleanups, BotnetUses map[string]time.Time
+	Window      time.Duration         // what the window holds so far
+	Cleanups    map[string]time.Time  // when customers have cleaned up
+	Traffic     map[Subject]time.Time // see [score.Traffic]
 }
 
 // Host is an entry of the infected list.

@@ -35,12 +35,32 @@ func (t *step) mayBeUnseen(in *Incident) bool {
 // see gives an incident of a customer a finding that convicts. The pace of a report is that of its reporter, see [Absence].
 func (t *step) see(name string, in *Incident, p score.Part) {
 	in.noteActivity(p.Time)
-	hasIt := func(pace *Pace) bool { return pace.Kind == p.Kind && !p.Time.After(pace.Last) }
+	at := p.Time
+	if later := t.view.Traffic[Subject{name, p.Kind}]; countsTargets(p.Kind) && later.After(at) {
+		at = later
+	}
+	hasIt := func(pace *Pace) bool { return pace.Kind == p.Kind && !at.After(pace.Last) }
 	isKnownTo := func(other *Incident) bool { return slices.ContainsFunc(other.Paces, hasIt) }
 	isKnown := slices.ContainsFunc(t.Customers[name].Incidents, isKnownTo) // it may be that of an earlier holder
-	mayBeAnothers := t.awaited[Subject{name, p.Kind}] && in.state() == Quiet
-	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown && !mayBeAnothers {
-		in.paceFor(p.Kind, p.Time).see(p.Time, p.Count, t.view.Window)
+	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown && !t.mayBeAnothers(name, in, p.Kind) {
+		in.paceFor(p.Kind, p.Time).see(at, p.Count, t.view.Window)
+	}
+}
+
+// mayBeAnothers reports whether a customer's incident has ended, and its newest flow of a kind awaits proof.
+func (t *step) mayBeAnothers(name string, in *Incident, kind string) bool {
+	return t.awaited[Subject{name, kind}] && in.state() == Quiet
+}
+
+// seeLaterTraffic gives an incident of a customer the [View.Traffic].
+func (t *step) seeLaterTraffic(name string, in *Incident) {
+	in.seeTraffic(c2.Rule.Name, t.view.Traffic[Subject{name, c2.Rule.Name}])
+	for _, p := range in.Paces {
+		// The finding of a cleaned customer is not on the list.
+		at := t.view.Traffic[Subject{name, p.Kind}]
+		if in.state() == Quiet && at.After(in.Cleaned) && !t.mayBeAnothers(name, in, p.Kind) {
+			p.see(at, 0, 0)
+		}
 	}
 }
 
@@ -105,7 +125,7 @@ func (t *step) reckon(name string, in *Incident) {
 			w.Kind = p.Kind
 		}
 	}
-	if at, usesServer := t.view.BotnetUses[name]; usesServer && !at.Before(in.Active) {
+	if at, usesServer := t.view.Traffic[Subject{name, c2.Rule.Name}]; usesServer && !at.Before(in.Active) {
 		w.For = api.WaitForServer
 	}
 	if t.mayBeUnseen(in) {

@@ -65,12 +65,12 @@ func TestUseOfTheBotnetsServerKeepsTheTicket(t *testing.T) {
 	d.list("a", part(1, 0))
 	d.step(0, "a:infected@0")
 	for hour := 1; hour < 200; hour++ {
-		d.view.BotnetUses = map[string]time.Time{"a": at(hour)}
+		d.view.Traffic = map[Subject]time.Time{{"a", "c2"}: at(hour)}
 		d.step(hour, "")
 	}
 	d.wantWait("a", api.WaitForServer, d.Customers["a"].Current().Wait.Seconds/3600)
 	d.step(220, "a:quiet@0")
-	d.view.BotnetUses["a"] = at(221)
+	d.view.Traffic[Subject{"a", "c2"}] = at(221)
 	d.step(222, "") // it is no evidence
 }
 
