@@ -77,6 +77,7 @@ function notice(e) {
     el("p", {}, `${e.message}.`),
     el("dl", { class: "facts" }, fact("Event", e.type), given("Subscriber", e.subscriber), given("Session", e.session), given("Attribution", e.attribution),
       fact("Address", e.address), given("Public address", e.public), fact("Evidence flow", flow(e))),
+    e.subscriber_text ? el("p", { class: "letter" }, e.subscriber_text) : null,
     el("pre", { class: "code" }, JSON.stringify(e, null, 1)),
   ];
 }
