@@ -65,6 +65,20 @@ func TestLostStart(t *testing.T) {
 	n.idle(12) // the finding of the address is still listed
 }
 
+// The newer flow that keeps a cleanup from ending a ticket may be the next holder's.
+func TestCleanupBeforeALostStop(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.online("alice", 0, 60, address+"/32")
+	n.finds("alice", address, 1, 50)
+	n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	n.list.Cleanups = []api.Cleanup{{Pseudonym: n.list.Hosts[0].Pseudonym, Time: n.at(61)}}
+	n.finds("alice", address, 1, 68)
+	n.step()
+	n.online("bob", 62, 72, address+"/32")
+	n.step("quiet 198.51.100.1 alice a@198.51.100.1/32 cleaned")
+}
+
 // A bot reconnects hours after its last proven flow, and its Start is lost.
 func TestLostStartAfterAPause(t *testing.T) {
 	const first, second = "198.51.100.1", "198.51.100.2"

@@ -7,26 +7,29 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 )
 
-// clean takes the cleanup of a customer, if the view has a new one. It ends the incident, unless that has newer evidence.
+// clean ends an open incident whose customer has cleaned up, unless it has newer evidence. That may be later than the
+// cleanup, if a newer flow turns out to be another holder's.
 func (t *step) clean(name string, in *Incident) {
-	at := t.view.Cleanups[name]
-	if !at.After(in.Cleaned) {
-		return
+	if at := t.view.Cleanups[name]; at.After(in.Cleaned) {
+		in.noteCleanup(at, t.view.Now)
 	}
+	isNewer := func(cl *Claim) bool { return cl.Withdrawn == "" && cl.flowTime().After(in.Cleaned) }
+	if in.IsOpen() && !in.Cleaned.IsZero() && !slices.ContainsFunc(in.Claims, isNewer) {
+		t.send(draft{Incident: in, customer: name, typ: Quiet, reason: Cleaned, claims: newestOfEach(in.evidence())})
+	}
+}
+
+func (in *Incident) noteCleanup(at, now time.Time) {
 	in.Cleaned = at
 	if in.Last == nil || in.state() == Retracted {
 		return
 	}
 	in.remember(api.TicketEvent{Time: at, Type: api.Cleaned, Incident: in.Last.Incident})
 	// A walled garden may have hidden the bot until then.
-	since := max(t.view.Now.Sub(at), 0)
+	since := max(now.Sub(at), 0)
 	for _, p := range in.Paces {
 		p.Silence = min(p.Silence, since)
 		p.Online = min(p.Online, since)
-	}
-	isNewer := func(cl *Claim) bool { return cl.Withdrawn == "" && cl.flowTime().After(at) }
-	if in.IsOpen() && !slices.ContainsFunc(in.Claims, isNewer) {
-		t.send(draft{Incident: in, customer: name, typ: Quiet, reason: Cleaned, claims: newestOfEach(in.evidence())})
 	}
 }
 
