@@ -137,7 +137,7 @@ func (x *excerpt) table() *Table {
 	if len(x.fromDisk) == 0 {
 		return x.whole
 	}
-	t := newTable(x.whole.namer, x.whole.hostBits, 1) // each check of an old claim makes one
+	t := withClasses(x.whole.namer, x.whole.hostBits, 1) // each check of an old claim makes one
 	x.whole.mu.RLock()
 	defer x.whole.mu.RUnlock()
 	for _, r := range slices.Concat(x.fromDisk, x.fromMemory) {

@@ -48,9 +48,10 @@ type Table struct {
 
 // New returns an empty table. IPv6 addresses that share hostBits leading bits are one host, so the table
 // ignores longer prefixes.
-func New(namer pseudonym.Namer, hostBits int) *Table { return newTable(namer, hostBits, allClasses) }
+func New(namer pseudonym.Namer, hostBits int) *Table { return withClasses(namer, hostBits, allClasses) }
 
-func newTable(namer pseudonym.Namer, hostBits, classes int) *Table {
+// withClasses is [New] with another length of [leases.widths].
+func withClasses(namer pseudonym.Namer, hostBits, classes int) *Table {
 	return &Table{
 		namer: namer, hostBits: hostBits, answers: new(answers), leases: newLeases(hostBits, classes),
 		sharedPools: map[poolID]bool{}, exported: map[string]second{},
