@@ -22,6 +22,11 @@ func TestCleanup(t *testing.T) {
 		if h := explained(t, d, scanner); h.Cleanup == nil || len(h.BeforeCleanup) != 1 || h.Withdrawn != nil {
 			t.Errorf("%s: got %+v, want a cleanup with the scan before it", when, h)
 		}
+		for _, m := range getJSON[api.CaseDetails](t, d, fmt.Sprint("/api/v1/cases/", explained(t, d, scanner).Case)).Members {
+			if m.Cleaned != (m.Pseudonym == scanner) {
+				t.Errorf("%s: got the member %+v", when, m)
+			}
+		}
 		if got := getJSON[api.Infected](t, d, "/api/v1/infected?ended=true").Cleanups; len(got) != 1 || got[0].Pseudonym != scanner {
 			t.Errorf("%s: got the cleanups %+v, want that of %s", when, got, scanner)
 		}

@@ -2711,6 +2711,9 @@ components:
         dismissed:
           description: True if a dismissal covers the host's part in this case. It must get neither a notice nor a blackhole route.
           type: boolean
+        cleaned:
+          description: True if the customer has cleaned up since its evidence flow in this case. It must get neither a notice nor a blackhole route.
+          type: boolean
         finding:
           description: What the host did, in a case with a `key`, or if it has a `server`. The text completes the sentence "This host ...".
           type: string

@@ -166,6 +166,8 @@ type CaseMember struct {
 	BotScore int  `json:"bot_score"`
 	// Dismissed says that its part in the case does not count: it must get neither a notice nor a route.
 	Dismissed bool `json:"dismissed,omitempty"`
+	// Cleaned says that it has cleaned up since its last known contact in the case. It must get neither, too.
+	Cleaned bool `json:"cleaned,omitempty"`
 	// Finding says what a bot of a case with a key did, to be read after "This host". It is "" once
 	// the case is harmless, or the traffic has left the window.
 	Finding string `json:"finding,omitempty"`

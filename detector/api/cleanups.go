@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Cleanup says when a customer has cleaned its devices. It is the answer of POST /api/v1/cleanups.
@@ -45,6 +46,13 @@ func (c customers) cleanups() (list []Cleanup) {
 		list = append(list, newCleanup(cleanup))
 	}
 	return list
+}
+
+// isCleanedSince reports whether a host has cleaned up, and a flow, which may be nil, is no newer.
+func (c customers) isCleanedSince(p flow.Pseudonym, f *flow.Evidence) bool {
+	cleanup, isCleaned := c.known.CleanupOf(p)
+	isNewer := f != nil && f.Time.After(roster.Time(cleanup.Time).UTC())
+	return isCleaned && !isNewer
 }
 
 func (c customers) laterTraffic() (list []LaterTraffic) {

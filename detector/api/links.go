@@ -59,6 +59,7 @@ func newCaseMember(e *epoch.Epoch, all customers, x *cases.Case, m cases.Member)
 	}
 	c.Flow = m.Flow.Evidence()
 	c.Dismissed = all.isDismissed(x, m.Host.Pseudonym)
+	c.Cleaned = all.isCleanedSince(m.Host.Pseudonym, c.Flow)
 	entry := all.lists.Of(m.Host.Pseudonym)
 	c.BotScore = entry.Score
 	if i := slices.IndexFunc(entry.Parts, func(p score.Part) bool { return p.Case == x.Number }); i >= 0 && x.Key != "" {

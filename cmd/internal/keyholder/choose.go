@@ -72,7 +72,11 @@ func (r *revealCall) wanted() ([]api.CaseMember, error) {
 	if err != nil {
 		return nil, err
 	}
-	members, err = r.spareDismissed(r.filter(members))
+	members, err = r.spare(r.filter(members), "dismissed", "see flowhound dismiss --list", func(m api.CaseMember) bool { return m.Dismissed })
+	if err != nil {
+		return nil, err
+	}
+	members, err = r.spare(members, "cleaned", "no evidence is newer than the cleanup", func(m api.CaseMember) bool { return m.Cleaned })
 	if err != nil {
 		return nil, err
 	}
@@ -89,19 +93,19 @@ func (r *revealCall) wanted() ([]api.CaseMember, error) {
 	return members, nil
 }
 
-// spareDismissed leaves out the dismissed members, for any output may become a notice. One that is named
+// spare leaves out the members that are dismissed or cleaned, for any output may become a notice. One that is named
 // is revealed, but gets no route.
-func (r *revealCall) spareDismissed(members []api.CaseMember) ([]api.CaseMember, error) {
-	others := slices.DeleteFunc(slices.Clone(members), func(m api.CaseMember) bool { return m.Dismissed })
-	dismissed := len(members) - len(others)
+func (r *revealCall) spare(members []api.CaseMember, state, advice string, isSpared func(api.CaseMember) bool) ([]api.CaseMember, error) {
+	others := slices.DeleteFunc(slices.Clone(members), isSpared)
+	spared := len(members) - len(others)
 	switch {
-	case dismissed == 0:
+	case spared == 0:
 		return members, nil
 	case len(r.named) == 0:
-		r.warnings = append(r.warnings, "left out "+finding.Plural(dismissed, "dismissed host")+": see flowhound dismiss --list")
+		r.warnings = append(r.warnings, "left out "+finding.Plural(spared, state+" host")+": "+advice)
 		return others, nil
 	case isRoutes(r.output):
-		return nil, fmt.Errorf("%s is dismissed in case %s: --output %s is for bots", r.named[0], r.number, r.output)
+		return nil, fmt.Errorf("%s is %s in case %s: --output %s is for bots", r.named[0], state, r.number, r.output)
 	}
 	return members, nil
 }

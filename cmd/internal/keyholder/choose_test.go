@@ -75,6 +75,10 @@ func TestOnlyAndActive(t *testing.T) {
 	f("4", `"c2_server":"203.0.113.1"`, "--output", "xarf", "--only", "outside")
 	f("", "no host sent since 2026-12-23", "--output", "xarf", "--active", "2026-12-23T00:00:00Z")
 
+	c.Members[1].Cleaned = true
+	f("3", "left out 1 cleaned host", "--output", "gobgp", "--only", "customers")
+	f("", "is cleaned in case 7", "--output", "gobgp", "--only", "customers", c.Members[1].Pseudonym)
+
 	c.Members[1].Dismissed = true
 	f("134", "left out 1 dismissed host", "--output", "csv")
 	f("3", "left out 1 dismissed host", "--output", "gobgp", "--only", "customers")

@@ -14,7 +14,9 @@ const role = (m) => m.role === "caller" ? "client" : m.role;
 
 const dismissed = (m) => m.dismissed ? [" ", el("span", { class: "state" }, "dismissed")] : null;
 
-const hostColumn = { heading: ["Host", "name wide"], cell: (m) => [nameOf(m.pseudonym), host(m.pseudonym), dismissed(m)] };
+const cleaned = (m) => m.cleaned ? [" ", el("span", { class: "state" }, "cleaned")] : null;
+
+const hostColumn = { heading: ["Host", "name wide"], cell: (m) => [nameOf(m.pseudonym), host(m.pseudonym), dismissed(m), cleaned(m)] };
 const customerColumn = { heading: ["Customer", "wide"], cell: (m) => m.customer ? el("strong", {}, "yes") : "no" };
 const partColumn = { heading: ["Role", "wide"], cell: (m) => m.known_bot ? el("strong", {}, part(m)) : part(m) };
 const scoreColumn = { heading: ["Bot score", "n wide", () => help("Bot score")], cell: (m) => String(m.bot_score) };
