@@ -46,6 +46,9 @@ func TestCheckpointRoundTrip(t *testing.T) {
 				}
 			}
 			x.CentreName = "" // only in a title
+			if x.Shared != nil {
+				x.Shared.Partial = false // only an epoch's group convicts
+			}
 
 			x.Contacts, x.FirstContacts, x.CustomerBits, x.Flows = nil, nil, nil, nil // only in the checkpoint
 			x.Rule, x.Dismissed, x.AllDismissed = "", 0, false                        // follows from the rules in force

@@ -7,6 +7,8 @@ type Shared struct {
 	// many of these the median customer has.
 	Peers, Partners int
 	OnePort         bool // most of them use one unusual port for most of their peers
+	// Partial says that most of their links are sampled, or that the flows lack return paths. A case does not keep it.
+	Partial bool `json:"-"`
 	// Movers are the customers with several bulk links a day, and UsualMovers the share of such among all
 	// customers. Bulk are those who exchange most of their bytes with the group's peers on bulk links.
 	Movers, Bulk int

@@ -36,12 +36,15 @@ func IsPool(f *finding.Facts) bool {
 }
 
 // MayBePool is [IsPool] with the margin that a conviction needs. It also holds for any number of clients
-// that have gone through the servers on some fixed ports twice over, unless these are very many.
+// that have gone through the servers on some fixed ports twice over, unless these are very many. And it holds
+// in unsampled flows of one direction: both directions would make an overlay of the group, which convicts only if
+// its peers connect too.
 func MayBePool(f *finding.Facts) bool {
 	s := sides(f)
 	isBounded := s.Servers < max(largePool, serversEach*s.Clients)
 	isExhausted := s.Clients*s.Partners >= 2*s.Servers
-	return IsPool(f) || s.Clients > 0 && f.FixedPorts && isBounded && isExhausted
+	hidesRoles := f.Shared != nil && f.Shared.Partial && f.Rate == 0
+	return IsPool(f) || hidesRoles || s.Clients > 0 && f.FixedPorts && isBounded && isExhausted
 }
 
 // IsSmallPool reports whether a group is a pool whatever its ports and traffic. A search can ask this before

@@ -67,6 +67,7 @@ func (n *network) peersOf(c *candidate, withBulk bool) (map[int32]bool, *group.S
 // count returns the numbers of a candidate with so many peers.
 func (n *network) count(c *candidate, peers int, uses []use) *group.Shared {
 	s := &group.Shared{Customers: len(c.Members), Peers: peers, OnePort: c.uses(c.port), UsualMovers: float64(n.Movers) / float64(n.Customers)}
+	s.Partial = n.areUnseen(c.Members)
 	partners := make([]int, len(uses))
 	for place, u := range uses {
 		k := &n.clients[c.Members[place]]
