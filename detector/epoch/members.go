@@ -98,6 +98,9 @@ func (e *computation) peering(g *observedGroup, x graph.Vertex) result.Peering {
 		if !p.Has(graph.Out) || onlyVisits {
 			continue
 		}
+		if g.hasLittleData && !e.isControlLink(g, x, p.Vertex()) {
+			continue
+		}
 		if found == 0 {
 			found = result.OnePartner
 			continue
@@ -110,6 +113,18 @@ func (e *computation) peering(g *observedGroup, x graph.Vertex) result.Peering {
 	return found
 }
 
+// isControlLink reports whether a link is like those of a group with little data. A swarm may have grown into
+// the group, and its handshakes and failed connections are small too.
+func (e *computation) isControlLink(g *observedGroup, x, peer graph.Vertex) bool {
+	mayBeOfSwarm := e.View.Has(x, graph.Bulk) && e.View.Has(peer, graph.Bulk)
+	if mayBeOfSwarm {
+		return false
+	}
+	pair := e.in.Pair(x, peer, [2]uint32{}, finding.Service{})
+	failsUnlikeOthers := pair.Reply() == finding.AnswerNo && !g.Facts.Most(g.Facts.Dead)
+	return pair.HasSmallFlows() == finding.AnswerYes && !failsUnlikeOthers
+}
+
 // serves reports whether a peer connects to a port of a host.
 func (e *computation) serves(x, peer graph.Vertex) bool {
 	l, isClient := e.in.Link(x, peer)
@@ -119,9 +134,10 @@ func (e *computation) serves(x, peer graph.Vertex) bool {
 // observedGroup is a draft with what the observation of each of its members needs to know.
 type observedGroup struct {
 	*draft
-	result     *result.Group // that the draft becomes
-	hasServers bool          // its clients connect to nearly the same servers
-	isOrdinary bool          // most of its links use common services
+	result        *result.Group // that the draft becomes
+	hasServers    bool          // its clients connect to nearly the same servers
+	isOrdinary    bool          // most of its links use common services
+	hasLittleData bool          // most of its links look like control traffic
 }
 
 // membersMessage is what a node sends in the second round.
@@ -148,10 +164,11 @@ func (e *computation) gatherMembers(drafts []draft) error {
 		}
 		g.HasEvidence = mayBeReported(g, confirmed)
 		own.Groups[i] = e.ownMembers(&observedGroup{
-			draft:      g,
-			result:     &e.Groups[i],
-			hasServers: g.judgement.Has(p2p.SameServers),
-			isOrdinary: g.Facts.Most(g.Facts.Ordinary),
+			draft:         g,
+			result:        &e.Groups[i],
+			hasServers:    g.judgement.Has(p2p.SameServers),
+			isOrdinary:    g.Facts.Most(g.Facts.Ordinary),
+			hasLittleData: p2p.LittleData.Holds(&g.Facts),
 		})
 	}
 	messages, err := round.Gather(&e.ring, own)

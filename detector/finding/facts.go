@@ -221,8 +221,13 @@ func (f *Facts) addHosts(hosts map[uint32]Host, calls map[uint32][]uint32) {
 // isTransfer reports whether a pair with flows made a large transfer. Many small flows add up to none, nor
 // do small packets that count many times.
 func (p *Pair) isTransfer() bool {
-	hasLargeFlows := p.Volume().Per(uint64(p.Flows)).AtMost(SmallFlow+SmallPacket*p.Rate.N()) == AnswerNo
-	return p.bulk() == AnswerYes && hasLargeFlows
+	return p.bulk() == AnswerYes && p.HasSmallFlows() == AnswerNo
+}
+
+// HasSmallFlows returns whether the mean flow of a pair is small. It allows for one small packet that
+// counts many times.
+func (p *Pair) HasSmallFlows() Answer {
+	return p.Volume().Per(uint64(p.Flows)).AtMost(SmallFlow + SmallPacket*p.Rate.N())
 }
 
 // pairsOfMovers counts the pairs of which either host has made a large transfer on a service, with any

@@ -51,7 +51,7 @@ type Observed struct {
 }
 
 // Peering says how a host takes part in a group without a centre. The zero value means that it sent
-// to none of the others.
+// to none of the others. In a group that exchanges little data, only links that are like the group's count.
 type Peering uint8
 
 // The other values of a Peering.
