@@ -16,6 +16,7 @@ type merger struct {
 	parts       []*toldPart
 	view        *graph.View // of the hosts of all parts
 	hostVisits  []uint32    // by host; see [graph.View.Visits]
+	isBulk      []bool      // by host; see [graph.Bulk]
 	seeds       []graph.Vertex
 	hosts, bots int // of all members, the leaves included
 }
@@ -47,6 +48,7 @@ func mergeParts(messages [][]byte, workers int) (*whole, error) {
 	w := reduce(&m.everything, workers)
 	w.hosts, w.bots = m.hosts, m.bots
 	w.name(m.view, m.seeds)
+	w.setBulk(func(x graph.Vertex) bool { return m.isBulk[x] })
 	return w, nil
 }
 
@@ -80,6 +82,7 @@ func (m *merger) mergeHosts() error {
 			generations = append(generations, h.generation())
 			m.peerIn = append(m.peerIn, h.peerIn())
 			m.hostVisits = append(m.hostVisits, min(h.visits(), mostVisits))
+			m.isBulk = append(m.isBulk, h.isBulk())
 		}
 		x, c := graph.Vertex(len(keys)-1), m.parts[member]
 		if h.isSeed() {

@@ -3,8 +3,6 @@ package edge
 import (
 	"strings"
 	"testing"
-
-	"github.com/flowhound/flowhound/testbench/traffic"
 )
 
 // Background scanning hides no botnet and makes no case, and with prefixes it costs little.
@@ -61,7 +59,6 @@ func TestValidate(t *testing.T) {
 }
 
 // In these small networks the botnet and the swarms have most links on high ports, and some hosts in common.
-// A bot that has more peers in swarms than in its botnet can be missed, as docs/accuracy.md says.
 func TestBotnetBesideSwarms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("plays two hours four times, about 6 s")
@@ -76,32 +73,10 @@ func TestBotnetBesideSwarms(t *testing.T) {
 			t.Fatal(err)
 		}
 		x := r.Rows[0]
-		want := x.Infected - botsThatMostlyShare(t, c)
-		if x.Infected < 20 || x.Found < want || x.Benign > 0 {
-			t.Errorf("seed %d: found %d of %d bots and %d benign customers, want %d bots and nobody else", c.Seed, x.Found, x.Infected, x.Benign, want)
+		if x.Infected < 20 || x.Found < x.Infected || x.Benign > 0 {
+			t.Errorf("seed %d: found %d of %d bots and %d benign customers, want all bots and nobody else", c.Seed, x.Found, x.Infected, x.Benign)
 		}
 	}
-}
-
-// botsThatMostlyShare counts the infected customers that have more links for file sharing than in their botnet.
-func botsThatMostlyShare(t *testing.T, c Config) (count int) {
-	t.Helper()
-	n, err := c.network()
-	if err != nil {
-		t.Fatal(err)
-	}
-	weights := map[traffic.Kind]int{traffic.Share: 1, traffic.Overlay: -1}
-	surplus := map[uint32]int{}
-	for _, call := range n.Calls {
-		surplus[call.Client] += weights[call.Kind]
-		surplus[call.Server] += weights[call.Kind]
-	}
-	for _, h := range n.Bots {
-		if n.Subscriber(h) && surplus[h] > 0 {
-			count++
-		}
-	}
-	return count
 }
 
 // checkOnlyBots plays two hours of a small network for each seed.
