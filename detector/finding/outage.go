@@ -16,6 +16,19 @@ func (l Link) FailsWithOthers() bool {
 	return isSharedServer || l.w.outages[l.First()] && !l.IsProbe()
 }
 
+// IsKnownServer reports whether a link failed at an address that answers others. The host has a broken path.
+func (l Link) IsKnownServer() bool {
+	isNeighbour := l.w.View.Has(l.Peer(), graph.Customer) // a worm tries those in turn
+	return l.Reply() == AnswerNo && l.w.Serves(l.Peer()) && !isNeighbour
+}
+
+// IsSharedTarget reports whether a link failed at a dead address that another host tries too. The two run the
+// same program, for hosts that guess addresses hardly ever meet.
+func (l Link) IsSharedTarget() bool {
+	isNeighbour := l.w.View.Has(l.Peer(), graph.Customer)
+	return l.IsDead() && l.w.Peers(l.Peer()) > 1 && !isNeighbour
+}
+
 // failures is what a node tells the others about its customers.
 type failures struct {
 	From, To  flow.Slice         // the span of their links

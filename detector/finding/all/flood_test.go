@@ -230,7 +230,7 @@ func TestCarpetOrProgram(t *testing.T) {
 	}, list)
 	f("video to many receivers", func(n *network) { n.spread(200, udp, 8001, bursts(60_000, 1356, 300, 1)) }, list)
 	f("private addresses", func(n *network) { n.spread(200, udp, 8001, blocks, func(c *flow.Contact) { c.Traits.Private = true }) },
-		"hint scan: tried 200 addresses on UDP 8001 that did not answer; they are private addresses, or many customers failed likewise")
+		"hint scan: tried 200 addresses on UDP 8001 that did not answer; they are private addresses, or other customers failed likewise")
 	f("dead peers that are tried all day", func(n *network) {
 		first := n.next
 		n.spread(200, udp, 8001, sends(500, 176))

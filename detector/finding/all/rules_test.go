@@ -56,7 +56,7 @@ func TestScan(t *testing.T) {
 func retransmitted(c *flow.Contact) { c.Out.Packets, c.Out.Bytes = 4, 240 }
 
 func TestScanOrProgram(t *testing.T) {
-	const list, elsewhere = "; they may be a program's list of peers", "; they are private addresses, or many customers failed likewise"
+	const list, elsewhere = "; they may be a program's list of peers", "; they are private addresses, or other customers failed likewise"
 	sessions := func(n *network) { n.spread(30, tcp, 8444, connected(1, 900_000)) }
 	private := func(c *flow.Contact) { c.Traits.Private = true }
 	expect(t, "probes on BitTorrent's port", func(n *network) { n.spread(500, tcp, 6881) }, "scan: tried 500 addresses on TCP 6881 that did not answer")
@@ -93,6 +93,43 @@ func TestScanOrProgram(t *testing.T) {
 	}, "hint "+failed+elsewhere)
 	expect(t, "a few do", func(n *network) { fail(n, 10); n.slice += 20; n.seeReplies() }, failed)
 	expect(t, "as many fail in every slice", func(n *network) { fail(n, 30) }, failed)
+}
+
+// Whoever guesses addresses hardly ever meets other customers at them.
+func TestScanBesideOthers(t *testing.T) {
+	// fails lets the subject fail at 400 addresses, of which another customer uses so many.
+	fails := func(port uint16, known int, own option, others ...option) func(*network) {
+		return func(n *network) {
+			for i := range 400 {
+				server := n.outside()
+				n.send(subject, server, tcp, port, own)
+				if i < known {
+					n.send(2, server, tcp, port, others...)
+				}
+			}
+		}
+	}
+	raw, answered := func(*flow.Contact) {}, connected(1, 9000)
+	expect(t, "a broken path", fails(443, 80, retransmitted, answered))
+	expect(t, "a scan that meets some servers", fails(443, 4, retransmitted, answered), "scan: tried 396 addresses on TCP 443 that did not answer")
+	expect(t, "logins", fails(22, 80, retransmitted, answered), "scan: tried 320 addresses on TCP 22 that did not answer")
+	expect(t, "raw probes", fails(443, 80, raw, answered), "scan: tried 320 addresses on TCP 443 that did not answer")
+
+	const program = "hint scan: tried 400 addresses on TCP 443 that did not answer; they are private addresses, or other customers failed likewise"
+	expect(t, "a dead vendor", fails(443, 400, retransmitted, retransmitted), program)
+	expect(t, "of which the other home tries a part", fails(443, 80, retransmitted, retransmitted), program)
+	expect(t, "two bots with one list of logins", fails(22, 400, retransmitted, retransmitted), "scan: tried 400 addresses on TCP 22 that did not answer")
+
+	expect(t, "a worm among neighbours", func(n *network) {
+		for i := range 400 {
+			neighbour := 1000 + i
+			n.send(neighbour, n.outside(), tcp, 443, answered)
+			n.send(subject, neighbour, tcp, 80, retransmitted)
+			if i < 80 {
+				n.send(2, neighbour, tcp, 80, answered)
+			}
+		}
+	}, "scan: tried 320 addresses on TCP 80 that did not answer")
 }
 
 // Without the way back every UDP target and every ping looks unanswered.

@@ -56,7 +56,9 @@ func strongest(w *finding.Window, x graph.Vertex, services map[finding.Service]*
 func judge(w *finding.Window, x graph.Vertex, s *service) finding.Hit {
 	isDead := finding.Link.IsDead
 	// A program may search a LAN, whose probes follow the default route. In an outage everybody fails.
-	isUnexplained := func(l finding.Link) bool { return isDead(l) && !l.IsPrivate() && !l.FailsWithOthers() }
+	isUnexplained := func(l finding.Link) bool {
+		return isDead(l) && !l.IsPrivate() && !l.FailsWithOthers() && !s.wasNotGuessed(l)
+	}
 
 	all := s.walk(w, x, isDead, nil)
 	if !all.reaches(few) {
@@ -116,7 +118,7 @@ func doubt(unlisted, unexplained *walk, addresses int) string {
 	case !unlisted.reaches(addresses):
 		return "; many others sent data, as on a list of servers"
 	}
-	return "; they are private addresses, or many customers failed likewise"
+	return "; they are private addresses, or other customers failed likewise"
 }
 
 // pings returns a hint for a host that pings more addresses than a list has, where nobody knows whether

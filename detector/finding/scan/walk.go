@@ -12,6 +12,9 @@ import (
 const (
 	perDead     = 6
 	perAnswered = -16
+	// perKnown is for an address that other customers use too. A program's failures have one in three such
+	// addresses or more, and random ones a hundredth of that.
+	perKnown = -46
 )
 
 // walk is the test of one service. It takes links in the order in which they began, and remembers its
@@ -60,6 +63,9 @@ func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(finding.Li
 				k.excused++ // a crawler must not become a scanner when its line is down
 			case counts(l):
 				k.addDead(l)
+			case s.wasNotGuessed(l):
+				k.points += perKnown
+				k.unanswered++
 			default:
 				k.unanswered++
 			}
@@ -75,6 +81,15 @@ func (s *service) walk(w *finding.Window, x graph.Vertex, counts func(finding.Li
 	k.endThinnedBefore(lastSlice)
 	return k
 }
+
+// wasNotGuessed reports whether other customers show that a program knew the target of a failed link.
+func (s *service) wasNotGuessed(l finding.Link) bool {
+	return s.isForPrograms(l) && (l.IsKnownServer() || l.IsSharedTarget())
+}
+
+// isForPrograms reports whether a harmless program could have sent a link's packets. None tries to log in at
+// strangers or writes its own SYNs.
+func (s *service) isForPrograms(l finding.Link) bool { return !s.Login() && !l.IsRawProbe() }
 
 // foldedVisits returns the answered connections that have no link. They are counted for all web services
 // together, so each of these gets them all.
