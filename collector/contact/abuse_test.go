@@ -54,11 +54,11 @@ func (c *twinContact) burst(f *flow.Contact) (b flow.Burst) {
 	}
 	opened, bytes := uint64(b.Syns)*f.Rate.N(), sides[sender].Bytes
 	connections := f.Opened && c.syns >= 2 && (opened >= 50 || opened >= 20 && bytes >= 400*sent) && sent >= 3*opened
-	copies := sent >= 100 && many && c.flags&0x02 == 0 && bytes%sent == 0
+	sprayed := sent >= 100 && many && c.flags&0x02 == 0
 	upload := sent >= 10_000 && sent > 3*f.Rate.N() && bytes >= 400*sent
-	withData := c.proto == 6 && data && (connections || 100*back < sent && (copies || upload))
+	withData := c.proto == 6 && data && (connections || 100*back < sent && (sprayed || upload))
 	queries := isDNS && !data && sent >= 500 && bits.OnesCount32(b.Sockets) >= 2
-	repeats := c.proto == 17 && !data && sent >= 2000 && sent > 3*f.Rate.N() && bytes > 0 && bytes%sent == 0 && bytes < 400*sent && 2*back < sent
+	repeats := c.proto == 17 && !data && sent >= 2000 && sent > 3*f.Rate.N() && bytes > 0 && bytes < 400*sent && 2*back < sent
 	if (replies || !logins && !bare && !stream && !withData && !queries && !repeats) && (c.proto != 1 || !some || data) {
 		return flow.Burst{}
 	}
@@ -180,6 +180,9 @@ func TestBursts(t *testing.T) {
 	f("with more sampled SYNs than a slot counts", 255, fromPorts(3000, sampled(sends(tcp, whole, 0, 443, 2), 10))...)
 	f("refused connections beside a session", none, append(fromPorts(2000, sends(tcp, syn, 0, 9000, 1)), sends(tcp, whole, 40000, 9000, 50))...)
 	f("segments with PSH", 0, fromPorts(200, sends(tcp, ack|flow.TCPPsh, 0, 80, 1))...)
+	shorter := func(r flow.Record) flow.Record { r.Bytes--; return r }
+	f("one of them shorter", 0, append(fromPorts(200, sends(tcp, ack|flow.TCPPsh, 0, 80, 1)), shorter(sends(tcp, ack, 40000, 80, 1)))...)
+	f("requests of several sizes", 0, shorter(sends(udp, 0, 40000, 27015, 5000)), reversed(sends(udp, 0, 27015, 40000, 2000)))
 	f("answered DNS queries", 0, append(fromPorts(600, sends(udp, 0, 0, 53, 1)), reversed(sends(udp, 0, 53, 40000, 700)))...)
 	f("a tunnel on DNS's port", none, sends(udp, 0, 40000, 53, 5000), reversed(sends(udp, 0, 53, 40000, 9000)))
 	f("a request that is repeated", 0, sends(udp, 0, 40000, 27015, 5000), reversed(sends(udp, 0, 27015, 40000, 2000)))

@@ -87,16 +87,15 @@ func (s *slot[K]) opensMany(c *flow.Contact, sent *flow.Counters) bool {
 }
 
 // lacksACKs reports whether the sender's TCP data gets too few ACKs for any transfer. They may be in another
-// flush, so the data must also be copies of one packet from many sockets, or as much as an upload has.
+// flush, so the data must also come from many sockets without a handshake, or be as much as an upload has.
 func (s *slot[K]) lacksACKs(c *flow.Contact, sent, back *flow.Counters) bool {
 	const packetsPerACK = 100
 	if sent.Packets < burstPackets || packetsPerACK*back.Packets >= sent.Packets {
 		return false
 	}
 	isSprayed := c.Flags&flow.TCPSyn == 0 && bits.OnesCount32(s.sockets) >= manySockets
-	areCopies := isSprayed && sent.Bytes%sent.Packets == 0
 	isBulk := sent.Packets >= uploadPackets && sent.Packets > 3*c.Rate.N() && sent.Bytes >= leastContent*sent.Packets
-	return areCopies || isBulk
+	return isSprayed || isBulk
 }
 
 // queriesMuch reports whether the sender sent many DNS queries. A tunnel on that port keeps to one socket.
@@ -104,11 +103,11 @@ func (s *slot[K]) queriesMuch(c *flow.Contact, sent *flow.Counters) bool {
 	return c.IsQuery() && sent.Packets >= burstQueries && bits.OnesCount32(s.sockets) > 1
 }
 
-// repeatsRequest reports whether the sender sent many copies of a small datagram, and most got no reply.
+// repeatsRequest reports whether the sender sent many small datagrams, and most got no reply.
 func repeatsRequest(c *flow.Contact, sent, back *flow.Counters) bool {
 	if c.Proto != protoUDP || sent.Packets < streamPackets || sent.Packets <= 3*c.Rate.N() {
 		return false
 	}
-	areCopies := sent.Bytes > 0 && sent.Bytes%sent.Packets == 0
-	return areCopies && sent.Bytes < leastContent*sent.Packets && 2*back.Packets < sent.Packets
+	areSmall := sent.Bytes > 0 && sent.Bytes < leastContent*sent.Packets
+	return areSmall && 2*back.Packets < sent.Packets
 }

@@ -27,6 +27,9 @@ func tickOf(ms int64) uint16 { return uint16(ms / tickMS) }
 
 func (k *clock) isRegular() bool { return k.points&regularBit != 0 }
 
+// hasPause reports whether the pair has called at two times or more.
+func (k *clock) hasPause() bool { return k.usual != 0 }
+
 // isReturn reports whether a contact is in another half hour than the newest call. A page view is shorter.
 func (k *clock) isReturn(tick uint16) bool {
 	const halfHour = hourTicks / 2

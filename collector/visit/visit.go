@@ -183,13 +183,16 @@ func (g *Gate) take(v *visit) Result {
 		p.mark(returned)
 		srv.addReturning()
 	}
+	cameBack := before.has(returned) || p.clock.hasPause()
 	p.note(v)
 	count(v, client, srv, p, before)
 	if !p.marks().has(kept) && g.mustKeep(v, srv, p, before) {
 		client.keep(p, before)
 	}
 	if mustPass(v, client, p, before) {
-		v.Folded.Answered = before.has(folded)
+		// Earlier visits excuse a burst, which one page view must not. A sampled one stands for many.
+		followsOneView := v.Burst != (flow.Burst{}) && !cameBack && !v.isSampled()
+		v.Folded.Answered = before.has(folded) && !followsOneView
 		client.isLogged = true
 		client.tell(v)
 		srv.tell(v, g.cfg.Collector)

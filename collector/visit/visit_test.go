@@ -98,6 +98,28 @@ func TestWhatPasses(t *testing.T) {
 	f("to a customer", true, func(c *flow.Contact) { c.Bits |= flow.BitServes })
 }
 
+// Earlier visits excuse a burst of connections, so one page view does not count.
+func TestVisitsBeforeBurst(t *testing.T) {
+	f := func(name string, want bool, visits ...flow.Contact) {
+		t.Helper()
+		l := newLog(Config{})
+		l.links(page(0, 0, 0)) // the first visit of a customer always passes
+		l.Fold(visits)
+		burst := page(0, 1, hour)
+		burst.Burst.Syns = 200
+		l.links(burst)
+		if got := l.contacts[len(l.contacts)-1].Folded.Answered; got != want {
+			t.Errorf("%s: got earlier visits %v, want %v", name, got, want)
+		}
+	}
+	held := page(0, 1, 2*minute)
+	held.LastMS += 40 * minute * 1000
+	held.Flags &^= flow.TCPSyn
+	f("one page view", false, page(0, 1, minute))
+	f("two", true, page(0, 1, minute), page(0, 1, 5*minute))
+	f("a connection that stays open", true, page(0, 1, minute), held)
+}
+
 func TestKeepAll(t *testing.T) {
 	l := newLog(Config{KeepAll: true})
 	if got := l.browse(0, 0, 100, 0); got != 100 || l.Bytes() != 0 {

@@ -25,7 +25,7 @@ type Burst struct {
 	Flags     uint8  // TCP flags of its own contacts, ORed
 	PairFlags uint8  // TCP flags of all contacts of the two hosts until its end, ORed
 	// InSession says that the two hosts had a session when it began, or just before. For a burst of
-	// connections, one at any earlier time counts.
+	// SYNs or connections, one at any earlier time counts, but it must have been more than a page view.
 	InSession bool
 }
 
@@ -53,9 +53,11 @@ type prelude struct {
 	recent  bool // the hosts had traffic in the contact's slice or the one before
 	session bool // they had a TCP connection too
 	syn     bool // a SYN was seen at any time
-	// isClient says that they had a TCP connection before those two slices, so the contact's own
-	// connections are not the first.
+	// isClient says that they had TCP connections in several slices, and before those two, so the
+	// contact's own connections are not the first.
 	isClient bool
+	// leavesTCP says that the hosts last used TCP, and the contact does not.
+	leavesTCP bool
 }
 
 // preludeOf returns the prelude of a contact that the pair does not have yet. newest is the pair's newest slice.
@@ -63,8 +65,12 @@ func (p *pair) preludeOf(c *flow.Contact, oldest, newest flow.Slice) prelude {
 	before := prelude{recent: p.bits&liveBits != 0 && newest+1 >= c.Slice, syn: p.rate&synBit != 0}
 	// Login attempts and the packets of an ACK flood look like a connection themselves.
 	looksConnected := c.Proto == tcp && c.Flags&flow.TCPAck != 0
-	before.session = before.recent && p.established() && !looksConnected
-	before.isClient = p.bits&liveBits != 0 && p.established() && p.first(oldest)+1 < c.Slice
+	// One page view must not excuse a flood of requests. A sampled one stands for many.
+	isOneView := c.Proto == tcp && c.Rate == 0 && p.first(oldest) == newest
+	hadSessions := p.bits&liveBits != 0 && p.established() && !isOneView
+	before.session = before.recent && hadSessions && !looksConnected
+	before.isClient = hadSessions && p.first(oldest)+1 < c.Slice
+	before.leavesTCP = p.proto == tcp && c.Proto != tcp
 	if c.Folded.Answered { // nobody knows how long ago that visit was, so it counts as recent
 		before.recent = true
 		before.syn = true
@@ -157,7 +163,8 @@ func (d *Detail) servesClient(b *Burst, before prelude) bool {
 
 // begin makes a burst the newest one. The detail's counters include its contact.
 func (d *Detail) begin(b Burst, before prelude) {
-	b.InSession = b.InSession || before.session || b.HasConnections() && d.servesClient(&b, before)
+	hasRequests := b.Proto == tcp && b.Opened && b.Syns > 0
+	b.InSession = b.InSession || before.session || hasRequests && d.servesClient(&b, before)
 	// The replies may have been exported first. They are among those that no earlier burst has got.
 	replies := d.Packets[backward]
 	if b.Backward {
@@ -169,7 +176,7 @@ func (d *Detail) begin(b Burst, before prelude) {
 			replies -= min(replies, earlier.Replies)
 		}
 	}
-	if !before.recent {
+	if !before.recent || before.leavesTCP { // a page is no reply to datagrams
 		replies = min(replies, b.Replies)
 	}
 	b.Replies = replies

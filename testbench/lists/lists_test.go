@@ -40,7 +40,11 @@ func leastFound(c Cell) float64 {
 	switch {
 	case strings.HasPrefix(c.Kind, "guess-") && c.Sampling > 1, c.Kind == "ping-sweep" && c.Outbound:
 		return 0
-	case c.Outbound && (strings.HasPrefix(c.Kind, "udp-flood") || c.Kind == "ack-flood"):
+	case c.Kind == "udp-flood" && c.Outbound: // only tiny packets fit no upload
+		return .1
+	case c.Kind == "udp-flood" && c.Sampling > 1: // on a port of no known service, it may be a speed test
+		return .75
+	case c.Outbound && (c.Kind == "udp-flood-ports" || c.Kind == "ack-flood"):
 		return .5
 	case c.Kind == "c2-held", c.Kind == "c2-beacon":
 		return .7

@@ -23,6 +23,16 @@ func repliedWith(packets uint64) option {
 	}
 }
 
+// inFlows spreads the packets of a contact over so many flow records.
+func inFlows(flows uint32) option { return func(c *flow.Contact) { c.Out.Flows = flows } }
+
+// from sets the port that the customer sends from.
+func from(port uint16) option {
+	return func(c *flow.Contact) {
+		c.OutFlow = flow.LastFlow{Second: uint32(c.LastMS / 1000), SrcPort: port, DstPort: c.Port, Proto: c.Proto}
+	}
+}
+
 // floodOfOne returns a test of what the subject sends to one address, at a sampling rate.
 func floodOfOne(t *testing.T, rate uint32) func(name string, twoWay bool, proto uint8, port uint16, options []option, want ...string) {
 	return func(name string, twoWay bool, proto uint8, port uint16, options []option, want ...string) {
@@ -48,12 +58,13 @@ func TestFlood(t *testing.T) {
 	f("UDP", true, udp, 443, of(bursts(16_500_000, 1428, 420, 1)), "flood: sent 16.5 million UDP packets (24 GB) to port 443 of one address in 7.0 min")
 	f("an upload", true, udp, 443, of(bursts(16_500_000, 1428, 420, 1), replied))
 	f("an upload, one way", false, udp, 53, of(bursts(16_500_000, 1428, 420, 1), ragged))
-	f("full packets of one size, one way", false, udp, 51000, of(bursts(600_000, 1428, 60, 1)),
-		"hint flood: sent 600,000 UDP packets (857 MB) to port 51000 of one address in 60 s"+doubt)
+	f("full packets, one way", false, udp, 51000, of(bursts(600_000, 1428, 60, 1)))
 	f("a tunnel's ACKs, one way", false, udp, 53, of(bursts(16_500_000, 108, 420, 1)))
-	f("Mirai's size, one way", false, udp, 51000, of(bursts(600_000, 540, 60, 1)), "flood: sent 600,000 UDP packets (324 MB) to port 51000 of one address in 60 s")
+	f("Mirai's size, one way", false, udp, 51000, of(bursts(600_000, 540, 60, 1)),
+		"hint flood: sent 600,000 UDP packets (324 MB) to port 51000 of one address in 60 s"+doubt)
 	f("a VPN with small packets, one way", false, udp, 1194, of(bursts(600_000, 1128, 60, 1), ragged))
-	f("MPEG-TS", true, udp, 9000, of(bursts(600_000, 1356, 300, 1)))
+	f("MPEG-TS", true, udp, 9000, of(bursts(1_200_000, 1356, 300, 1)),
+		"hint flood: sent 1.2 million UDP packets (1.6 GB) to port 9000 of one address in 5.0 min"+doubt)
 	f("NetFlow", true, udp, 2055, of(bursts(600_000, 1492, 300, 1)), "hint flood: sent 600,000 UDP packets (895 MB) to port 2055 of one address in 5.0 min"+doubt)
 	f("telephone calls, one way", false, udp, 20_000, of(bursts(5_000_000, 200, 600, 32)))
 	f("a retry loop", false, tcp, 9000, of(func(c *flow.Contact) { c.Out.Flows = 15_000 }, bursts(15_000, 60, 75, 32)),
@@ -62,8 +73,8 @@ func TestFlood(t *testing.T) {
 	f("a reflector", false, udp, 80, of(bursts(600_000, 468, 60, 1), func(c *flow.Contact) { c.Traits.Amplifier = 123 }),
 		"hint reflector: sent 600,000 amplified NTP packets (281 MB) to one address in 60 s; close UDP 123 to the Internet")
 	f("ICMP", true, icmp, 0, of(bursts(20_000, 1052, 100, 1)), "flood: sent 20,000 ICMP packets (21 MB) to one address in 100 s")
-	f("a trace of a route that is down", true, icmp, 0, of(bursts(140_000, 64, 1200, 1)),
-		"hint flood: sent 140,000 ICMP packets (9.0 MB) to one address in 20 min"+doubt)
+	f("a trace of a route that is down", true, icmp, 0, of(bursts(360_000, 64, 1200, 1)),
+		"hint flood: sent 360,000 ICMP packets (23 MB) to one address in 20 min"+doubt)
 	f("echo replies", true, icmp, 0, of(bursts(900_000, 1052, 100, 1), func(c *flow.Contact) { c.Opened = false }))
 
 	expect(t, "four sampled SYNs", func(n *network) { n.rate = 4096; n.spread(1, tcp, 80, bursts(4*4096, 44, 10, 4)) })
@@ -71,19 +82,37 @@ func TestFlood(t *testing.T) {
 		"flood: sent about 409,600 TCP SYN packets (18 MB) to port 80 of one address in 60 s")
 }
 
-// Neither the port nor the size of the payload decides, but whether a program could want to send the packets.
+// No exact size decides, but whether a call, a stream or a speed test could send the packets.
 func TestFloodOfDatagrams(t *testing.T) {
 	f, sampled := floodOfOne(t, 1), floodOfOne(t, 1000)
-	f("any size to any port", true, udp, 30_120, of(bursts(600_000, 1337, 200, 1)),
-		"flood: sent 600,000 UDP packets (802 MB) to port 30120 of one address in 3.3 min")
-	sampled("the same, sampled", true, udp, 30_120, of(bursts(900_000, 1337, 100, 1)),
-		"flood: sent about 900,000 UDP packets (1.2 GB) to port 30120 of one address in 100 s")
-	sampled("a test of the line whose control connection was not sampled", true, udp, 5201, of(bursts(520_000, 1476, 60, 1)),
-		"hint flood: sent about 520,000 UDP packets (768 MB) to port 5201 of one address in 60 s"+doubt)
+	const tooFast = "flood: sent 600,000 UDP packets (806 MB) to port 30121 of one address in 60 s"
+	f("faster than a stream", true, udp, 30_121, of(bursts(600_000, 1344, 60, 1)), tooFast)
+	f("with one shorter packet", true, udp, 30_121, of(bursts(600_000, 1344, 60, 1), ragged), tooFast)
+	f("a speed test with its final report", true, udp, 30_121, of(bursts(600_000, 1344, 60, 1), repliedWith(1)))
+	f("as fast as a stream", true, udp, 30_121, of(bursts(600_000, 1344, 200, 1)),
+		"hint flood: sent 600,000 UDP packets (806 MB) to port 30121 of one address in 3.3 min"+doubt)
+	f("logs", true, udp, 514, of(bursts(600_000, 540, 200, 1)), "hint flood: sent 600,000 UDP packets (324 MB) to port 514 of one address in 3.3 min"+doubt)
+	sampled("a speed test whose control connection was not sampled", true, udp, 5201, of(bursts(900_000, 1428, 60, 4)),
+		"hint flood: sent about 900,000 UDP packets (1.3 GB) to port 5201 of one address in 60 s"+doubt)
+	sampled("a game server", true, udp, 30_120, of(bursts(900_000, 1337, 300, 1)),
+		"flood: sent about 900,000 UDP packets (1.2 GB) to port 30120 of one address in 5.0 min")
+	f("a game server that replies to a few", true, udp, 27_015, of(bursts(600_000, 540, 200, 1), repliedWith(200), from(40_000)),
+		"flood: sent 600,000 UDP packets (324 MB) to port 27015 of one address in 3.3 min")
+	f("a stream in a tunnel with keep-alives", true, udp, 443, of(bursts(600_000, 1400, 200, 1), repliedWith(20), from(40_000)))
+	sampled("an upload with one sampled ACK", true, udp, 443, of(bursts(600_000, 540, 200, 1), repliedWith(1000), from(40_000)))
+	f("a strong amplifier", true, udp, 443, of(bursts(600_000, 540, 200, 1), repliedWith(200), from(10_074)))
+	f("calls without return audio", true, udp, 20_000, of(bursts(600_000, 200, 300, 32)),
+		"hint flood: sent 600,000 UDP packets (120 MB) to port 20000 of one address in 5.0 min"+doubt)
+	const oneWay = "flood: sent 600,000 UDP packets (540 MB) to port 443 of one address in 60 s"
+	f("random ports, one way", false, udp, 443, of(bursts(600_000, 900, 60, 32), inFlows(60_000)), oneWay)
+	f("a school's video calls, one way", false, udp, 443, of(bursts(600_000, 900, 60, 32), inFlows(100)), "hint "+oneWay+doubt)
+	const anyPort = "flood: sent 600,000 UDP packets (540 MB) to one address in 60 s"
+	f("to random ports, one way", false, udp, 0, of(bursts(600_000, 900, 60, 32), inFlows(60_000), from(40_000)), anyPort)
+	f("a reflector to random ports, one way", false, udp, 0, of(bursts(600_000, 900, 60, 32), inFlows(60_000), from(3702)), "hint "+anyPort+doubt)
 	sampled("a stream with reports", true, udp, 47_998, of(bursts(1_000_000, 1068, 300, 1), repliedWith(6000)))
 	f("random sizes from random ports", true, udp, 443, of(bursts(600_000, 650, 60, 32), ragged),
 		"flood: sent 600,000 UDP packets (390 MB) to port 443 of one address in 60 s")
-	f("metrics with a socket for each", true, udp, 8125, of(bursts(600_000, 90, 300, 32), ragged),
+	f("metrics with a socket for each", true, udp, 8125, of(bursts(600_000, 90, 300, 32), inFlows(600_000)),
 		"hint flood: sent 600,000 UDP packets (54 MB) to port 8125 of one address in 5.0 min"+doubt)
 	f("the size of MPEG-TS to random ports", true, udp, 443, of(bursts(600_000, 1344, 60, 32)),
 		"flood: sent 600,000 UDP packets (806 MB) to port 443 of one address in 60 s")
@@ -96,6 +125,7 @@ func TestFloodOfDatagrams(t *testing.T) {
 	f("a protocol without a name", true, 253, 0, of(bursts(600_000, 578, 60, 1)),
 		"flood: sent 600,000 IP protocol 253 packets (347 MB) to one address in 60 s")
 	f("slow", true, gre, 0, of(bursts(600_000, 578, 600, 1)), "hint flood: sent 600,000 GRE packets (347 MB) to one address in 10 min"+doubt)
+	f("a port mirror", true, gre, 0, of(bursts(600_000, 900, 60, 1)), "hint flood: sent 600,000 GRE packets (540 MB) to one address in 60 s"+doubt)
 	f("a tunnel", true, gre, 0, of(bursts(600_000, 578, 60, 1), repliedWith(200_000)))
 	f("a tunnel, one way", false, gre, 0, of(bursts(600_000, 578, 60, 1)), "hint flood: sent 600,000 GRE packets (347 MB) to one address in 60 s"+doubt)
 	f("an export without protocols", true, 0, 0, of(bursts(600_000, 578, 60, 1)))
@@ -104,13 +134,13 @@ func TestFloodOfDatagrams(t *testing.T) {
 func TestFloodOfSegments(t *testing.T) {
 	f := floodOfOne(t, 1)
 	flags := func(flags uint8) option { return func(c *flow.Contact) { c.Flags = flags } }
-	f("PSH and ACK", true, tcp, 80, of(flags(psh|ack), bursts(600_000, 1400, 60, 32)),
+	f("PSH and ACK", true, tcp, 80, of(flags(psh|ack), bursts(600_000, 1400, 60, 32), inFlows(60_000)),
 		"flood: sent 600,000 TCP ACK packets (840 MB) to port 80 of one address in 60 s")
 	const unacknowledged = "hint flood: sent 600,000 TCP ACK packets (840 MB) to port 80 of one address in 60 s" + doubt
 	f("after a handshake", true, tcp, 80, of(flags(syn|psh|ack), bursts(600_000, 1400, 60, 32)), unacknowledged)
 	f("uploads whose ACKs take another path", true, tcp, 80, of(flags(psh|ack), bursts(600_000, 1400, 60, 32), ragged), unacknowledged)
 	f("random sizes and flags", true, tcp, 80, of(flags(psh|ack|fin), bursts(70_000, 650, 70, 32), ragged),
-		"hint flood: sent 70,000 TCP ACK packets (45 MB) to port 80 of one address in 70 s"+doubt)
+		"flood: sent 70,000 TCP ACK packets (45 MB) to port 80 of one address in 70 s")
 	f("uploads, one way", false, tcp, 80, of(flags(psh|ack), bursts(600_000, 1400, 60, 32)))
 	f("an upload with few ACKs", true, tcp, 80, of(flags(psh|ack), bursts(600_000, 1400, 60, 1), repliedWith(13_000)))
 }
@@ -147,7 +177,8 @@ func TestFloodOfConnections(t *testing.T) {
 			}
 		}
 	}
-	expect(t, "a server that the host has used before", inOrder(visit, flood), "hint "+opened+doubt)
+	expect(t, "a server that the host has used before", inOrder(visit, visit, flood), "hint "+opened+doubt)
+	expect(t, "one page view before", inOrder(visit, flood), opened)
 	expect(t, "a visit afterwards", inOrder(flood, visit), opened)
 	expect(t, "three floods", inOrder(flood, flood, flood), opened)
 	expect(t, "the flood's first connections come earlier", func(n *network) { visit(n); n.slice++; flood(n) }, opened)
@@ -163,13 +194,28 @@ func TestFloodOfQueries(t *testing.T) {
 	f("a name server that gives in", true, udp, 53, of(bursts(600_000, 80, 120, 32), ragged, repliedWith(90_000)),
 		"flood: sent 600,000 DNS packets (48 MB) to port 53 of one address in 2.0 min")
 	f("from one socket", true, udp, 53, of(bursts(600_000, 80, 120, 1), ragged, repliedWith(90_000)),
-		"hint flood: sent 600,000 DNS packets (48 MB) to port 53 of one address in 2.0 min"+doubt)
+		"hint flood: sent 600,000 UDP packets (48 MB) to port 53 of one address in 2.0 min"+doubt)
 	f("unanswered, one way", false, udp, 53, of(bursts(600_000, 80, 120, 32), ragged),
 		"hint flood: sent 600,000 DNS packets (48 MB) to port 53 of one address in 2.0 min"+doubt)
 	expect(t, "a resolver with its clients", func(n *network) {
 		n.spread(100, udp, 53, connected(600, 150), replied, inbound)
 		n.spread(1, udp, 53, bursts(60_000, 80, 120, 32), replied)
 	})
+}
+
+// A page view is no feedback to the datagrams that follow it.
+func TestFloodAfterPageView(t *testing.T) {
+	const victim = 200_000
+	f := func(name string, port uint16, want string) {
+		t.Helper()
+		expect(t, name, func(n *network) {
+			n.seeReplies()
+			n.send(subject, victim, tcp, 443, connected(1, 2_000_000), replied)
+			n.send(subject, victim, udp, port, bursts(600_000, 540, 60, 1))
+		}, want)
+	}
+	f("a game server", 27_015, "flood: sent 600,000 UDP packets (324 MB) to port 27015 of one address in 60 s")
+	f("a speed test after its control connection", 5201, "hint flood: sent 600,000 UDP packets (324 MB) to port 5201 of one address in 60 s"+doubt)
 }
 
 // sends makes a contact so many flows of one packet each.

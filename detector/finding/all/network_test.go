@@ -112,7 +112,7 @@ func (n *network) apply(t *testing.T) finding.Applied {
 		g.Expire(0)
 	}
 	g.Expire(n.oldest)
-	w := finding.Window{Ring: &round.Ring{}, Feeds: n.feeds, Exempt: n.exempt, Verdicts: n.verdicts, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
+	w := finding.Window{Ring: &round.Ring{}, Slice: n.slice, Feeds: n.feeds, Exempt: n.exempt, Verdicts: n.verdicts, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s+1), 0) }}
 	w.View, _, w.Activity = g.FreezeActivity(func(v *graph.View) []graph.Vertex {
 		for _, entries := range n.feeds {
 			if x, ok := v.Find(entries[0].Host); ok {
@@ -151,6 +151,15 @@ func expect(t *testing.T, name string, build func(*network), want ...string) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%s: got\n\t%s\nwant\n\t%s", name, strings.Join(got, "\n\t"), strings.Join(want, "\n\t"))
 	}
+}
+
+// convicts reports whether the subject has a finding of a kind that convicts.
+func (n *network) convicts(t *testing.T, kind string) bool {
+	t.Helper()
+	isConviction := func(f finding.Finding) bool { return f.Kind == kind && f.Weight >= finding.Convicts }
+	return slices.ContainsFunc(n.apply(t).Subjects, func(s finding.Subject) bool {
+		return s.Host == host(subject) && slices.ContainsFunc(s.Findings, isConviction)
+	})
 }
 
 // However many ports are scanned, a person gets a dozen cases. The largest keep their own.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // A burst has no feedback if less than one packet in so many came back. Any transfer has more ACKs.
@@ -13,14 +14,28 @@ const (
 	bareRepliesOneIn = 10 // for TCP without flags
 )
 
+// IANA's protocol numbers.
+const gre, esp = 47, 50
+
 // burst is one burst to one address, with what is known around it.
 type burst struct {
 	*graph.Burst
-	w      *finding.Window
-	sender graph.Vertex
+	w       *finding.Window
+	sender  graph.Vertex
+	link    finding.Link
+	isOnly  bool // the link has no other burst
+	company *company
 }
 
-// judge returns what a burst is made of, and what it amounts to.
+// burstsOf returns the bursts of a host to one peer.
+func burstsOf(w *finding.Window, x graph.Vertex, sent *graph.Sent, c *company) (bursts []burst) {
+	for i := range sent.Bursts {
+		bursts = append(bursts, burst{Burst: &sent.Bursts[i], w: w, sender: x, link: w.LinkOf(x, sent), isOnly: len(sent.Bursts) == 1, company: c})
+	}
+	return bursts
+}
+
+// judge returns what a burst is made of, and what it amounts to without the others of a crowd.
 func (b *burst) judge() (what string, v verdict) {
 	switch {
 	case b.Amplifier != 0: // see package reflector
@@ -32,7 +47,7 @@ func (b *burst) judge() (what string, v verdict) {
 	case b.Proto == finding.ICMP || b.Proto == finding.ICMP6:
 		return "ICMP", b.judgeICMP()
 	}
-	v = max(b.judgeDatagrams(), b.judgeRepeats())
+	v = b.judgeDatagrams()
 	if asQueries := b.judgeQueries(); asQueries > v {
 		return "DNS", asQueries
 	}
@@ -41,7 +56,6 @@ func (b *burst) judge() (what string, v verdict) {
 
 // nameOf returns the name of an IP protocol.
 func nameOf(proto uint8) string {
-	const gre, esp = 47, 50
 	switch proto {
 	case gre:
 		return "GRE"
@@ -61,15 +75,30 @@ func (b *burst) say(what string) (count uint64, text string) {
 
 func (b *burst) seesReplies() bool { return b.w.SeesReplies(b.sender) }
 
+func (b *burst) service() finding.Service { return finding.Service{Proto: b.Proto, Port: b.Port} }
+
+// severalSockets reports whether there are about 9 pairs of ports or more. A tunnel keeps to one.
+func (b *burst) severalSockets() bool { return bits.OnesCount32(b.Sockets) >= 8 }
+
 // manySockets reports whether there are about 90 pairs of ports or more.
 func (b *burst) manySockets() bool { return bits.OnesCount32(b.Sockets) >= 30 }
+
+// isSprayed reports whether the packets have random ports, so that each flow has few. A call keeps its socket.
+func (b *burst) isSprayed() bool {
+	const mostEach = 100 // packets of a flow, beyond its first sample
+	flows := uint64(b.link.Flows())
+	return b.manySockets() && b.Packets <= flows*(b.Rate.N()+mostEach)
+}
 
 func (b *burst) samples() uint64 { return b.Packets / b.Rate.N() }
 
 func (b *burst) size() finding.PacketSize { return finding.SizeOf(b.Bytes, b.Packets) }
 
-// isUniform reports whether all packets have one size, as far as their sum tells.
-func (b *burst) isUniform() bool { return b.Bytes > 0 && b.Bytes%b.Packets == 0 && b.samples() >= 50 }
+// earliestSlice returns the earliest slice in which the burst can have begun.
+func (b *burst) earliestSlice() flow.Slice {
+	took := flow.Slice(b.Took() / sliceLength(b.w, b.Slice))
+	return b.Slice - min(b.Slice, took+1)
+}
 
 // hasFeedback reports whether as many packets came back as a transfer gets.
 func (b *burst) hasFeedback() bool { return b.Replies >= b.Packets/repliesOneIn }
@@ -79,6 +108,10 @@ func (b *burst) isIgnored() bool { return b.Replies == 0 && b.seesReplies() }
 
 // isMostlyUnanswered reports whether it is known that less than half as many packets came back.
 func (b *burst) isMostlyUnanswered() bool { return 2*b.Replies < b.Packets && b.seesReplies() }
+
+func (b *burst) isFast() bool { return b.reaches(leastPackets, fast) }
+
+func (b *burst) isLarge() bool { return b.reaches(leastStream, fast) }
 
 // reaches reports whether a burst surely has so many packets, at such a rate.
 func (b *burst) reaches(packets, perSecond float64) bool {

@@ -12,9 +12,8 @@ import (
 
 // Numbers of a carpet's targets.
 const (
-	fewTargets = 8
-	// someTargets are enough for SYNs at a fast rate, which no program needs.
-	someTargets = 16
+	// fewTargets are enough for SYNs at a fast rate, which no program needs.
+	fewTargets = 16
 	// manyTargets are more than a program streams to without any feedback.
 	manyTargets = 100
 )
@@ -49,9 +48,8 @@ func carpets(w *finding.Window, x graph.Vertex) (found []carpet) {
 
 // carpetFrom returns the targets that began together with the one at an index.
 func (s *spread) carpetFrom(i int) carpet {
-	const together = 2 * time.Minute // in which sampling shows a good part of the targets
 	c := carpet{spread: s, from: s.targets[i].First()}
-	latest := c.from + max(1, flow.Slice(together/sliceLength(s.w, c.from)))
+	latest := c.from + max(1, flow.Slice(pause/sliceLength(s.w, c.from)))
 	end := i
 	for end < len(s.targets) && s.targets[end].First() <= latest {
 		c.packets += s.targets[end].packets
@@ -74,7 +72,7 @@ func (c *carpet) judge() verdict {
 	took := time.Duration(c.until-c.from+1) * sliceLength(c.w, c.from)
 	perSecond := float64(c.packets) / took.Seconds()
 	isWide := len(c.targets) >= manyTargets
-	areFastSYNs := c.proto == finding.TCP && len(c.targets) >= someTargets && perSecond >= fast
+	areFastSYNs := c.proto == finding.TCP && perSecond >= fast
 	switch {
 	case isWide && perSecond >= slow, areFastSYNs:
 		return attack

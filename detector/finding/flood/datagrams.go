@@ -1,6 +1,8 @@
 package flood
 
 import (
+	"slices"
+
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -11,8 +13,8 @@ func (b *burst) judgeICMP() verdict {
 	hasAllTypes := b.manySockets()
 	areRequests := b.Opened || hasAllTypes || b.hasFeedback()
 	isMostlyUnanswered := 2*b.Replies < b.Packets
-	mayTestLine := !b.seesReplies() && !hasAllTypes && !b.reaches(leastStream, fast)
-	mayTraceRoute := b.size() <= finding.Small && !hasAllTypes && !b.reaches(leastPackets, brisk) // with a probe for each hop
+	mayTestLine := !b.seesReplies() && !hasAllTypes && !b.isLarge()
+	mayTraceRoute := b.size() <= finding.Small && !hasAllTypes && !b.isFast() // with a probe for each hop
 	switch {
 	case !areRequests || !isMostlyUnanswered || mayTestLine || !b.reaches(leastPackets, slow):
 		return harmless
@@ -22,73 +24,80 @@ func (b *burst) judgeICMP() verdict {
 	return attack
 }
 
-// judgeDatagrams judges UDP, and any protocol without a rule of its own, such as GRE. A stream, a tunnel or an
-// export of logs is agreed on in a session, gets some feedback, or carries content.
+// judgeDatagrams judges UDP, and any protocol without a rule of its own, such as GRE, as if no other customer
+// sent the same.
 func (b *burst) judgeDatagrams() verdict {
-	isWanted := b.hasFeedback() || b.InSession || b.isVideo()
-	isFast := b.reaches(leastPackets, fast)
-	if isWanted || !isFast && !b.reaches(leastStream, brisk) {
+	if b.hasFeedback() {
+		return b.judgeRepeats()
+	}
+	// A pulse of some seconds may be a stream whose receiver has left.
+	if b.isLarge() && b.fitsNoProgram() {
+		return attack
+	}
+	isNotable := b.isFast() || b.reaches(leastStream, slow)
+	// An upload fills its packets, and the ACKs of a download are small.
+	isNoTransfer := b.size() == finding.Tiny || b.size() == finding.Odd && b.isFast()
+	switch {
+	case b.isIgnored() && isNotable, !b.seesReplies() && isNotable && isNoTransfer:
+		return doubtful
+	case b.InSession:
 		return harmless
 	}
-	isLarge := b.reaches(leastStream, fast)                    // a pulse of some seconds may be a stream whose receiver has left
-	mayBeTunnel := !flow.HasPorts(b.Proto) && !b.seesReplies() // which carries packets of any size
-	isFiller := b.isFiller()
-	// A real upload has a handshake and a last packet, which only sampling hides.
-	areCopies := b.isUniform() && b.Rate == 0 && b.size() == finding.Full && !b.seesReplies()
-	switch {
-	case isLarge && isFiller && !mayBeTunnel:
-		return attack
-	case isFiller, isLarge && areCopies, isFast && b.isIgnored():
+	return b.judgeRepeats()
+}
+
+// judgeRepeats finds small requests that are sent faster than their receiver answers, as at a game server.
+// Telephone calls and the ACKs of a download get at least as many packets as they send.
+func (b *burst) judgeRepeats() verdict {
+	if b.isLarge() && b.size() <= finding.Small && b.isMostlyUnanswered() && !b.InSession {
 		return doubtful
 	}
 	return harmless
 }
 
-// isFiller reports whether datagrams without feedback cannot be content. Content comes from a few sockets and
-// in packets of many sizes. It has one size only as acknowledgements, as voice, or in full packets.
-func (b *burst) isFiller() bool {
-	size := b.size()
-	if !b.isUniform() {
-		mayBeMetrics := size <= finding.Small && b.Port != 0 // some clients open a socket for each message
-		return b.manySockets() && b.isIgnored() && !mayBeMetrics
-	}
+// fitsNoProgram reports whether datagrams without feedback do what no call, stream or speed test does.
+func (b *burst) fitsNoProgram() bool {
 	switch {
-	case size == finding.Tiny:
+	case b.size() == finding.Tiny:
 		return true
-	case size <= finding.Small: // a download's ACKs and telephone calls get replies
+	case b.isSprayed() && !b.mayReflect():
+		return b.size() > finding.Small || b.Port == 0 // some clients open a socket for each small metric
+	case b.manySockets() && b.size() > finding.Small: // calls have as many sockets, but small packets
 		return b.isIgnored()
-	case b.manySockets():
-		return true
-	case size == finding.Odd:
-		mayBeStream := b.Rate != 0 && b.Replies > 0 // with reports, and a session that was not sampled
-		return !mayBeStream
+	case b.callsResponder():
+		return b.isIgnored() || b.getsStrayReplies()
 	}
-	return b.isIgnored() && !b.mayBeOneWay()
+	return b.outrunsStreams()
 }
 
-// mayBeOneWay reports whether full packets of one size may come from a program that needs no reply: a camera or
-// a flow exporter at its pace, or a test of the line whose control connection was not sampled.
-func (b *burst) mayBeOneWay() bool {
-	const fastestStream = 2500 // packets a second, about 30 Mbit/s
-	const leastMTU = 1440      // bytes; a test fills the path's MTU, and an attack tool stays below any
-	mayTestLine := b.Rate != 0 && b.Bytes/b.Packets >= leastMTU
-	return mayTestLine || !b.reaches(leastStream, fastestStream)
+// gamePorts are those of the game servers that are attacked most: Xbox Live, Minecraft, Steam and FiveM.
+var gamePorts = []uint16{3074, 19132, 25565, 27015, 30120}
+
+// callsResponder reports whether the port names a service that replies to all its clients. On any other port,
+// a receiver may take video, logs or flow records in silence.
+func (b *burst) callsResponder() bool {
+	return b.Proto == finding.UDP && (b.service().Layer().Everyday() || slices.Contains(gamePorts, b.Port))
 }
 
-// Sizes of headers, in bytes.
-const ipv4Header, ipv6Header, udpHeader, rtpHeader = 20, 40, 8, 12
-
-// isVideo reports whether the packets carry MPEG-TS, bare or in RTP. Such a stream needs no way back, and keeps its ports.
-func (b *burst) isVideo() bool {
-	const cell = 188 // bytes
-	if !b.isUniform() || b.size() != finding.Full || b.manySockets() {
-		return false
-	}
-	for _, ip := range [...]uint64{ipv4Header, ipv6Header} {
-		payload := b.Bytes/b.Packets - ip - udpHeader
-		if payload%cell == 0 || payload%cell == rtpHeader {
-			return true
-		}
-	}
-	return false
+// getsStrayReplies reports whether the few replies to a burst are known to be none of a program's. A tunnel that
+// carries a stream gets as few, and so does a speed test.
+func (b *burst) getsStrayReplies() bool {
+	return b.seesReplies() && b.Rate == 0 && !b.InSession && !b.mayCarryBulk() && !b.mayReflect()
 }
+
+// outrunsStreams reports whether a burst gets no reply, and is faster than a program that needs none.
+func (b *burst) outrunsStreams() bool {
+	const fastestStream = 6000 // packets a second: 60 Mbit/s of video
+	// A speed test has any rate, and sampling hides its control connection.
+	mayTestLine := b.InSession || b.Proto == finding.UDP && b.Rate != 0
+	mayBeTunnel := !flow.HasPorts(b.Proto) && b.mayCarryBulk() // or a port mirror
+	return b.isIgnored() && b.reaches(leastStream, fastestStream) && !mayTestLine && !mayBeTunnel
+}
+
+// mayBeVideo reports whether a burst may be one of the streams that a sender has for many receivers.
+func (b *burst) mayBeVideo() bool {
+	return b.size() == finding.Full && !b.severalSockets() && b.isAsMany(float64(b.Packets), leastPackets, slow)
+}
+
+// mayCarryBulk reports whether the packets are as large on average as those of a transfer with its ACKs.
+func (b *burst) mayCarryBulk() bool { return b.Bytes > finding.SmallPacket*b.Packets }

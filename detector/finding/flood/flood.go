@@ -3,13 +3,16 @@
 //
 //   - its receiver gives feedback,
 //   - the two hosts agreed on it in a session,
-//   - it fetches or carries content, or
+//   - it fetches content, or may be a call, a stream or a speed test, or
 //   - the sender passes on what its own clients send it.
 //
-// Where the flows show none of these but could hide one, the finding is a hint.
+// Where the flows show none of these but could hide one, the finding is a hint. That doubt ends when
+// several customers send such traffic to one victim in step.
 package flood
 
 import (
+	"time"
+
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -19,7 +22,7 @@ import (
 var Rule = finding.Rule{
 	Title: "DDoS flood", Advice: "Filter the traffic to the victim if the flood continues.",
 	Name: "flood", Is: "hosts that flood a victim with packets or connections", Does: "flooding",
-	Level: finding.Likely, Target: finding.Victim, Check: check, Aim: aim,
+	Level: finding.Likely, Target: finding.Victim, Prepare: prepare, Aim: aim,
 	Report: finding.Report{Category: "connection", Type: "ddos", Class: finding.Class{Taxonomy: "availability", Type: "ddos"}},
 }
 
@@ -32,10 +35,16 @@ const weight, hintWeight = 85, 30
 const (
 	leastPackets = 10_000  // twice the worst retries of a benign host in public captures
 	leastStream  = 100_000 // where a benign program sends the same packets for some seconds
-	slow         = 100
-	brisk        = 300  // more than a game or a telephone call, and enough for a hint
-	fast         = 1500 // more than an audio stream, or a client that waits for each reply
+	slow         = 150     // more than a game, a telephone call, or a client that waits for each answer
+	fast         = 1500    // more than an audio stream, or a client that waits for each refusal
 )
+
+// briefPackets are those of a probe with all its retries, or of a client for a TLS handshake, a request and
+// the ACKs of 20 kB.
+const briefPackets = 20
+
+// pause is the time without packets that ends an attack. Within it, sampling shows a good part of a carpet's targets.
+const pause = 2 * time.Minute
 
 // verdict is what some traffic amounts to.
 type verdict uint8
@@ -61,15 +70,20 @@ func aim(f *finding.Facts) string {
 	return f.NameCentre("victim") + f.On()
 }
 
-func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
+func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {
+	c, err := gatherCompany(w)
+	return c.check, err
+}
+
+func (c *company) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	all := w.Activity.Sent(x)
 	for i := range all {
-		if found := checkVictim(w, x, &all[i]); w.Outranks(x, &found, &hit) {
+		if found := c.checkVictim(w, x, &all[i]); w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}
-	for _, c := range carpets(w, x) {
-		if found := c.hit(); w.Outranks(x, &found, &hit) {
+	for _, carpet := range carpets(w, x) {
+		if found := carpet.hit(); w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}
@@ -77,17 +91,26 @@ func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 }
 
 // checkVictim returns the largest flood of one peer, with the newest flow of all its floods.
-func checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent) (hit finding.Hit) {
+func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent) (hit finding.Hit) {
 	var newest [attack + 1]flow.OwnFlow
 	best := harmless
-	for i := range sent.Bursts {
-		b := burst{&sent.Bursts[i], w, x}
+	for _, b := range burstsOf(w, x, sent, c) {
 		what, v := b.judge()
+		crowd := 0
+		if v < attack && b.concernsOthers() && b.isSuspect() {
+			crowd = c.crowd(b.sighting())
+		}
+		if crowd > 0 {
+			v = attack
+		}
 		if v == harmless {
 			continue
 		}
 		newest[v] = newest[v].Newer(b.Flow)
 		count, text := b.say(what)
+		if crowd > 0 {
+			text += ", in step with " + finding.Plural(crowd-1, "other customer")
+		}
 		found := v.hit(oneVictim, count, text)
 		found.Target = sent.Peer
 		found.Last = b.Slice

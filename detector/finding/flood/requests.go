@@ -1,8 +1,6 @@
 package flood
 
 import (
-	"math/bits"
-
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -12,32 +10,43 @@ import (
 // connections names the kind of flood that is counted in connections.
 const connections = "connections"
 
-// Connections that give a hint, and their least number per second.
-const (
-	fewConnections  = 3000 // brief ones
-	busyConnections = 1000 // with many requests each
-	slowConnections = 3
-)
+// hasRequests reports whether a burst opens many TCP connections, or tries to.
+func (b *burst) hasRequests() bool {
+	return b.Proto == finding.TCP && (b.isSYN() || b.HasConnections() && b.manySockets())
+}
+
+// mayRetry reports whether requests may be a retry storm at a server that the sender has used before. Sampling
+// hides most of that use, so that of another customer in the same storm counts too.
+func (b *burst) mayRetry() bool {
+	return b.InSession || b.Rate != 0 && b.company.hasRetries(b.sighting())
+}
+
+// wantsNoAnswers reports whether requests go on without a reply, or are larger than those of a client that
+// fetches content. A client that reconnects without delay waits for each refusal.
+func (b *burst) wantsNoAnswers() bool {
+	if b.isSYN() {
+		return b.isMostlyUnanswered()
+	}
+	return b.size() == finding.Odd && b.judgeConnections() != harmless
+}
 
 // judgeConnections finds floods of complete TCP connections, as of HTTP and HTTPS. A client that wants the
 // answers fetches content, and has usually used its server before.
 func (b *burst) judgeConnections() verdict {
-	const briefPackets = 20     // that the client sends: for a TLS handshake, a request, and the ACKs of 20 kB
-	const fastConnections = 150 // a second: more than a client that waits for each answer, such as a recursive wget
+	const fewConnections = 2000 // give a hint
 	if !b.HasConnections() {
 		return harmless
 	}
 	opened := finding.SureConnections(b.Burst)
-	isLarge := b.isAsMany(opened, leastPackets, slow)
-	isFast := b.isAsMany(opened, leastPackets, fastConnections)
+	areMany := b.isAsMany(opened, leastPackets, slow)
 	isBrief := b.samples() <= briefPackets*uint64(b.Syns)
 	// A download has mostly ACKs and an upload full packets. Requests lie between, and so do small files.
-	areRequests := b.size() == finding.Odd && b.isAsMany(opened, busyConnections, slowConnections)
-	isNotable := isLarge || areRequests || isBrief && b.isAsMany(opened, fewConnections, slowConnections)
+	fetchesLittle := isBrief || b.size() == finding.Odd
+	isNotable := areMany || fetchesLittle && opened >= fewConnections
 	switch {
 	case !isNotable || b.isRelayed():
 		return harmless
-	case isFast && isBrief && !b.InSession:
+	case areMany && isBrief && !b.mayRetry():
 		return attack
 	}
 	return doubtful
@@ -46,34 +55,18 @@ func (b *burst) judgeConnections() verdict {
 // judgeQueries finds floods of DNS queries. A forwarder for a large office sends as many to its resolver, and
 // flows do not show the names. So only queries that are mostly unanswered convict.
 func (b *burst) judgeQueries() verdict {
-	const someSockets = 16 // bits: about 20 pairs of ports
-	areQueries := b.Proto == finding.UDP && b.Port == flow.DNSPort && b.Opened && b.size() <= finding.Small
-	mayBeTunnel := bits.OnesCount32(b.Sockets) < someSockets
+	areQueries := b.Proto == finding.UDP && b.Port == flow.DNSPort && b.Opened && b.size() <= finding.Small && b.severalSockets()
 	switch {
 	case !areQueries || !b.reaches(leastPackets, slow) || b.isRelayed():
 		return harmless
-	case mayBeTunnel && !b.isMostlyUnanswered():
-		return harmless
-	case !mayBeTunnel && b.isMostlyUnanswered() && b.reaches(leastStream, fast):
+	case b.isMostlyUnanswered() && b.isLarge():
 		return attack
 	}
 	return doubtful
 }
 
-// judgeRepeats finds one small request that is sent again and again, faster than its receiver answers, as at
-// a game server. Telephone calls and the ACKs of a download get at least as many packets as they send.
-func (b *burst) judgeRepeats() verdict {
-	areRepeats := b.isUniform() && b.size() <= finding.Small && !b.InSession
-	if areRepeats && b.isMostlyUnanswered() && b.reaches(leastStream, brisk) {
-		return doubtful
-	}
-	return harmless
-}
-
 // isRelayed reports whether the sender passes on the requests of its own clients, as a load balancer or a
 // resolver does.
 func (b *burst) isRelayed() bool {
-	took := flow.Slice(b.Took() / sliceLength(b.w, b.Slice))
-	from := b.Slice - min(b.Slice, took+1)
-	return relayedOneIn*b.w.Activity.Received(b.sender, b.Proto, from, b.Slice) > b.Bytes
+	return relayedOneIn*b.w.Activity.Received(b.sender, b.Proto, b.earliestSlice(), b.Slice) > b.Bytes
 }

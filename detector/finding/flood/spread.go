@@ -11,9 +11,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// leastEach is the number of packets that a carpet's target gets at least: more than a probe with all its retries.
-const leastEach = 20
-
 // target is a link on which a host sent many packets, and got no reply.
 type target struct {
 	finding.Link
@@ -58,7 +55,7 @@ func mayHaveCarpet(w *finding.Window, x graph.Vertex) bool {
 		most = max(most, n)
 	}
 	for l := range w.Links(x).All() {
-		if l.Reply() != finding.AnswerYes && l.SurePackets() >= leastEach {
+		if l.Reply() != finding.AnswerYes && l.SurePackets() >= briefPackets {
 			count(l.SurePackets())
 		}
 	}
@@ -77,11 +74,11 @@ func (s *spread) add(l finding.Link) {
 	for _, b := range s.burstsOf(l) {
 		if b.Proto == s.proto {
 			packets = max(packets, uint64(finding.SurePackets(b.Burst)))
-			isAgreed = isAgreed || b.InSession || b.isVideo() || b.Amplifier != 0
+			isAgreed = isAgreed || b.InSession || b.mayBeVideo() || b.Amplifier != 0
 		}
 	}
 	switch {
-	case packets < leastEach:
+	case packets < briefPackets:
 	case isAgreed, l.PeerSent() == finding.AnswerYes && l.Reply() == finding.AnswerYes:
 		s.answered = append(s.answered, l)
 	case s.isSilent(l):
@@ -90,16 +87,13 @@ func (s *spread) add(l finding.Link) {
 }
 
 // burstsOf returns the bursts of a link. Unlike the link, they have a count of packets.
-func (s *spread) burstsOf(l finding.Link) (bursts []burst) {
+func (s *spread) burstsOf(l finding.Link) []burst {
 	all := s.w.Activity.Sent(s.sender)
 	i := sort.Search(len(all), func(i int) bool { return all[i].Peer >= l.Peer() })
 	if i == len(all) || all[i].Peer != l.Peer() {
 		return nil
 	}
-	for j := range all[i].Bursts {
-		bursts = append(bursts, burst{&all[i].Bursts[j], s.w, s.sender})
-	}
-	return bursts
+	return burstsOf(s.w, s.sender, &all[i], new(company))
 }
 
 // isSilent reports whether it is known that a public address did not answer.

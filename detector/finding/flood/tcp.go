@@ -31,8 +31,8 @@ func (b *burst) isSYN() bool {
 	isMostlySYNs := 4*uint64(b.Syns) >= b.samples()
 	if neverACKs := b.Flags&flow.TCPAck == 0; neverACKs {
 		// With the flags of the first packet only, a download's ACKs look like SYNs. They come from few
-		// sockets, follow other connections, and are smaller than their SYN.
-		mayBeDownload := !b.manySockets() && !isMostlySYNs && (b.InSession || b.Bytes%b.Packets != 0)
+		// sockets, and get more packets back.
+		mayBeDownload := !b.manySockets() && !isMostlySYNs && !b.isMostlyUnanswered()
 		return !mayBeDownload
 	}
 	// The ACK flag may be the victim's. A download has fewer ACKs than data, and hardly any SYN.
@@ -51,16 +51,12 @@ func (b *burst) isBare() bool {
 }
 
 // judgeSYN tells a flood from a client that reconnects without delay. Such a client uses the kernel's TCP,
-// waits for each refusal, and has usually just lost a session.
+// waits for each refusal, and has usually used its server before.
 func (b *burst) judgeSYN() verdict {
-	const mostRetries = 8 // SYNs of one connection
-	repeatsSocket := b.Syns > 0 && b.samples() > mostRetries*uint64(b.Syns)
-	mayBeClient := b.InSession && !repeatsSocket
-	isFast := b.reaches(leastPackets, fast)
 	switch {
 	case !b.reaches(leastPackets, slow):
 		return harmless
-	case b.size() == finding.Tiny, isFast && !mayBeClient:
+	case b.size() == finding.Tiny, b.isFast() && !b.mayRetry():
 		return attack
 	}
 	return doubtful
@@ -69,30 +65,39 @@ func (b *burst) judgeSYN() verdict {
 // judgeACK finds TCP segments that belong to no connection: no receiver lets so many go unacknowledged.
 // After a handshake, they may be an upload whose ACKs take another path.
 func (b *burst) judgeACK() verdict {
-	isBulk := b.size() > finding.Small && b.reaches(leastStream, fast)
-	lacksHandshakes := b.manySockets() && b.PairFlags&flow.TCPSyn == 0 && b.reaches(leastPackets, slow)
+	isBulk := b.size() > finding.Small && b.isLarge()
 	switch {
-	case b.hasFeedback() || b.Flags == 0:
+	case !b.isUnacknowledged():
 		return harmless
-	case b.isSprayed():
+	case b.lacksHandshakes() && b.fitsNoConnections():
 		return attack
-	case b.seesReplies() && (isBulk || lacksHandshakes):
+	case b.seesReplies() && (isBulk || b.lacksHandshakes()):
 		return doubtful
 	}
 	return harmless
 }
 
-// isSprayed reports whether segments come from more sockets than any transfer has, with no handshake and no
-// request among them. Without the way back they must carry padding, or so many must be sampled that a request
-// would be.
-func (b *burst) isSprayed() bool {
+func (b *burst) isUnacknowledged() bool { return b.Flags != 0 && !b.hasFeedback() }
+
+// lacksHandshakes reports whether many segments come from more sockets than a transfer has, and none was opened.
+func (b *burst) lacksHandshakes() bool {
+	return b.manySockets() && b.PairFlags&flow.TCPSyn == 0 && b.reaches(leastPackets, slow)
+}
+
+// wasNeverOpened reports whether segments have no handshake, and are no upload whose handshake was not sampled.
+func (b *burst) wasNeverOpened() bool {
+	isHidden := b.Rate != 0 && b.size() == finding.Full && !b.manySockets()
+	return b.PairFlags&flow.TCPSyn == 0 && !isHidden
+}
+
+// fitsNoConnections reports whether unacknowledged segments cannot be of connections that began before the window.
+// Without the way back they must carry data that is never pushed, or so many must be sampled that a request would be.
+func (b *burst) fitsNoConnections() bool {
 	const sureSamples = 2000 // show a kind of packet that a real transfer has once in 500
-	onlyACKs := b.PairFlags&(flow.TCPSyn|flow.TCPPsh|flow.TCPFin|flow.TCPAck) == flow.TCPAck
-	areCopies := b.PairFlags&flow.TCPSyn == 0 && b.isUniform() // whichever flags they have
-	if !onlyACKs && !areCopies || !b.manySockets() || !b.reaches(leastPackets, slow) {
-		return false
+	onlyACKs := b.PairFlags&(flow.TCPPsh|flow.TCPFin|flow.TCPAck) == flow.TCPAck
+	if b.seesReplies() {
+		return onlyACKs || b.size() < finding.Full || b.isSprayed() // uploads fill their packets
 	}
-	isPadded := b.isUniform() && b.size() == finding.Odd
-	wouldShowRequests := onlyACKs && b.Sockets == math.MaxUint32 && b.samples() >= sureSamples && b.reaches(leastStream, fast)
-	return b.seesReplies() || isPadded || wouldShowRequests
+	wouldShowRequests := b.Sockets == math.MaxUint32 && b.samples() >= sureSamples
+	return onlyACKs && b.isLarge() && (b.size() == finding.Odd || wouldShowRequests)
 }

@@ -85,6 +85,9 @@ func TestVictimsAreNoServers(t *testing.T) {
 					const commonVictims = 10
 					if subscriber.Network.Contains(r.Src.NetIP()) {
 						ownVictim(&r.Dst, r.Src, victims, commonVictims)
+						if view.Outbound { // from one port, they would be reflectors
+							r.SrcPort = 40_000 + uint16(r.Src[len(r.Src)-1])
+						}
 					} else {
 						ownVictim(&r.Src, r.Dst, victims, commonVictims)
 					}
