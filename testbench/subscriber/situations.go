@@ -65,6 +65,8 @@ var Situations = slices.Concat([]Kind{
 	{Name: "scan-443", Right: Infected, Finding: "scan", play: fastScan(443, 2000, 20)},
 	{Name: "scan-8444", Right: Infected, Finding: "scan", play: fastScan(8444, 5000, 50)},
 	{Name: "scan-9001", Right: Infected, Finding: "scan", play: fastScan(9001, 20_000, 200)},
+	{Name: "broken-path", Together: 12, play: brokenPath},
+	{Name: "vendor-gone", Together: 5, play: vendorGone},
 	{Name: "slow-worm", Right: Infected, Finding: "scan", play: slowWorm},
 
 	// Local networks.
@@ -89,12 +91,18 @@ var Situations = slices.Concat([]Kind{
 
 	// Streams and floods.
 	{Name: "call-centre", play: callCentre},
+	{Name: "one-way-calls", play: oneWayCalls},
 	{Name: "camera", play: camera},
+	{Name: "contribution-feeds", Together: 4, play: contributionFeed},
+	{Name: "answered-streams", Together: 6, play: answeredStream},
+	{Name: "vpn-backups", Together: 5, play: vpnBackup},
 	{Name: "iperf-udp", play: iperfUDP},
+	{Name: "iperf-parallel", play: iperfParallel},
 	{Name: "game-stream", play: gameStream},
 	{Name: "udp-flood-27015", Right: Infected, Finding: "flood", play: gameServerFlood},
 	{Name: "syn-flood-80", Right: Infected, Finding: "flood", play: webServerFlood},
 	{Name: "udp-flood-full", Right: Infected, Finding: "flood", play: fullPacketFlood},
+	{Name: "joint-flood", Right: Infected, Finding: "flood", Together: 6, play: jointFlood},
 	{Name: "push-flood", Right: Infected, Finding: "flood", play: pushFlood},
 	{Name: "gre-flood", Right: Infected, Finding: "flood", play: greFlood},
 	{Name: "https-flood", Right: Infected, Finding: "flood", play: httpsFlood},
@@ -112,6 +120,7 @@ var Situations = slices.Concat([]Kind{
 	// Clients of one service.
 	{Name: "random-visits", Right: Unlisted, Together: 20, play: randomVisits},
 	{Name: "retry-loop", play: retryLoop},
+	{Name: "retry-storm", Together: 3, play: retryStorm},
 	{Name: "cloud-outage", Together: 30, play: cloudOutage},
 	{Name: "broker-outage", Together: 30, play: brokerOutage},
 
@@ -128,6 +137,7 @@ var Situations = slices.Concat([]Kind{
 	{Name: "ssdp-reflector-other-port", Right: Watched, Finding: "reflector", play: reflector{port: 1900, replies: 10, size: 330, otherPort: true}.play},
 	{Name: "cldap-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 389, replies: 1, size: 1500, fragments: 1}.play},
 	{Name: "memcached-reflector", Right: Watched, Finding: "reflector", play: reflector{port: 11211, replies: 500, size: 1428}.play},
+	{Name: "discovery-reflectors", Together: 6, play: discoveryReflector},
 
 	// Programs from public reports of false accusations.
 	{Name: "tailscale", play: tailscale},

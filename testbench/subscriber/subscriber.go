@@ -229,6 +229,10 @@ const (
 	desktopUsers
 	chatServers
 	teredoServers
+	otherPathServers
+	goneServers
+	mediaServers
+	victims
 )
 
 // host returns the nth host of a pool, a public IPv4 address outside [Network].
