@@ -43,6 +43,7 @@ var Tables = []Table{
 	{Name: "exports", Page: Accuracy, hasHeadline: true, measure: measureExports},
 	{Name: "situations", Page: Accuracy, hasHeadline: true, measure: measureSituations},
 	{Name: "bots", Page: Accuracy, hasHeadline: true, measure: measureBots},
+	{Name: "floods", Page: Accuracy, measure: measureFloods},
 	{Name: "sampled", Page: Accuracy, hasHeadline: true, measure: measureSampled},
 	{Name: "unsampled", Page: Accuracy, measure: measureUnsampled},
 	{Name: "botcloud", Page: Accuracy, measure: measureBotCloud},

@@ -95,6 +95,30 @@ func lookAlikeTable(benign lists.Generated) grid {
 	return table
 }
 
+func measureFloods(ctx context.Context, _ Setup) (result, error) {
+	head := []string{"flood"}
+	for _, v := range viewsOfBots {
+		head = append(head, v.String())
+	}
+	table := grid{head}
+	for _, f := range subscriber.Floods {
+		row := []string{f.Name}
+		for _, v := range viewsOfBots {
+			rate, err := lists.LeastFlood(ctx, f, v)
+			if err != nil {
+				return result{}, err
+			}
+			cell := "never"
+			if rate > 0 {
+				cell = number(rate)
+			}
+			row = append(row, cell)
+		}
+		table.add(row...)
+	}
+	return result{blocks: []string{table.String()}}, nil
+}
+
 func measureBeacons(ctx context.Context, _ Setup) (result, error) {
 	const beacons, benign = 1200, 100_000
 	rows, err := accuracy.MeasureBeats(ctx, beacons, benign, func() {})
