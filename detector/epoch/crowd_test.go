@@ -13,7 +13,11 @@ import (
 // The bots of a flood are on different nodes, and none of them is convicted by its own traffic.
 func TestCrowdInRing(t *testing.T) {
 	const slice, sliceMS, bots = 6_000_287, 300_000, 5
-	var contacts []flow.Contact
+	earlier := flow.Contact{
+		Local: clockHost(1), Remote: clockHost(2), Slice: slice - 1, Proto: 17, Port: 123,
+		Bits: flow.BitOut | flow.BitCustomer, Out: flow.Counters{Flows: 1, Packets: 1, Bytes: 76},
+	}
+	contacts := []flow.Contact{earlier, earlier.Flip()}
 	for i := range bots {
 		c := flow.Contact{
 			Local: clockHost(50_000 + i), Remote: clockHost(victim), Slice: slice, Proto: 17, Port: 7777, Opened: true,

@@ -15,6 +15,7 @@ type network struct {
 	servers []server                 // by vertex
 	listed  bitset.Set[graph.Vertex] // the ListedHosts, for a look-up on every link
 	outages map[flow.Slice]bool
+	began   flow.Slice
 }
 
 // totals are sums over the hosts of some nodes.
@@ -48,6 +49,9 @@ const (
 // Customers returns the number of customers that sent in the window: a scan of unused addresses adds none. It is 0
 // if no prefixes are known, and else at least 1.
 func (w *Window) Customers() int { return int(max(w.totals.Active, min(w.totals.Customers, 1))) }
+
+// Began returns the slice in which the oldest link of any customer began. What began then may be older than the export.
+func (w *Window) Began() flow.Slice { return w.began }
 
 // Sends reports whether a customer that this node owns sent anything in the window.
 func (w *Window) Sends(x graph.Vertex) bool {

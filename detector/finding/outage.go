@@ -32,6 +32,7 @@ func (l Link) IsSharedTarget() bool {
 // failures is what a node tells the others about its customers.
 type failures struct {
 	From, To  flow.Slice         // the span of their links
+	Began     flow.Slice         // of the first link
 	Customers map[flow.Slice]int // that failed with several new targets
 }
 
@@ -41,14 +42,16 @@ func (w *Window) findOutages() error {
 	if err != nil {
 		return err
 	}
-	sum := failures{From: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	sum := failures{From: math.MaxUint32, Began: math.MaxUint32, Customers: map[flow.Slice]int{}}
 	for _, node := range all {
 		sum.From = min(sum.From, node.From)
 		sum.To = max(sum.To, node.To)
+		sum.Began = min(sum.Began, node.Began)
 		for s, n := range node.Customers {
 			sum.Customers[s] += n
 		}
 	}
+	w.began = sum.Began
 	// File sharers fail all day, so an outage must stand out from the usual slice.
 	const timesUsual = 5
 	least := max(graph.Popular, timesUsual*sum.median())
@@ -76,7 +79,7 @@ func (f *failures) median() int {
 
 func (w *Window) ownFailures() failures {
 	const several = 5
-	own := failures{From: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	own := failures{From: math.MaxUint32, Began: math.MaxUint32, Customers: map[flow.Slice]int{}}
 	targets := map[flow.Slice]int{} // of one customer
 	for x := range w.View.OwnedVertices() {
 		links := w.Links(x)
@@ -88,6 +91,7 @@ func (w *Window) ownFailures() failures {
 		own.To = max(own.To, links.Final().Last())
 		clear(targets)
 		for l := range links.All() {
+			own.Began = min(own.Began, l.First())
 			if l.isAnswered() || l.Reply() != AnswerNo || l.IsProbe() {
 				continue
 			}

@@ -17,9 +17,11 @@ func delayed(first, last int) option {
 	}
 }
 
-// together lets so many customers send to one victim, the subject first. Time then passes.
+// together lets so many customers send to one victim, the subject first. The export has begun earlier, and goes on.
 func together(customers int, proto uint8, port uint16, each func(i int) []option) func(*network) {
 	return func(n *network) {
+		n.send(98, n.outside(), udp, 123)
+		n.slice++
 		for i := range customers {
 			n.send(subject+i, crowdVictim, proto, port, each(i)...)
 		}
@@ -78,6 +80,10 @@ func TestCrowdOrProgram(t *testing.T) {
 	f("they join one by one", together(3, udp, 7777, func(i int) []option { return datagrams(1400, delayed(40*i, 0))(i) }))
 	f("they end one by one", together(3, udp, 7777, func(i int) []option { return datagrams(1400, delayed(0, 40*i))(i) }))
 	f("they go on", inTurn(flood, func(n *network) { n.slice -= 3 }))
+	f("they began with the export", inTurn(flood, func(n *network) { n.contacts = n.contacts[1:] }))
+	f("video feeds", together(3, udp, 5000, func(i int) []option {
+		return datagrams(1356, func(c *flow.Contact) { c.OutFlow.DstPort += uint16(10 * i) })(i)
+	}))
 	f("for some seconds", together(3, udp, 7777, datagrams(1400, delayed(0, -100))))
 	f("at the rate of a camera", together(3, udp, 7777, datagrams(1400, delayed(0, 400))))
 	f("a busy server", inTurn(clients(3), flood))
@@ -96,6 +102,13 @@ func TestCrowdOrProgram(t *testing.T) {
 	f("reflectors of one service", fromPorts(40_000, 40_000, 40_000))
 	f("reflectors of three", fromPorts(3702, 3283, 5683))
 	f("reflectors on high ports", fromPorts(37_810, 33_848, 32_414))
+	replies := func(flags uint8) func(int) []option {
+		return func(int) []option {
+			return of(bursts(360_000, 60, 120, 12), func(c *flow.Contact) { c.Flags, c.Opened = flags, false })
+		}
+	}
+	f("resets to forged SYNs", together(3, tcp, 443, replies(flow.TCPRst)))
+	f("replies to forged pings", together(3, icmp, 0, replies(0)))
 	f("a client beside reflectors", fromPorts(50_000, 40_000, 40_000))
 	f("reflectors that have another victim", inTurn(flood, func(n *network) {
 		n.send(subject, n.outside(), udp, 7777, datagrams(1400)(0)...)
@@ -104,6 +117,8 @@ func TestCrowdOrProgram(t *testing.T) {
 	f("the same, sampled", inTurn(func(n *network) { n.rate = 1000 }, together(3, tcp, 443, func(int) []option {
 		return of(func(c *flow.Contact) { c.Flags = psh | ack }, bursts(600_000, 1400, 120, 1))
 	})))
+	expect(t, "firewalls that log more for a while", inTurn((*network).seeReplies, together(3, udp, 514, func(int) []option { return nil }),
+		together(3, udp, 514, datagrams(600))), "hint flood: sent 360,000 UDP packets (216 MB) to port 514 of one address in 2.0 min"+doubt)
 	expect(t, "schools that begin an exam", together(3, tcp, 443, func(int) []option { return of(requests(2400, 12, 120)) }),
 		"hint flood: opened 2,400 connections to port 443 of one address in 2.0 min"+doubt)
 }
@@ -141,6 +156,9 @@ func TestRetryStorm(t *testing.T) {
 	f("sampled, which hides whose server it is", false, sampled, slow)
 	f("fast", true, fast)
 	f("fast, at its own server", false, uses(subject), fast)
+	f("a kernel does not repeat a socket so often", true, uses(subject), together(1, tcp, 443, func(int) []option {
+		return of(inFlows(300), bursts(600_000, 60, 120, 32))
+	}))
 	f("fast, at the server of another", true, uses(2), fast)
 	f("the same, sampled", false, sampled, uses(2), fast)
 }

@@ -27,12 +27,9 @@ type burst struct {
 	company *company
 }
 
-// burstsOf returns the bursts of a host to one peer.
-func burstsOf(w *finding.Window, x graph.Vertex, sent *graph.Sent, c *company) (bursts []burst) {
-	for i := range sent.Bursts {
-		bursts = append(bursts, burst{Burst: &sent.Bursts[i], w: w, sender: x, link: w.LinkOf(x, sent), isOnly: len(sent.Bursts) == 1, company: c})
-	}
-	return bursts
+// burstOf returns one of the bursts of a host to a peer.
+func (c *company) burstOf(w *finding.Window, x graph.Vertex, sent *graph.Sent, i int) burst {
+	return burst{Burst: &sent.Bursts[i], w: w, sender: x, link: w.LinkOf(x, sent), isOnly: len(sent.Bursts) == 1, company: c}
 }
 
 // judge returns what a burst is made of, and what it amounts to without the others of a crowd.
@@ -89,6 +86,9 @@ func (b *burst) isSprayed() bool {
 	flows := uint64(b.link.Flows())
 	return b.manySockets() && b.Packets <= flows*(b.Rate.N()+mostEach)
 }
+
+// isBrief reports whether the sender has few packets for each SYN.
+func (b *burst) isBrief() bool { return b.samples() <= briefPackets*uint64(b.Syns) }
 
 func (b *burst) samples() uint64 { return b.Packets / b.Rate.N() }
 

@@ -22,8 +22,10 @@ type sighting struct {
 	Sender, Victim  flow.Host
 	FirstMS, LastMS int64
 	SrcPort         uint16 // 0 unless [burst.hasFixedSource]
-	IsSuspect       bool   // it is a flood if others send the same
-	IsRetry         bool   // it has requests to a server that the sender has used before
+	DstPort         uint16
+	MayBeVideo      bool
+	IsSuspect       bool // it is a flood if others send the same
+	IsRetry         bool // it has requests to a server that the sender has used before
 }
 
 // company has the large bursts of all customers. It is immutable, and the zero value has none.
@@ -32,6 +34,9 @@ type company struct {
 	// sources counts the pairs of hosts with a burst from a port, for the sender and for the victim.
 	sources map[source]int
 }
+
+// nobody is the company of a burst that is judged alone.
+var nobody = new(company)
 
 type source struct {
 	host flow.Host
@@ -57,15 +62,14 @@ func gatherCompany(w *finding.Window) (*company, error) {
 }
 
 func ownSightings(w *finding.Window) (own []sighting) {
-	nobody := new(company)
 	for x := range w.View.OwnedVertices() {
 		if !w.Activity.Has(x) {
 			continue
 		}
 		all := w.Activity.Sent(x)
 		for i := range all {
-			for _, b := range burstsOf(w, x, &all[i], nobody) {
-				if b.concernsOthers() {
+			for j := range all[i].Bursts {
+				if b := nobody.burstOf(w, x, &all[i], j); b.concernsOthers() {
 					s := b.sighting()
 					s.IsSuspect = b.isSuspect()
 					own = append(own, s)
@@ -129,7 +133,9 @@ func (c *company) crowd(s sighting) int {
 	members := map[flow.Host]bool{}
 	for _, o := range v.sightings[v.begunUntil(s.FirstMS-inStepMS):v.begunUntil(s.FirstMS+inStepMS)] {
 		endsInStep := max(o.LastMS-s.LastMS, s.LastMS-o.LastMS) <= inStepMS
-		if endsInStep && o.IsSuspect && !c.sharesPort(o) {
+		// A receiver of video has a port for each feed, while a command names one for all bots.
+		isOtherFeed := o.MayBeVideo && s.MayBeVideo && o.DstPort != s.DstPort
+		if endsInStep && !isOtherFeed && o.IsSuspect && !c.sharesPort(o) {
 			members[o.Sender] = true
 		}
 	}

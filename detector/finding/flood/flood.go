@@ -94,7 +94,8 @@ func (c *company) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent) (hit finding.Hit) {
 	var newest [attack + 1]flow.OwnFlow
 	best := harmless
-	for _, b := range burstsOf(w, x, sent, c) {
+	for i := range sent.Bursts {
+		b := c.burstOf(w, x, sent, i)
 		what, v := b.judge()
 		crowd := 0
 		if v < attack && b.concernsOthers() && b.isSuspect() {

@@ -18,7 +18,9 @@ func (b *burst) hasRequests() bool {
 // mayRetry reports whether requests may be a retry storm at a server that the sender has used before. Sampling
 // hides most of that use, so that of another customer in the same storm counts too.
 func (b *burst) mayRetry() bool {
-	return b.InSession || b.Rate != 0 && b.company.hasRetries(b.sighting())
+	hasUsed := b.InSession || b.Rate != 0 && b.company.hasRetries(b.sighting())
+	repeatsSocket := b.Syns > 0 && !b.isBrief() // the kernel gives up after a few SYNs
+	return hasUsed && !repeatsSocket
 }
 
 // wantsNoAnswers reports whether requests go on without a reply, or are larger than those of a client that
@@ -39,14 +41,13 @@ func (b *burst) judgeConnections() verdict {
 	}
 	opened := finding.SureConnections(b.Burst)
 	areMany := b.isAsMany(opened, leastPackets, slow)
-	isBrief := b.samples() <= briefPackets*uint64(b.Syns)
 	// A download has mostly ACKs and an upload full packets. Requests lie between, and so do small files.
-	fetchesLittle := isBrief || b.size() == finding.Odd
+	fetchesLittle := b.isBrief() || b.size() == finding.Odd
 	isNotable := areMany || fetchesLittle && opened >= fewConnections
 	switch {
 	case !isNotable || b.isRelayed():
 		return harmless
-	case areMany && isBrief && !b.mayRetry():
+	case areMany && b.isBrief() && !b.mayRetry():
 		return attack
 	}
 	return doubtful

@@ -87,13 +87,16 @@ func (s *spread) add(l finding.Link) {
 }
 
 // burstsOf returns the bursts of a link. Unlike the link, they have a count of packets.
-func (s *spread) burstsOf(l finding.Link) []burst {
+func (s *spread) burstsOf(l finding.Link) (bursts []burst) {
 	all := s.w.Activity.Sent(s.sender)
 	i := sort.Search(len(all), func(i int) bool { return all[i].Peer >= l.Peer() })
 	if i == len(all) || all[i].Peer != l.Peer() {
 		return nil
 	}
-	return burstsOf(s.w, s.sender, &all[i], new(company))
+	for j := range all[i].Bursts {
+		bursts = append(bursts, nobody.burstOf(s.w, s.sender, &all[i], j))
+	}
+	return bursts
 }
 
 // isSilent reports whether it is known that a public address did not answer.

@@ -9,6 +9,8 @@ import (
 // sighting returns the burst as other nodes know it, without IsSuspect.
 func (b *burst) sighting() sighting {
 	s := sighting{Sender: b.w.View.Host(b.sender), Victim: b.w.View.Host(b.link.Peer()), FirstMS: b.FirstMS, LastMS: b.LastMS}
+	s.DstPort = b.Flow.DstPort
+	s.MayBeVideo = b.Proto == finding.UDP && b.mayBeVideo()
 	s.IsRetry = b.hasRequests() && b.InSession
 	if b.hasFixedSource() {
 		s.SrcPort = b.Flow.SrcPort
@@ -34,30 +36,36 @@ func (b *burst) isSuspect() bool {
 	if _, alone := b.judge(); alone == attack {
 		return true
 	}
-	if b.InSession || !b.isOver() || b.LastMS-b.FirstMS < inStepMS {
+	if b.InSession || !b.isSeenWhole() || b.LastMS-b.FirstMS < inStepMS {
 		return false
 	}
 	if b.hasRequests() {
 		return b.Rate == 0 && b.wantsNoAnswers() // sampling hides that the sender has used the server before
 	}
 	mayBeCalls := b.Proto == finding.UDP && b.size() == finding.Small && b.severalSockets() && !b.isSprayed()
-	return !mayBeCalls && !b.mayReflect() && (b.seesReplies() || b.isStranger())
+	return !mayBeCalls && !b.mayReflect() && !b.mayBeClient()
 }
 
-// isOver reports whether the window shows the end of a burst. All that go on seem to end in step.
-func (b *burst) isOver() bool {
-	if b.w.End == nil || b.w.Slice == 0 {
+// isSeenWhole reports whether the window shows the beginning and the end of a burst. Steady streams seem to
+// begin in step when the export does, and to end in step now.
+func (b *burst) isSeenWhole() bool {
+	w := b.w
+	if w.End == nil || w.Began() >= w.Slice {
 		return false
 	}
-	complete := b.w.End(b.w.Slice - 1) // a file may end early in its last slice
-	return time.UnixMilli(b.LastMS).Add(pause).Before(complete)
+	complete := w.End(w.Slice - 1) // a file may end early in its last slice
+	isOver := time.UnixMilli(b.LastMS).Add(pause).Before(complete)
+	return isOver && !time.UnixMilli(b.FirstMS).Before(w.End(w.Began()))
 }
 
-// isStranger reports whether nothing shows that the sender is a client of the victim, whose replies the export
-// may lack: no earlier traffic, and no service that takes transfers, such as a VPN.
-func (b *burst) isStranger() bool {
+// mayBeClient reports whether the sender has sent the victim datagrams before, as an exporter of logs has. Where
+// replies may be missing, any earlier traffic counts, and so does a service that takes transfers, such as a VPN.
+func (b *burst) mayBeClient() bool {
+	hasEarlierTraffic := b.isOnly && b.link.First() < b.earliestSlice()
+	if b.seesReplies() {
+		return hasEarlierTraffic && b.link.Handshake() == finding.AnswerUnknown
+	}
 	s := b.service()
 	takesTransfers := b.Proto == esp || s.IsProgram() && !s.Swarm()
-	hasEarlierTraffic := b.isOnly && b.link.First() < b.earliestSlice()
-	return !takesTransfers && !hasEarlierTraffic
+	return hasEarlierTraffic || takesTransfers
 }

@@ -2,6 +2,7 @@ package flood
 
 import (
 	"math"
+	"math/bits"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -31,8 +32,9 @@ func (b *burst) isSYN() bool {
 	isMostlySYNs := 4*uint64(b.Syns) >= b.samples()
 	if neverACKs := b.Flags&flow.TCPAck == 0; neverACKs {
 		// With the flags of the first packet only, a download's ACKs look like SYNs. They come from few
-		// sockets, and get more packets back.
-		mayBeDownload := !b.manySockets() && !isMostlySYNs && !b.isMostlyUnanswered()
+		// sockets, in one record each, and get more packets back.
+		repeatsSYNs := !b.severalSockets() && int(b.Syns) > 2*bits.OnesCount32(b.Sockets)
+		mayBeDownload := !b.manySockets() && !isMostlySYNs && !repeatsSYNs && !b.isMostlyUnanswered()
 		return !mayBeDownload
 	}
 	// The ACK flag may be the victim's. A download has fewer ACKs than data, and hardly any SYN.
@@ -87,7 +89,8 @@ func (b *burst) lacksHandshakes() bool {
 // wasNeverOpened reports whether segments have no handshake, and are no upload whose handshake was not sampled.
 func (b *burst) wasNeverOpened() bool {
 	isHidden := b.Rate != 0 && b.size() == finding.Full && !b.manySockets()
-	return b.PairFlags&flow.TCPSyn == 0 && !isHidden
+	const handshake = flow.TCPSyn | flow.TCPAck
+	return b.PairFlags&handshake != handshake && !isHidden
 }
 
 // fitsNoConnections reports whether unacknowledged segments cannot be of connections that began before the window.
