@@ -104,6 +104,17 @@ func TestFloodOfDatagrams(t *testing.T) {
 	f("a strong amplifier", true, udp, 443, of(bursts(600_000, 540, 200, 1), repliedWith(200), from(10_074)))
 	f("calls without return audio", true, udp, 20_000, of(bursts(600_000, 200, 300, 32)),
 		"hint flood: sent 600,000 UDP packets (120 MB) to port 20000 of one address in 5.0 min"+doubt)
+	f("those of a call centre, on the port of a relay", true, udp, 443, of(bursts(600_000, 200, 60, 32)),
+		"hint flood: sent 600,000 UDP packets (120 MB) to port 443 of one address in 60 s"+doubt)
+	sampled("the same, with a flow for each sample", true, udp, 0, of(bursts(600_000, 200, 60, 32), inFlows(600), from(40_000)),
+		"hint flood: sent about 600,000 UDP packets (120 MB) to one address in 60 s"+doubt)
+	f("small packets to random ports", true, udp, 0, of(bursts(600_000, 200, 60, 32), inFlows(60_000)),
+		"flood: sent 600,000 UDP packets (120 MB) to one address in 60 s")
+	f("the same may be answered", false, udp, 0, of(bursts(600_000, 200, 60, 32), inFlows(60_000), from(40_000)))
+	f("from random ports to a game server", true, udp, 27_015, of(bursts(600_000, 200, 60, 32), inFlows(60_000)),
+		"flood: sent 600,000 UDP packets (120 MB) to port 27015 of one address in 60 s")
+	f("a dozen video feeds", true, udp, 5000, of(bursts(600_000, 1356, 60, 10)),
+		"hint flood: sent 600,000 UDP packets (814 MB) to port 5000 of one address in 60 s"+doubt)
 	const oneWay = "flood: sent 600,000 UDP packets (540 MB) to port 443 of one address in 60 s"
 	f("random ports, one way", false, udp, 443, of(bursts(600_000, 900, 60, 32), inFlows(60_000)), oneWay)
 	f("a school's video calls, one way", false, udp, 443, of(bursts(600_000, 900, 60, 32), inFlows(100)), "hint "+oneWay+doubt)

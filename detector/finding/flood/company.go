@@ -102,7 +102,7 @@ func newCompany(sightings []sighting) *company {
 			seen[pair] = true
 			v.arrivals = append(v.arrivals, s.FirstMS)
 		}
-		if fromPort := (link{s.Sender, s.Victim, s.SrcPort}); !seen[fromPort] {
+		if fromPort := (link{s.Sender, s.Victim, s.SrcPort}); s.SrcPort != 0 && !seen[fromPort] {
 			seen[fromPort] = true
 			c.sources[source{s.Sender, s.SrcPort}]++
 			c.sources[source{s.Victim, s.SrcPort}]++

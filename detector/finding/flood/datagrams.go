@@ -60,14 +60,23 @@ func (b *burst) fitsNoProgram() bool {
 	switch {
 	case b.size() == finding.Tiny:
 		return true
-	case b.isSprayed() && !b.mayReflect():
-		return b.size() > finding.Small || b.Port == 0 // some clients open a socket for each small metric
-	case b.manySockets() && b.size() > finding.Small: // calls have as many sockets, but small packets
+	case b.mayBeCalls():
+		return false
+	case b.manySockets() && b.size() > finding.Small:
+		return b.isIgnored() || b.isSprayed() && !b.mayReflect()
+	case b.isSprayed() && b.Port == 0: // some clients open a socket for each small metric, but keep their port
 		return b.isIgnored()
 	case b.callsResponder():
 		return b.isIgnored() || b.getsStrayReplies()
 	}
 	return b.outrunsStreams()
+}
+
+// mayBeCalls reports whether small packets from several sockets may be telephone calls. Sampling can make a flow
+// of each packet, so that calls seem to have random ports.
+func (b *burst) mayBeCalls() bool {
+	hasRandomPorts := b.Rate == 0 && b.isSprayed()
+	return b.Proto == finding.UDP && b.size() == finding.Small && b.severalSockets() && !hasRandomPorts
 }
 
 // gamePorts are those of the game servers that are attacked most: Xbox Live, Minecraft, Steam and FiveM.
@@ -91,7 +100,8 @@ func (b *burst) outrunsStreams() bool {
 	// A speed test has any rate, and sampling hides its control connection.
 	mayTestLine := b.InSession || b.Proto == finding.UDP && b.Rate != 0
 	mayBeTunnel := !flow.HasPorts(b.Proto) && b.mayCarryBulk() // or a port mirror
-	return b.isIgnored() && b.reaches(leastStream, fastestStream) && !mayTestLine && !mayBeTunnel
+	isOneStream := !b.severalSockets()
+	return b.isIgnored() && isOneStream && b.reaches(leastStream, fastestStream) && !mayTestLine && !mayBeTunnel
 }
 
 // mayBeVideo reports whether a burst may be one of the streams that a sender has for many receivers.

@@ -42,8 +42,7 @@ func (b *burst) isSuspect() bool {
 	if b.hasRequests() {
 		return b.Rate == 0 && b.wantsNoAnswers() // sampling hides that the sender has used the server before
 	}
-	mayBeCalls := b.Proto == finding.UDP && b.size() == finding.Small && b.severalSockets() && !b.isSprayed()
-	return !mayBeCalls && !b.mayReflect() && !b.mayBeClient()
+	return !b.mayBeCalls() && !b.mayReflect() && !b.mayBeClient()
 }
 
 // isSeenWhole reports whether the window shows the beginning and the end of a burst. Steady streams seem to
