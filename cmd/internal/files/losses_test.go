@@ -116,15 +116,15 @@ func TestLossesOfBackscatter(t *testing.T) {
 
 // 40 customers run a P2P program with large transfers, and a feed lists eight of them.
 func TestLossesOfFileSharing(t *testing.T) {
-	peer.Slow(t, "replays 18 files")
+	peer.Slow(t, "replays 25 files")
 	const users = 40
 	user := func(i int) string { return fmt.Sprintf("10.2.0.%d", 1+i) }
 	var listed []string
 	for i := range 8 {
 		listed = append(listed, user(i))
 	}
-	// convicting is an export in which the same links without transfers are a botnet.
-	f := func(name string, convicting loss, peersOf func(rng *rand.Rand, i int) []netip.AddrPort) {
+	// isBotnet says that the same links without transfers are one. Outside peers that never connect may be servers.
+	f := func(name string, isBotnet bool, peersOf func(rng *rand.Rand, i int) []netip.AddrPort) {
 		t.Run(name, func(t *testing.T) {
 			play := func(transferBytes int) (log flowLog) {
 				rng := rand.New(rand.NewPCG(1, 2))
@@ -142,18 +142,22 @@ func TestLossesOfFileSharing(t *testing.T) {
 			}
 			seeds := writeFile(t, "seeds.txt", strings.Join(listed, "\n"))
 			play(20_000_000).wantNobodyJoins(t, listed, "--seeds", seeds)
-			if got := play(3001).infected(t, convicting, "--seeds", seeds); len(got) < users/2 {
+			if !isBotnet {
+				play(3001).wantNobodyJoins(t, listed, "--seeds", seeds)
+				return
+			}
+			if got := play(3001).infected(t, loss{}, "--seeds", seeds); len(got) < users/2 {
 				t.Errorf("without transfers: got the infected list %q, want most users: the transfers must decide", got)
 			}
 		})
 	}
-	f("among customers", loss{}, func(rng *rand.Rand, i int) (peers []netip.AddrPort) {
+	f("among customers", true, func(rng *rand.Rand, i int) (peers []netip.AddrPort) {
 		for _, step := range rng.Perm(users - 1)[:7] {
 			peers = append(peers, netip.MustParseAddrPort(user((i+1+step)%users)+":44551"))
 		}
 		return peers
 	})
-	f("with outside peers", loss{inbound: true}, func(rng *rand.Rand, _ int) (peers []netip.AddrPort) {
+	f("with outside peers", false, func(rng *rand.Rand, _ int) (peers []netip.AddrPort) {
 		for _, n := range rng.Perm(600)[:60] {
 			peers = append(peers, netip.MustParseAddrPort(fmt.Sprintf("151.%d.%d.9:%d", n/200, n%200, 10_000+7*n)))
 		}
