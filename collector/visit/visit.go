@@ -190,8 +190,8 @@ func (g *Gate) take(v *visit) Result {
 		client.keep(p, before)
 	}
 	if mustPass(v, client, p, before) {
-		// Earlier visits excuse a burst, which one page view must not. A sampled one stands for many.
-		followsOneView := v.Burst != (flow.Burst{}) && !cameBack && !v.isSampled()
+		// Earlier visits excuse a burst of connections, which one page view must not. A sampled one stands for many.
+		followsOneView := v.Burst != (flow.Burst{}) && v.hasData && !cameBack && !v.isSampled()
 		v.Folded.Answered = before.has(folded) && !followsOneView
 		client.isLogged = true
 		client.tell(v)

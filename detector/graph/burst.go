@@ -25,7 +25,7 @@ type Burst struct {
 	Flags     uint8  // TCP flags of its own contacts, ORed
 	PairFlags uint8  // TCP flags of all contacts of the two hosts until its end, ORed
 	// InSession says that the two hosts had a session when it began, or just before. For a burst of
-	// SYNs or connections, one at any earlier time counts, but it must have been more than a page view.
+	// SYNs or connections, one at any earlier time counts. For connections it must be more than a page view.
 	InSession bool
 }
 
@@ -53,8 +53,8 @@ type prelude struct {
 	recent  bool // the hosts had traffic in the contact's slice or the one before
 	session bool // they had a TCP connection too
 	syn     bool // a SYN was seen at any time
-	// isClient says that they had TCP connections in several slices, and before those two, so the
-	// contact's own connections are not the first.
+	// isClient says that they had a TCP connection before those two slices, so the contact's own
+	// connections are not the first.
 	isClient bool
 	// leavesTCP says that the hosts last used TCP, and the contact does not.
 	leavesTCP bool
@@ -65,8 +65,8 @@ func (p *pair) preludeOf(c *flow.Contact, oldest, newest flow.Slice) prelude {
 	before := prelude{recent: p.bits&liveBits != 0 && newest+1 >= c.Slice, syn: p.rate&synBit != 0}
 	// Login attempts and the packets of an ACK flood look like a connection themselves.
 	looksConnected := c.Proto == tcp && c.Flags&flow.TCPAck != 0
-	// One page view must not excuse a flood of requests. A sampled one stands for many.
-	isOneView := c.Proto == tcp && c.Rate == 0 && p.first(oldest) == newest
+	// One page view must not excuse a flood of connections. A sampled one stands for many.
+	isOneView := looksConnected && c.Rate == 0 && p.first(oldest) == newest
 	hadSessions := p.bits&liveBits != 0 && p.established() && !isOneView
 	before.session = before.recent && hadSessions && !looksConnected
 	before.isClient = hadSessions && p.first(oldest)+1 < c.Slice
