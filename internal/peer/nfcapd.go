@@ -1,0 +1,94 @@
+package peer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// What fits into a socket's default receive buffer, and what the kernel adds there to each datagram at most.
+const (
+	queueBytes       = 100_000
+	datagramOverhead = 1000
+)
+
+// Nfcapd is a running nfcapd that gets export packets on loopback, and loses none.
+type Nfcapd struct {
+	cmd    *exec.Cmd
+	said   Said
+	at     netip.AddrPort
+	conn   *net.UDPConn
+	queued int // bytes that were sent since its queue was empty
+}
+
+// StartNfcapd starts an nfcapd that listens at a free IPv4 address and writes into dir. The caller must stop it.
+func StartNfcapd(ctx context.Context, at netip.AddrPort, dir string, options ...string) (*Nfcapd, error) {
+	conn, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(at))
+	if err != nil {
+		return nil, err
+	}
+	n := &Nfcapd{at: at, conn: conn}
+	arguments := []string{"-b", at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "-w", dir}
+	n.cmd = exec.CommandContext(ctx, "nfcapd", append(arguments, options...)...)
+	n.cmd.Stdout = &n.said
+	n.cmd.Stderr = &n.said
+	if err := n.cmd.Start(); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	if err := n.awaitEmptyQueue(); err != nil {
+		return nil, errors.Join(err, n.Stop())
+	}
+	return n, nil
+}
+
+// Send sends an export packet, when nfcapd's queue has room for it.
+func (n *Nfcapd) Send(packet []byte) error {
+	size := len(packet) + datagramOverhead
+	if n.queued+size > queueBytes {
+		if err := n.awaitEmptyQueue(); err != nil {
+			return err
+		}
+	}
+	n.queued += size
+	_, err := n.conn.Write(packet)
+	return err
+}
+
+// Stop returns when nfcapd has processed all packets, closed its files and ended.
+func (n *Nfcapd) Stop() error {
+	// A collector that has read this IPFIX message without sets is done with the packet before it.
+	err := n.Send([]byte{1: 10, 3: 16, 15: 0})
+	if err == nil {
+		err = n.awaitEmptyQueue()
+	}
+	_ = n.cmd.Process.Signal(syscall.SIGTERM) // Wait tells if it has ended already
+	if err := errors.Join(err, n.cmd.Wait(), n.conn.Close()); err != nil {
+		return fmt.Errorf("nfcapd: %w: %s", err, n.said.String())
+	}
+	return nil
+}
+
+// awaitEmptyQueue waits until nfcapd has its port, and has read all that was sent to it.
+func (n *Nfcapd) awaitEmptyQueue() error {
+	// The local port, no remote address, the state, and the bytes in both queues.
+	empty := fmt.Sprintf(":%04X 00000000:0000 07 00000000:00000000 ", n.at.Port())
+	for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(time.Millisecond) {
+		sockets, err := os.ReadFile("/proc/net/udp")
+		if err != nil {
+			return err
+		}
+		if strings.Contains(string(sockets), empty) {
+			n.queued = 0
+			return nil
+		}
+	}
+	return fmt.Errorf("nobody reads UDP port %d", n.at.Port())
+}
