@@ -12,7 +12,6 @@ var binaryFormats = []struct {
 	name    string
 	command string // prints FILE as text that this package reads, with TCP flags
 }{
-	{"\x0c\xa5", "an nfcapd file", "nfdump -r FILE -o json"},
 	{"\xde\xad\xbe\xef", "a SiLK file", "rwcut --fields=sIP,dIP,sPort,dPort,protocol,packets,bytes,flags,sTime,duration,eTime,in FILE"},
 	{"\xcf\x10", "a flow-tools file", "flow-export -f2 < FILE"},
 }

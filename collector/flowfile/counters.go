@@ -28,14 +28,19 @@ func (c *Counters) addLine(v *values, uncounted bool) {
 
 // addRecords counts decoded records.
 func (c *Counters) addRecords(records []flow.Record) {
-	c.Flows += int64(len(records))
 	for i := range records {
 		r := &records[i]
-		if r.Uncounted || r.Packets == 0 && r.Bytes > 0 {
-			c.NoPackets++
-		}
-		if r.Uncounted || r.Bytes == 0 && r.Packets > 0 {
-			c.NoBytes++
-		}
+		c.add(r.Packets, r.Bytes, r.Uncounted)
+	}
+}
+
+// add counts a binary record, in which a missing counter is 0.
+func (c *Counters) add(packets, bytes uint64, uncounted bool) {
+	c.Flows++
+	if uncounted || packets == 0 && bytes > 0 {
+		c.NoPackets++
+	}
+	if uncounted || bytes == 0 && packets > 0 {
+		c.NoBytes++
 	}
 }

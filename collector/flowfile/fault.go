@@ -53,32 +53,38 @@ const (
 	noConnection
 	otherEvent
 	otherLog
+	noAddresses
+	impossibleTime
+	otherFile
 	reasons
 )
 
 var reasonTexts = [reasons]string{
-	noColumns:    "%q: no header line before it: skipped",
-	badLine:      "%q: too few columns: skipped",
-	badAddress:   "%q: not an IP address: skipped",
-	badTime:      "time %q: not a time",
-	unsetClock:   "time %q: before 1990, the clock was probably not set",
-	backwards:    "time %q: the flow ends before it begins",
-	badLabel:     "label %q: neither botnet, normal nor background",
-	badJSON:      "%q: not a JSON object: skipped",
-	badCount:     "%q: not a number of packets or bytes",
-	noHalf:       "time %q has no AM or PM: hours before 8 are read as PM",
-	noDate:       "time %q has no date: assuming that the file starts on 2000-01-01",
-	twoTimes:     "the clocks of the time zone were changed in this hour, and its two readings give the flow to different subscribers: skipped",
-	badPort:      "port %q: neither a number nor a known service: skipped",
-	noPort:       "no column for the destination port: services cannot be distinguished",
-	noProtocol:   "no column for the protocol: TCP and UDP cannot be distinguished",
-	badProtocol:  "protocol %q: neither a number nor a known name",
-	noTime:       "no time",
-	badRate:      "sampling rate %q: out of range: ignored",
-	badExporter:  "exporter %q: not an IP address: ignored",
-	noConnection: "%q: not a connection: skipped",
-	otherEvent:   "event type %q and other events that are not flows: skipped",
-	otherLog:     "a Zeek log other than conn.log, which has no connections: skipped",
+	noColumns:      "%q: no header line before it: skipped",
+	badLine:        "%q: too few columns: skipped",
+	badAddress:     "%q: not an IP address: skipped",
+	badTime:        "time %q: not a time",
+	unsetClock:     "time %q: before 1990, the clock was probably not set",
+	backwards:      "time %q: the flow ends before it begins",
+	badLabel:       "label %q: neither botnet, normal nor background",
+	badJSON:        "%q: not a JSON object: skipped",
+	badCount:       "%q: not a number of packets or bytes",
+	noHalf:         "time %q has no AM or PM: hours before 8 are read as PM",
+	noDate:         "time %q has no date: assuming that the file starts on 2000-01-01",
+	twoTimes:       "the clocks of the time zone were changed in this hour, and its two readings give the flow to different subscribers: skipped",
+	badPort:        "port %q: neither a number nor a known service: skipped",
+	noPort:         "no column for the destination port: services cannot be distinguished",
+	noProtocol:     "no column for the protocol: TCP and UDP cannot be distinguished",
+	badProtocol:    "protocol %q: neither a number nor a known name",
+	noTime:         "no time",
+	badRate:        "sampling rate %q: out of range: ignored",
+	badExporter:    "exporter %q: not an IP address: ignored",
+	noConnection:   "%q: not a connection: skipped",
+	otherEvent:     "event type %q and other events that are not flows: skipped",
+	otherLog:       "a Zeek log other than conn.log, which has no connections: skipped",
+	noAddresses:    "records without IP addresses: skipped",
+	impossibleTime: "time %q: after the year 9999: skipped",
+	otherFile:      "%q and anything else that is not a file of nfcapd: skipped",
 }
 
 // faults are the first of each reason.

@@ -1,7 +1,7 @@
 // Package flowfile reads flow records from the files that analysts have: captures of
-// export packets or of the traffic itself, and the CSV and JSON of Zeek, Argus, nfdump and
-// other programs, each as it is, packed, or saved again by a spreadsheet. What a file is,
-// its content tells; what its columns are, one table of their names (names.go).
+// export packets or of the traffic itself, nfcapd's files, and the CSV and JSON of Zeek, Argus,
+// nfdump and other programs, each as it is, packed, or saved again by a spreadsheet. What a
+// file is, its content tells; what its columns are, one table of their names (names.go).
 //
 // A line that cannot be used is passed over, and told as a [Fault]. Little of a file
 // is in memory at a time.
@@ -16,6 +16,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/decode/capture"
+	"github.com/flowhound/flowhound/collector/flowfile/internal/nffile"
 	"github.com/flowhound/flowhound/collector/transition"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/textfile"
@@ -34,6 +35,7 @@ var formats = []format{
 	{"capture of export packets", isExportTrace, (*File).exports},
 	{"capture of packets", isTrace, (*File).packets},
 	{"export packets", isExport, (*File).exports},
+	{nfcapdFormat, nffile.Is, (*File).nfcapd},
 }
 
 // ErrFormat is in the error of a file of no known format.
@@ -51,6 +53,7 @@ type File struct {
 	name   string
 	format string // as people call it
 	in     *bufio.Reader
+	tree   *tree // nil unless it is a directory
 	emit   EmitFrom
 
 	transition      *transition.Rules
@@ -126,11 +129,14 @@ func (f *File) ReadByExporter(emit EmitFrom) error {
 		f.flows += int64(len(records))
 		return emit(from, records)
 	}
+	if f.tree != nil {
+		return errors.Join(f.readTree(), f.releaseBlocks(), f.flush())
+	}
 	begin := f.Begin()
 	for _, known := range formats {
 		if known.is(begin) {
 			f.format = known.name
-			return errors.Join(known.read(f), f.flush())
+			return errors.Join(known.read(f), f.releaseBlocks(), f.flush())
 		}
 	}
 	if _, err := f.in.Peek(1); err != nil && !errors.Is(err, io.EOF) {

@@ -27,7 +27,7 @@ const (
 	leastFactor = 8
 )
 
-// addLine adds a record of a text file, and holds it back if it needs the given rate.
+// addLine adds a record of a text file or of nfcapd, and holds it back if it needs the given rate.
 func (f *File) addLine(from netip.Addr, r flow.Record) error {
 	needsRate := r.RateUnknown && !f.program.biflow && f.rule(from).Rate > 0
 	if !needsRate {

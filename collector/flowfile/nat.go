@@ -13,15 +13,27 @@ import (
 func (f *File) undoNAT(v *values, r *flow.Record, from netip.Addr) {
 	if v[natSource] != nil || v[natDestination] != nil || v[natSourcePort] != nil {
 		made := flow.Record{Src: translatedAddress(v[natSource]), Dst: translatedAddress(v[natDestination])}
-		if hasPorts := r.Proto != packet.ICMP && r.Proto != packet.ICMP6; hasPorts {
-			made.SrcPort = translatedPort(v[natSourcePort])
-			made.DstPort = translatedPort(v[natDestinationPort])
-		}
-		if f.translations.Learn(from, r, &made) {
-			f.translates = true
-		}
-		f.translations.Undo(from, r, &made)
+		made.SrcPort = translatedPort(v[natSourcePort])
+		made.DstPort = translatedPort(v[natDestinationPort])
+		f.learnNAT(from, r, &made)
 	}
+	f.findInside(from, r)
+}
+
+// learnNAT takes what a NAT made of the addresses and ports of a record.
+func (f *File) learnNAT(from netip.Addr, r, made *flow.Record) {
+	if isICMP := r.Proto == packet.ICMP || r.Proto == packet.ICMP6; isICMP {
+		made.SrcPort = 0
+		made.DstPort = 0
+	}
+	if f.translations.Learn(from, r, made) {
+		f.translates = true
+	}
+	f.translations.Undo(from, r, made)
+}
+
+// findInside gives a record to the customer whose earlier record had its public address and port.
+func (f *File) findInside(from netip.Addr, r *flow.Record) {
 	if f.translates {
 		f.translations.FindInside(from, r)
 	}

@@ -3,6 +3,7 @@ package flowfile
 import (
 	"bytes"
 	"fmt"
+	"net/netip"
 
 	"github.com/flowhound/flowhound/collector/decode/packet"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -35,14 +36,25 @@ func (f *File) flow(v *values) error {
 	if !f.program.biflow {
 		r.InIf, r.OutIf = interfaceOf(v[input]), interfaceOf(v[output])
 	}
-	if f.repeats.subtract(v, &r, &x); x.uncounted {
+	f.repeats.subtract(v, &r, &x)
+	r.LooseEnd = endsSession(v[event])
+	r.Direction = meteringOf(v[metering])
+	return f.addExchange(from, r, &x)
+}
+
+// addExchange adds a record for each direction in which something was sent. The Direction of r is where
+// the exporter saw the source's packets.
+func (f *File) addExchange(from netip.Addr, r flow.Record, x *exchange) error {
+	if x.uncounted {
 		r.Uncounted = true
 		f.uncounted++
 	}
-	if r.LooseEnd = x.answered && !x.silent || endsSession(v[event]); !x.silent {
-		r.Packets, r.Bytes, r.TCPFlags, r.Direction = x.packets[0], x.bytes[0], x.flags[0], x.direction
-		if r.Direction == flow.DirectionUnknown {
-			r.Direction = meteringOf(v[metering])
+	isBiflow := x.answered && !x.silent
+	r.LooseEnd = r.LooseEnd || isBiflow
+	if !x.silent {
+		r.Packets, r.Bytes, r.TCPFlags = x.packets[0], x.bytes[0], x.flags[0]
+		if x.direction != flow.DirectionUnknown {
+			r.Direction = x.direction
 		}
 		if err := f.addLine(from, r); err != nil {
 			return err
