@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"sync"
@@ -10,14 +11,25 @@ import (
 	"golang.org/x/term"
 )
 
-// How soon progress is shown: shorter work needs none.
+// How soon progress is shown on a terminal: shorter work needs none.
 const (
 	progressAfter = time.Second
 	progressEvery = 200 * time.Millisecond
 )
 
-// Progress shows on a terminal that a command works, and how much of a file it has read.
+// lineEvery is how often [Follow] writes a line to a log.
+const lineEvery = 20 * time.Second
+
+// Meter tells how much of some work is done, in any unit. total is 0 if it is unknown. Another goroutine
+// than the working one calls it.
+type Meter func() (done, total int64)
+
+// Progress shows that a command works, and how far it is.
 type Progress struct {
+	w     io.Writer
+	what  string
+	meter Meter
+
 	stop  chan struct{}
 	ended sync.WaitGroup
 	once  sync.Once
@@ -26,13 +38,32 @@ type Progress struct {
 // Watch shows progress on w, if that is a terminal, until Done is called: what is done,
 // and how far in was read, if that is a file. in may be nil.
 func Watch(w io.Writer, what string, in io.Reader) *Progress {
-	p := &Progress{stop: make(chan struct{})}
 	if !IsTerminal(w) {
-		return p
+		return nil
 	}
-	file, size := sized(in)
-	p.ended.Go(func() { p.show(w, what, file, size) })
+	return Follow(w, what, Position(in))
+}
+
+// Follow is [Watch] for work that can take minutes. If w is a pipe or a log file, it writes a line now and
+// then. meter may be nil.
+func Follow(w io.Writer, what string, meter Meter) *Progress {
+	if _, isFile := w.(*os.File); !isFile { // another writer may not be safe for concurrent use
+		return nil
+	}
+	p := newProgress(w, what, meter)
+	if IsTerminal(w) {
+		p.ended.Go(p.showBar)
+	} else {
+		p.ended.Go(p.writeLines)
+	}
 	return p
+}
+
+func newProgress(w io.Writer, what string, meter Meter) *Progress {
+	if meter == nil {
+		meter = func() (done, total int64) { return 0, 0 }
+	}
+	return &Progress{w: w, what: what, meter: meter, stop: make(chan struct{})}
 }
 
 // Done removes what is shown. Call it before anything is printed. A nil p shows nothing.
@@ -44,28 +75,45 @@ func (p *Progress) Done() {
 	p.ended.Wait()
 }
 
-func (p *Progress) show(w io.Writer, what string, file *os.File, size int64) {
+// wait reports whether the work goes on after some time.
+func (p *Progress) wait(d time.Duration) bool {
 	select {
-	case <-time.After(progressAfter):
+	case <-time.After(d):
+		return true
 	case <-p.stop:
+		return false
+	}
+}
+
+func (p *Progress) showBar() {
+	const spinner = -1 // as the total
+	if !p.wait(progressAfter) {
 		return
 	}
-	bar := progressbar.NewOptions64(size, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(w),
-		progressbar.OptionShowBytes(file != nil), progressbar.OptionClearOnFinish(), progressbar.OptionSetElapsedTime(true))
-	tick := time.NewTicker(progressEvery)
-	defer tick.Stop()
-	for {
-		if file != nil {
-			at, _ := file.Seek(0, io.SeekCurrent) // which moves nothing
-			_ = bar.Set64(min(at, size-1))        // a full bar would end
+	_, total := p.meter()
+	if total == 0 {
+		total = spinner
+	}
+	bar := progressbar.NewOptions64(total, progressbar.OptionSetDescription(p.what), progressbar.OptionSetWriter(p.w),
+		progressbar.OptionClearOnFinish(), progressbar.OptionSetElapsedTime(true))
+	for goesOn := true; goesOn; goesOn = p.wait(progressEvery) {
+		if total != spinner {
+			done, _ := p.meter()
+			_ = bar.Set64(min(done, total-1)) // a full bar would end
 		}
 		_ = bar.RenderBlank()
-		select {
-		case <-tick.C:
-		case <-p.stop:
-			_ = bar.Finish()
-			return
+	}
+	_ = bar.Finish()
+}
+
+func (p *Progress) writeLines() {
+	begun := time.Now()
+	for p.wait(lineEvery) {
+		state := "still working"
+		if done, total := p.meter(); total > 0 {
+			state = fmt.Sprintf("%d%%", 100*done/total)
 		}
+		fmt.Fprintf(p.w, "%s: %s after %v\n", p.what, state, time.Since(begun).Round(time.Second))
 	}
 }
 
@@ -75,14 +123,18 @@ func IsTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(file.Fd()))
 }
 
-// sized returns in and its size if it is a file with one, else nil and -1.
-func sized(in io.Reader) (*os.File, int64) {
+// Position returns a meter of how far in was read, or nil if it is no regular file.
+func Position(in io.Reader) Meter {
 	file, ok := in.(*os.File)
 	if !ok {
-		return nil, -1
+		return nil
 	}
-	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
-		return file, info.Size()
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return nil
 	}
-	return nil, -1
+	return func() (done, total int64) {
+		at, _ := file.Seek(0, io.SeekCurrent) // which moves nothing
+		return at, info.Size()
+	}
 }

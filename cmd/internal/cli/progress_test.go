@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/peer"
@@ -66,4 +67,21 @@ func TestNoProgress(t *testing.T) {
 	if p.Done(); b.Len() > 0 {
 		t.Errorf("got %q", b.String())
 	}
+}
+
+// A log gets a line now and then, with the share if that is known.
+func TestProgressLines(t *testing.T) {
+	f := func(meter Meter, want string) {
+		synctest.Test(t, func(t *testing.T) {
+			var b bytes.Buffer
+			p := newProgress(&b, "reading", meter)
+			p.ended.Go(p.writeLines)
+			time.Sleep(50 * time.Second)
+			if p.Done(); b.String() != want {
+				t.Errorf("got %q, want %q", b.String(), want)
+			}
+		})
+	}
+	f(func() (int64, int64) { return 1, 4 }, "reading: 25% after 20s\nreading: 25% after 40s\n")
+	f(nil, "reading: still working after 20s\nreading: still working after 40s\n")
 }
