@@ -15,6 +15,9 @@ type holding struct{ subscriber, address flow.Addr }
 
 // Holds notes that a subscriber has traffic on an address, which is cut already.
 func (h *Holders) Holds(subscriber, address *flow.Addr) {
+	if last, isKnown := h.last[*subscriber]; isKnown && last == *address { // as in nearly all calls
+		return
+	}
 	if h.seen == nil {
 		h.seen = map[holding]bool{}
 		h.last = map[flow.Addr]flow.Addr{}
