@@ -85,8 +85,9 @@ func (s *scoreboard) follow(cfg *replay.Config) {
 		return
 	}
 	cfg.Reports = s.Hosts
+	var epochs interims
 	cfg.Interim = func(r *replay.Result) {
-		e, err := epoch.Compute(r.Window, epoch.DefaultConfig(), time.Now)
+		e, err := epochs.compute(r.Window)
 		if err != nil {
 			s.err = err
 			return
