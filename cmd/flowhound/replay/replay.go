@@ -16,6 +16,7 @@ package replay
 import (
 	"errors"
 	"net/netip"
+	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
@@ -61,6 +62,9 @@ type Config struct {
 	// Interim, if set, sees the window as it grows: each hour, or 24 times if the records cover more than a day.
 	// It has only Window and Holders, which are valid during the call.
 	Interim func(*Result)
+	// Started, if set, is called when the source has ended and the replay begins. progress tells any goroutine
+	// how many of the records have been replayed.
+	Started func(progress func() (done, total int64))
 }
 
 // Result is what the records lead to.
@@ -117,9 +121,12 @@ func RunExports(cfg Config, source Exports) (r Result, err error) {
 	defer func() { err = errors.Join(err, records.close()) }()
 	var covered survey
 	routers := newRouters(cfg)
+	var total int64
 	err = overlap(routers.numbered(source), func(list []flow.Record) error {
 		covered.add(list)
-		return records.add(routers.learn(list))
+		kept := routers.learn(list)
+		total += int64(len(kept))
+		return records.add(kept)
 	})
 	if err != nil {
 		return r, err
@@ -129,9 +136,14 @@ func RunExports(cfg Config, source Exports) (r Result, err error) {
 	if cfg.Interim != nil {
 		a.ended = cfg.interims(a, covered)
 	}
+	var done atomic.Int64
+	if cfg.Started != nil {
+		cfg.Started(func() (int64, int64) { return done.Load(), total })
+	}
 	err = overlap(records.each, func(list []flow.Record) error {
 		covered.correct(list)
 		a.receive(list)
+		done.Add(int64(len(list)))
 		return nil
 	})
 	if err != nil {

@@ -39,6 +39,7 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
   pcap, pcapng     export packets (NetFlow, IPFIX, sFlow), or the traffic itself
   raw exports      concatenated export packets, with their templates
   Zeek             conn.log, tab-separated or JSON; other Zeek logs are skipped
+  nfcapd           the files of nfdump 1.7, or a directory with all of them below it
   nfdump           -o csv, -o json or -o ndjson, also with -q; UGR'16
   Argus            ra -c, and binetflow as in CTU-13
   Suricata         the flow events of eve.json
@@ -72,6 +73,7 @@ without a zone: give it with --timezone, or only static lines are applied.
 --reports compares the findings with the reports of Shadowserver or a CERT. The scoreboard counts
 the hosts that only the reports have, those that only FlowHound finds, and both. It says how many
 hours before their first row FlowHound found these, for which the files are analysed hour by hour.
+A large graph is searched for groups only every sixth hour.
 
 --sampling gives the rate for routers' flows that state none, as in nfdump's output. Counts
 that are already multiplied by the rate are not multiplied again. A note on standard error
@@ -95,7 +97,7 @@ gain first:
 The gain is the significance of the host's strongest group. Ranks are multiples of the
 average. The cluster is the group's number in the list of groups, or 0 for none.`,
 		Example: `  flowhound detect conn.log.gz
-  nfdump -R /var/cache/nfdump -o json | flowhound detect -
+  flowhound detect /var/cache/nfdump/2026/12/17
   ra -r argus.out -n -u -Zb -c, -s +dur +sbytes +spkts | flowhound detect -
   flowhound detect capture20110818-2.binetflow --output json | jq .labels
   flowhound detect conn.log --output html > groups.html
@@ -186,7 +188,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		printWeaknesses(cmd.ErrOrStderr(), g.weaknesses)
 		cfg := epoch.DefaultConfig()
 		cfg.MaxSuspects = g.view.Len()
-		progress := cli.Watch(cmd.ErrOrStderr(), "finding groups", nil)
+		progress := cli.Follow(cmd.ErrOrStderr(), "finding groups", nil)
 		e, err := epoch.Compute(g.epochWindow(), cfg, time.Now)
 		progress.Done()
 		if err != nil {

@@ -110,18 +110,18 @@ func TestGroupsOfAllFormats(t *testing.T) {
 		t.Fatalf("got %v in the packets, want the 60 bots and a swarm of file sharers", want)
 	}
 	bots, swarm := want[0], want[1]
-	f := func(name, content string) []searched {
+	sameGroups := func(path string) []searched {
 		t.Helper()
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
 		got := groupsOf(t, path, "")
 		// TCP flags decide which links are probes, and a single link decides about a host at a swarm's rim.
 		if len(got) != 2 || got[0].differences(bots) > 0 || got[1].differences(swarm) > 1 {
-			t.Fatalf("%s: got groups\n%v\nwant\n%v", name, got, want)
+			t.Fatalf("%s: got groups\n%v\nwant\n%v", path, got, want)
 		}
 		return got
+	}
+	f := func(name, content string) []searched {
+		t.Helper()
+		return sameGroups(writeFile(t, name, content))
 	}
 	// The capture has one packet of each flow. Only the logs show that the swarm transfers files.
 	withVolumes := func(name, content string) {
@@ -149,7 +149,9 @@ func TestGroupsOfAllFormats(t *testing.T) {
 	withVolumes("conn.log.gz", packed.String())
 	export := softflowdExport(t, packets, len(records))
 	f("softflowd.ipfix", string(export))
-	f("nfdump.csv", nfdumpListing(t, export, len(records)))
+	stored := nfcapdFiles(t, export)
+	sameGroups(stored)
+	f("nfdump.csv", nfdumpListing(t, stored, len(records)))
 }
 
 // written returns the records as Zeek, Argus and edge lists have them, with a line for

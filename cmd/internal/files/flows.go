@@ -61,13 +61,13 @@ func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) 
 		return err
 	}
 	defer in.Close()
-	progress := cli.Watch(f.cmd.ErrOrStderr(), "reading "+path, in)
-	defer progress.Done()
-	file, err := flowfile.New(in, path)
+	file, meter, err := newFlowFile(in, path)
 	if err != nil {
 		f.damaged = errors.Join(f.damaged, err)
 		return nil
 	}
+	progress := cli.Follow(f.cmd.ErrOrStderr(), "reading "+path, meter)
+	defer progress.Done()
 	if len(f.paths) == 1 && !f.noEdges && edgelist.Is(file.Begin()) {
 		if err := f.checkEdgeList(); err != nil {
 			return err
@@ -101,6 +101,16 @@ func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) 
 	maps.Copy(f.labeled, file.Bots())
 	f.said, f.damaged = append(f.said, file.String()), errors.Join(f.damaged, err)
 	return failed
+}
+
+// newFlowFile returns the flows of a file or of a directory, and a meter of how far they have been read.
+func newFlowFile(in io.Reader, path string) (*flowfile.File, cli.Meter, error) {
+	if info, err := os.Stat(path); path != "-" && err == nil && info.IsDir() {
+		file, err := flowfile.NewTree(path)
+		return file, file.Progress, err
+	}
+	file, err := flowfile.New(in, path)
+	return file, cli.Position(in), err
 }
 
 // note says how a setting was applied, and keeps that for the report.
@@ -138,7 +148,12 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	files.names.table = held.table
 	files.held = &held
 	files.damaged = errors.Join(missingFeeds, missingSubscribers)
+	var progress *cli.Progress
+	cfg.Started = func(meter func() (done, total int64)) {
+		progress = cli.Follow(cmd.ErrOrStderr(), "analysing flows", meter)
+	}
 	r, err := replay.RunExports(cfg, files.read)
+	progress.Done()
 	switch {
 	case err != nil || files.edges != nil:
 		return files.edges, nil, err

@@ -2,17 +2,14 @@ package files
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
-	"net/netip"
-	"os"
 	"os/exec"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/internal/peer"
 )
@@ -45,72 +42,35 @@ func softflowdExport(t *testing.T, capture string, flows int) []byte {
 	return <-sent
 }
 
-// nfdumpListing lets nfcapd collect IPFIX messages with so many flows, and returns nfdump's CSV.
-func nfdumpListing(t *testing.T, messages []byte, flows int) string {
+// nfcapdFiles lets nfcapd collect IPFIX messages, and returns its directory.
+func nfcapdFiles(t *testing.T, messages []byte) string {
 	t.Helper()
-	nfdump, nfcapd := peer.Need(t, "nfdump"), peer.Need(t, "nfcapd")
-	dir, at := t.TempDir(), peer.FreeUDP(t)
-	collector := exec.CommandContext(t.Context(), nfcapd, "-b", at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "-w", dir, "-t", "3600")
-	var log peer.Said
-	collector.Stdout, collector.Stderr = &log, &log
-	if err := collector.Start(); err != nil {
+	peer.Need(t, "nfcapd")
+	dir := t.TempDir()
+	nfcapd, err := peer.StartNfcapd(t.Context(), peer.FreeUDP(t), dir, "-t", "3600")
+	if err != nil {
 		t.Fatal(err)
 	}
-	deliver(t, at, messages)
-	_ = collector.Process.Signal(syscall.SIGTERM)
-	if err := collector.Wait(); err != nil {
-		t.Fatalf("nfcapd: %v\n%s", err, log.String())
+	for len(messages) > 0 && err == nil {
+		length := binary.BigEndian.Uint16(messages[2:])
+		err = nfcapd.Send(messages[:length])
+		messages = messages[length:]
 	}
-	listing, err := exec.CommandContext(t.Context(), nfdump, "-R", dir, "-o", "csv").Output()
+	if err := errors.Join(err, nfcapd.Stop()); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// nfdumpListing returns nfdump's CSV of a directory with so many flows.
+func nfdumpListing(t *testing.T, dir string, flows int) string {
+	t.Helper()
+	listing, err := exec.CommandContext(t.Context(), peer.Need(t, "nfdump"), "-R", dir, "-o", "csv").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if summary := fmt.Sprintf("\n%d,", flows); !strings.Contains(string(listing), summary) {
-		t.Fatalf("nfdump lists %d lines, want %d flows; nfcapd logged\n%s", strings.Count(string(listing), "\n"), flows, log.String())
+		t.Fatalf("nfdump lists %d lines, want %d flows", strings.Count(string(listing), "\n"), flows)
 	}
 	return string(listing)
-}
-
-// deliver sends IPFIX messages to a collector on loopback, and returns when it has processed all.
-func deliver(t *testing.T, to netip.AddrPort, messages []byte) {
-	t.Helper()
-	const burst = 40 // datagrams of 1,500 bytes that fit into a socket's default buffer
-	conn, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(to))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	send := func(message []byte) {
-		if _, err := conn.Write(message); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for sent := 0; len(messages) > 0; sent++ {
-		if sent%burst == 0 {
-			awaitEmptyQueue(t, to)
-		}
-		length := binary.BigEndian.Uint16(messages[2:])
-		send(messages[:length])
-		messages = messages[length:]
-	}
-	// A collector that has read this message without sets is done with the one before it.
-	send([]byte{1: 10, 3: 16, 15: 0})
-	awaitEmptyQueue(t, to)
-}
-
-// awaitEmptyQueue waits until a process has a UDP port, and has read all that was sent to it.
-func awaitEmptyQueue(t *testing.T, at netip.AddrPort) {
-	t.Helper()
-	// The local port, no remote address, the state, and the bytes in both queues.
-	empty := fmt.Sprintf(":%04X 00000000:0000 07 00000000:00000000 ", at.Port())
-	for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(time.Millisecond) {
-		sockets, err := os.ReadFile("/proc/net/udp")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.Contains(string(sockets), empty) {
-			return
-		}
-	}
-	t.Fatalf("nobody reads UDP port %d", at.Port())
 }
