@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"net/netip"
 	"slices"
 	"time"
@@ -183,15 +184,33 @@ func feeds() seeds.Loaded {
 	return loaded
 }
 
+// steps yields the time of each export with its records, which are valid until the next. It releases the
+// traffic, so it works only once.
+func (s *Scenario) steps() iter.Seq2[int64, []flow.Record] {
+	network, planted := s.network, s.planted
+	s.network, s.planted = nil, nil
+	return func(yield func(int64, []flow.Record) bool) {
+		var records []flow.Record
+		for nowMS, step := range s.config.Steps(network, s.span) {
+			records = append(records[:0], step...)
+			for len(planted) > 0 && planted[0].EndMS <= nowMS {
+				records = append(records, planted[0])
+				planted = planted[1:]
+			}
+			if !yield(nowMS, records) {
+				return
+			}
+		}
+	}
+}
+
 // Play takes the traffic through a collector into a log, without waiting, and returns the number of
 // flow records. The last commit ends the last slice. Play releases the traffic, so it works only once.
 //
 // Up to the slice mergeUntil, the contacts of all flushes of a slice are written together. They are
 // the same contacts in a thirtieth of the messages.
 func (s *Scenario) Play(ctx context.Context, log publish.Log, mergeUntil flow.Slice) (records uint64, err error) {
-	network, planted := s.network, s.planted
-	s.network, s.planted = nil, nil
-	p, err := startPipeline(ctx, s.config, network.Prefixes(), s.names, log)
+	p, err := startPipeline(ctx, s.config, s.network.Prefixes(), s.names, log)
 	if err != nil {
 		return 0, err
 	}
@@ -200,19 +219,11 @@ func (s *Scenario) Play(ctx context.Context, log publish.Log, mergeUntil flow.Sl
 		return 0, err
 	}
 	graceMS := collector.DefaultConfig().Grace.Milliseconds()
-	for nowMS, step := range s.config.Steps(network, s.span) {
-		due := 0
-		for due < len(planted) && planted[due].EndMS <= nowMS {
-			due++
-		}
+	for nowMS, step := range s.steps() {
 		if err := p.export(step, nowMS); err != nil {
 			return 0, err
 		}
-		if err := p.export(planted[:due], nowMS); err != nil {
-			return 0, err
-		}
-		planted = planted[due:]
-		records += uint64(len(step) + due)
+		records += uint64(len(step))
 		over := flow.SliceOf(nowMS-graceMS, sliceMS) - 1
 		endsSlice := over > p.over
 		p.over = over
