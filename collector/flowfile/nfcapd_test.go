@@ -24,7 +24,8 @@ const exportMS = 1_767_225_600_000
 
 var loopback = netip.MustParseAddr("127.0.0.1")
 
-// collect returns the directory in which a real nfcapd has stored export packets.
+// collect returns the directory in which a real nfcapd has stored export packets. Its callers are not
+// parallel: a child that is being started can still hold the port that another test has found free.
 func collect(t *testing.T, packets [][]byte, options ...string) string {
 	t.Helper()
 	peer.Need(t, "nfcapd")
@@ -163,7 +164,6 @@ func TestNfcapdAsJSON(t *testing.T) {
 	const n = 400
 	f := func(name string, protocol exporter.Protocol, rate uint32, options ...string) {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			sent, packets := exported(t, protocol, rate, n)
 			var rules rates // the JSON needs the rate, and the files do not
 			if rate > 1 {
@@ -181,7 +181,7 @@ func TestNfcapdAsJSON(t *testing.T) {
 	f("v5 uncompressed", exporter.NetFlow5, 1)
 	f("v9 LZO, the router's rate", exporter.NetFlow9, 100, "-z")
 	f("IPFIX LZ4, nfcapd's rate", exporter.IPFIX, 1000, "-y", "-s", "1000")
-	f("IPFIX bzip2", exporter.IPFIX, 1, "-j")
+	f("IPFIX bzip2", exporter.IPFIX, 64, "-j", "-s", "64")
 }
 
 // element is a field with its value.
@@ -209,7 +209,6 @@ func message(template uint16, elements ...element) []byte {
 }
 
 func TestNfcapdEventsAsJSON(t *testing.T) {
-	t.Parallel()
 	const customer, public, server = 0x64400005, 0xc0000201, 0xcb007109
 	event := func(template uint16, src, dst, srcPort, dstPort uint64, more ...element) []byte {
 		ends := []element{{8, 4, src}, {12, 4, dst}, {7, 2, srcPort}, {11, 2, dstPort}, {4, 1, 6}, {323, 8, exportMS + 123}}
@@ -234,7 +233,6 @@ func TestNfcapdEventsAsJSON(t *testing.T) {
 
 // The rate of a file wins over a given one, unless that is forced. Counts never have it twice.
 func TestNfcapdWithGivenRate(t *testing.T) {
-	t.Parallel()
 	sent, packets := exported(t, exporter.NetFlow9, 100, 1)
 	dir := collect(t, packets)
 	for _, isForced := range []bool{false, true} {
@@ -250,7 +248,6 @@ func TestNfcapdWithGivenRate(t *testing.T) {
 }
 
 func TestTree(t *testing.T) {
-	t.Parallel()
 	_, packets := exported(t, exporter.NetFlow9, 1, 10)
 	stored, _ := filepath.Glob(filepath.Join(collect(t, packets), "nfcapd.*"))
 	content, err := os.ReadFile(stored[0])

@@ -20,6 +20,9 @@ const (
 	datagramOverhead = 1000
 )
 
+// nfcapdTimeout is how long nfcapd may take to start, or to read its queue.
+const nfcapdTimeout = time.Minute
+
 // Nfcapd is a running nfcapd that gets export packets on loopback, and loses none.
 type Nfcapd struct {
 	cmd    *exec.Cmd
@@ -43,7 +46,7 @@ func StartNfcapd(ctx context.Context, at netip.AddrPort, dir string, options ...
 	if err := n.cmd.Start(); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	if err := n.awaitEmptyQueue(); err != nil {
+	if err := n.awaitBound(); err != nil {
 		return nil, errors.Join(err, n.Stop())
 	}
 	return n, nil
@@ -64,23 +67,51 @@ func (n *Nfcapd) Send(packet []byte) error {
 
 // Stop returns when nfcapd has processed all packets, closed its files and ended.
 func (n *Nfcapd) Stop() error {
-	// A collector that has read this IPFIX message without sets is done with the packet before it.
-	err := n.Send([]byte{1: 10, 3: 16, 15: 0})
-	if err == nil {
-		err = n.awaitEmptyQueue()
-	}
-	_ = n.cmd.Process.Signal(syscall.SIGTERM) // Wait tells if it has ended already
-	if err := errors.Join(err, n.cmd.Wait(), n.conn.Close()); err != nil {
+	if err := errors.Join(n.awaitProcessed(), n.terminate(), n.conn.Close()); err != nil {
 		return fmt.Errorf("nfcapd: %w: %s", err, n.said.String())
 	}
 	return nil
 }
 
-// awaitEmptyQueue waits until nfcapd has its port, and has read all that was sent to it.
+// awaitProcessed waits until nfcapd has processed all packets.
+func (n *Nfcapd) awaitProcessed() error {
+	// A collector that has read this IPFIX message without sets is done with the packet before it.
+	if err := n.Send([]byte{1: 10, 3: 16, 15: 0}); err != nil {
+		return err
+	}
+	return n.awaitEmptyQueue()
+}
+
+// awaitBound waits until nfcapd says that it has its port. The kernel's list of sockets does not show that:
+// it may still have the one that found the port free, in a child that another goroutine is starting.
+func (n *Nfcapd) awaitBound() error {
+	for begin := time.Now(); time.Since(begin) < nfcapdTimeout; time.Sleep(time.Millisecond) {
+		if strings.Contains(n.said.String(), "Bound to") {
+			return nil
+		}
+	}
+	return fmt.Errorf("nfcapd has not bound UDP port %d", n.at.Port())
+}
+
+// terminate repeats its signal, because nfcapd can overlook one that comes just before it waits for a packet.
+func (n *Nfcapd) terminate() error {
+	ended := make(chan error)
+	go func() { ended <- n.cmd.Wait() }()
+	for {
+		_ = n.cmd.Process.Signal(syscall.SIGTERM) // Wait tells if it has ended already
+		select {
+		case err := <-ended:
+			return err
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+// awaitEmptyQueue waits until nfcapd has read all that was sent to it.
 func (n *Nfcapd) awaitEmptyQueue() error {
 	// The local port, no remote address, the state, and the bytes in both queues.
 	empty := fmt.Sprintf(":%04X 00000000:0000 07 00000000:00000000 ", n.at.Port())
-	for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(time.Millisecond) {
+	for begin := time.Now(); time.Since(begin) < nfcapdTimeout; time.Sleep(time.Millisecond) {
 		sockets, err := os.ReadFile("/proc/net/udp")
 		if err != nil {
 			return err
