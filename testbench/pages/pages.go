@@ -57,6 +57,7 @@ var Tables = []Table{
 	{Name: "million", Page: Performance, isLong: true, measure: measureMillion},
 	{Name: "ring", Page: Performance, measure: measureRing},
 	{Name: "detect", Page: Performance, measure: measureDetect},
+	{Name: "trial", Page: Performance, hasHeadline: true, isLong: true, measure: measureTrial},
 }
 
 // Setup says where the pages and the inputs are.
@@ -70,7 +71,7 @@ type Setup struct {
 // result is what a measurement writes, in Markdown.
 type result struct {
 	blocks   []string // tables and paragraphs
-	headline string   // one cell of the table in README.md
+	headline string   // one cell of the table in README.md, or a sentence there
 }
 
 // Select returns the tables that have one of the names or are on a page of that name. No names select all.

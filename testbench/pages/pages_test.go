@@ -119,8 +119,8 @@ func TestSelect(t *testing.T) {
 	f("ring hosts ring", "hosts ring")
 	f("performance edge", "collector appliance edge ring detect")
 	f("million regional", "regional million")
-	if all, err := Select(nil); err != nil || len(all) != len(Tables)-2 {
-		t.Errorf("no names: got %d tables and %v, want all %d but the two long ones", len(all), err, len(Tables))
+	if all, err := Select(nil); err != nil || len(all) != len(Tables)-3 {
+		t.Errorf("no names: got %d tables and %v, want all %d but the three long ones", len(all), err, len(Tables))
 	}
 	if _, err := Select([]string{"hosts", "speed"}); err == nil || !strings.Contains(err.Error(), `"speed"`) {
 		t.Errorf("an unknown name: got %v, want an error that names it", err)
@@ -145,6 +145,10 @@ func TestPagesMatchTables(t *testing.T) {
 				t.Errorf("%s: %v", file, err)
 			}
 		}
+		if file == readme { // which has the trial before its table of figures
+			slices.Sort(got)
+			slices.Sort(want)
+		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: got markers %q, want %q", file, got, want)
 		}
@@ -152,7 +156,7 @@ func TestPagesMatchTables(t *testing.T) {
 }
 
 func TestPerformancePageIsShort(t *testing.T) {
-	const most = 8000
+	const most = 8500
 	if size := len(read(t, root, "docs/performance.md")); size > most {
 		t.Errorf("docs/performance.md has %d bytes, want at most %d", size, most)
 	}

@@ -139,3 +139,19 @@ func measureDetect(ctx context.Context, s Setup) (result, error) {
 	table.add(seconds(times[runs/2]), megabytes(peaks[runs/2]))
 	return result{blocks: []string{table.String()}}, nil
 }
+
+func measureTrial(ctx context.Context, s Setup) (result, error) {
+	c := edge.DefaultTrialConfig()
+	c.Program = s.Program
+	trial, err := edge.MeasureTrial(ctx, c)
+	if err != nil {
+		return result{}, err
+	}
+	run := trial.Ways[0]
+	flows := float64(trial.Flows)
+	table := grid{{"flows", "subscribers", "CPU time", "elapsed", "peak memory"}}
+	table.add(millions(flows), number(trial.Subscribers), seconds(run.CPUSeconds), seconds(run.Seconds), megabytes(run.PeakBytes))
+	headline := fmt.Sprintf("%.0f million sampled flows take %.1f minutes of CPU time and %.1f GB of memory.",
+		flows/1e6, run.CPUSeconds/60, float64(run.PeakBytes)/1e9)
+	return result{blocks: []string{table.String()}, headline: headline}, nil
+}
