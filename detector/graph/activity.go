@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"cmp"
 	"iter"
 	"math"
 
@@ -21,34 +22,83 @@ const tcp, udp = 6, 17
 type Activity struct {
 	view    *View
 	watched bitset.Set[Vertex] // links to these are no visits
+	flagged bitset.Set[Vertex] // nil if all hosts are
 	hosts   placeNumbers       // of the vertices whose activity it is: most are outside hosts
-	links   byHost[Outbound]
-	chains  byHost[Recurring]
-	unsure  byHost[Unsure]
-	details map[Vertex][]Sent
-	inboxes map[Vertex][]Inbound
-	intakes map[Vertex][]intake
-	counts  []Counts // by the number of the host
+	counts  []Counts           // by the number of the host
+	links   [][]Outbound       // likewise, as the next three
+	chains  [][]Recurring
+	unsure  [][]Unsure
+	extras  []*extra // nil if it would be empty
 	flows   *Flows
 	oldest  flow.Slice
+	span    Span
 
 	lastReplies map[[2]flow.Host]flow.Slice // by client and server
+}
 
-	histories []History // by the number of the host
+// record has the lists of one host.
+type record struct {
+	links  []Outbound
+	chains []Recurring
+	unsure []Unsure
+	extra  *extra
+}
+
+// extra is what only rules read, and only a flagged host has.
+type extra struct {
+	sent    []Sent
+	inbox   []Inbound
+	intakes []intake
+	history History
 }
 
 // newActivity returns one of some vertices, without their links.
 func newActivity(v *View, hosts iter.Seq[Vertex]) *Activity {
-	a := &Activity{view: v, watched: bitset.New[Vertex](v.Len()), hosts: make(placeNumbers, v.Len()/64+1), details: map[Vertex][]Sent{}}
-	a.inboxes = map[Vertex][]Inbound{}
-	a.intakes = map[Vertex][]intake{}
+	a := &Activity{view: v, watched: bitset.New[Vertex](v.Len()), hosts: make(placeNumbers, v.Len()/64+1)}
 	for x := range hosts {
 		a.hosts.add(uint32(x))
 	}
 	a.hosts.count()
 	a.counts = make([]Counts, a.hosts.of(uint32(v.Len())))
-	a.histories = make([]History, len(a.counts))
+	a.links = make([][]Outbound, len(a.counts))
+	a.chains = make([][]Recurring, len(a.counts))
+	a.unsure = make([][]Unsure, len(a.counts))
+	a.extras = make([]*extra, len(a.counts))
 	return a
+}
+
+// setRecord gives one of the activity's hosts its lists.
+func (a *Activity) setRecord(x Vertex, r record) {
+	host := a.hosts.of(uint32(x))
+	a.links[host], a.chains[host] = r.links, r.chains
+	a.unsure[host], a.extras[host] = r.unsure, r.extra
+}
+
+// valueOf returns that of a host in a list by number, the zero value if the host or the list is missing.
+func valueOf[T any](a *Activity, byHost []T, x Vertex) (value T) {
+	if byHost == nil || !a.Has(x) {
+		return value
+	}
+	return byHost[a.hosts.of(uint32(x))]
+}
+
+// noExtra stands for the extra that a host lacks. It does not change.
+var noExtra extra
+
+func (a *Activity) extraOf(x Vertex) *extra { return cmp.Or(valueOf(a, a.extras, x), &noExtra) }
+
+// WithoutFlows returns the activity without the memory of its flows.
+func (a *Activity) WithoutFlows() *Activity {
+	less := *a
+	less.flows = nil
+	return &less
+}
+
+// WithoutUnsure returns the activity without the memory of its unsure links.
+func (a *Activity) WithoutUnsure() *Activity {
+	less := *a
+	less.unsure = nil
+	return &less
 }
 
 // Popular is the number of peers from which a server is no longer rare.
@@ -123,6 +173,18 @@ type Counts struct {
 // Has reports whether it is the activity of a host, too.
 func (a *Activity) Has(x Vertex) bool { return a.hosts.has(uint32(x)) }
 
+// IsFlagged reports whether a host has its [Activity.Sent], [Activity.Inbox], [Activity.History] and
+// [Activity.Received]. Only [Graph.FreezeScreened] leaves these out.
+func (a *Activity) IsFlagged(x Vertex) bool { return a.flagged == nil || a.flagged.Has(x) }
+
+// Span returns that of this node's links.
+func (a *Activity) Span() Span {
+	if a.Empty() {
+		return NoSpan()
+	}
+	return a.span
+}
+
 // IsWatched reports whether the activity has the web links to a host, however popular it is.
 func (a *Activity) IsWatched(x Vertex) bool { return a.view != nil && a.watched.Has(x) }
 
@@ -133,34 +195,19 @@ func (a *Activity) Oldest() flow.Slice { return a.oldest }
 func (a *Activity) Empty() bool { return a.view == nil }
 
 // Links returns the outbound links of a host, the oldest first. The slice belongs to the activity.
-func (a *Activity) Links(x Vertex) []Outbound {
-	if !a.hosts.has(uint32(x)) {
-		return nil
-	}
-	return a.links.of(a.hosts.of(uint32(x)))
-}
+func (a *Activity) Links(x Vertex) []Outbound { return valueOf(a, a.links, x) }
 
 // Recurring returns those of its links that have a pace, in the same order.
-func (a *Activity) Recurring(x Vertex) []Recurring {
-	if !a.hosts.has(uint32(x)) {
-		return nil
-	}
-	return a.chains.of(a.hosts.of(uint32(x)))
-}
+func (a *Activity) Recurring(x Vertex) []Recurring { return valueOf(a, a.chains, x) }
 
 // Sent returns a host's bursts and skipped targets, by peer.
-func (a *Activity) Sent(x Vertex) []Sent { return a.details[x] }
+func (a *Activity) Sent(x Vertex) []Sent { return a.extraOf(x).sent }
 
 // Inbox returns the links on which a host took SMTP connections, the oldest first.
-func (a *Activity) Inbox(x Vertex) []Inbound { return a.inboxes[x] }
+func (a *Activity) Inbox(x Vertex) []Inbound { return a.extraOf(x).inbox }
 
 // Counts returns those of a host.
-func (a *Activity) Counts(x Vertex) Counts {
-	if !a.hosts.has(uint32(x)) {
-		return Counts{}
-	}
-	return a.counts[a.hosts.of(uint32(x))]
-}
+func (a *Activity) Counts(x Vertex) Counts { return valueOf(a, a.counts, x) }
 
 // Flows returns the newest flows of the view's own hosts, customers or not. They outlive the activity,
 // which may be nil.
@@ -171,112 +218,9 @@ func (a *Activity) Flows() *Flows {
 	return a.flows
 }
 
-// FreezeActivity is [Graph.FreezeChains] with the activity of the customers. watch returns the hosts of
-// the view to which no link is a visit; it must not use the graph.
-func (g *Graph) FreezeActivity(watch func(*View) []Vertex) (*View, []Chain, *Activity) {
-	g.mu.RLock()
-	defer g.mu.RUnlock()
-	paced := g.roomForChains()
-	v, n := g.freeze(paced)
-	return v, paced.all, g.activity(v, n, watch(v))
-}
-
 // IsVisit reports whether a link in a layer to a server with so many peers is a visit.
 func IsVisit(l Layer, peers int, serves bool) bool {
 	return peers >= Popular && serves && (l == Web || l == Names || l == Time)
-}
-
-// Settled returns the activity as it is on whichever node has a host: without the visits that only
-// all nodes together can tell, and with the hosts of v, which may be the view with fewer links.
-func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *Activity {
-	if a.view == nil || a.view == v && v.owned == flow.AllShards() {
-		return a
-	}
-	kept := newActivity(v, func(yield func(Vertex) bool) {
-		for x := range v.OwnedVertices() {
-			if a.hosts.has(uint32(a.vertexOf(v, x))) && !yield(x) {
-				return
-			}
-		}
-	})
-	kept.links, kept.chains, kept.flows = a.links.emptied(), a.chains.emptied(), a.flows
-	kept.unsure = a.unsure.emptied()
-	kept.oldest = a.oldest
-	kept.lastReplies = a.lastReplies
-	for x := range Vertex(v.Len()) {
-		was := a.vertexOf(v, x)
-		if a.watched.Has(was) {
-			kept.watched.Add(x)
-		}
-		if !kept.hosts.has(uint32(x)) {
-			continue
-		}
-		stays := func(l *Outbound) bool {
-			watched := a.watched.Has(l.Peer)
-			return a.renumber(l, x, v) && (watched || !isVisit(l.Peer, LayerOf(l.Proto, l.Port)))
-		}
-		kept.links.push(a.Links(was), stays)
-		kept.chains.push(a.Recurring(was), func(r *Recurring) bool { return stays(&r.Outbound) })
-		kept.unsure.push(a.Unsure(was), func(u *Unsure) bool { return stays(&u.Outbound) })
-		if sent := a.renumberedSent(was, x, v); len(sent) > 0 {
-			kept.details[x] = sent
-		}
-		kept.counts[kept.hosts.of(uint32(x))] = a.Counts(was)
-		kept.histories[kept.hosts.of(uint32(x))] = a.History(was)
-		if inbox := a.Inbox(was); inbox != nil {
-			kept.inboxes[x] = inbox
-		}
-		if called := a.intakes[was]; called != nil {
-			kept.intakes[x] = called
-		}
-	}
-	return kept
-}
-
-// renumberedSent returns [Activity.Sent] of a host that is x in v. Activities do not change, so they share a
-// list whose numbers stay.
-func (a *Activity) renumberedSent(was, x Vertex, v *View) (kept []Sent) {
-	if a.view.isNumberedAs(v) {
-		return a.Sent(was)
-	}
-	for _, s := range a.Sent(was) {
-		if a.renumber(&s.Outbound, x, v) {
-			kept = append(kept, s)
-		}
-	}
-	return kept
-}
-
-// Renumbered returns the activity with the hosts of v, which may be the view with fewer links.
-func (a *Activity) Renumbered(v *View) *Activity {
-	if a.view == nil || a.view == v {
-		return a
-	}
-	if a.view.isNumberedAs(v) {
-		same := *a
-		same.view = v
-		return &same
-	}
-	return a.Settled(v, func(Vertex, Layer) bool { return false })
-}
-
-// vertexOf returns the activity's own number of a vertex of v.
-func (a *Activity) vertexOf(v *View, x Vertex) Vertex {
-	if !a.view.isNumberedAs(v) {
-		x, _ = a.view.Find(v.Host(x))
-	}
-	return x
-}
-
-// renumber gives a link the number that its peer has in v, and reports whether x has that link there.
-func (a *Activity) renumber(l *Outbound, x Vertex, v *View) (ok bool) {
-	if a.view.isNumberedAs(v) {
-		return true
-	}
-	if l.Peer, ok = v.Find(a.view.Host(l.Peer)); ok {
-		_, ok = v.Peer(x, l.Peer)
-	}
-	return ok
 }
 
 // outbound returns a pair as the link in a direction, to a peer.
@@ -291,9 +235,10 @@ func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	}
 }
 
-// sent returns what a detail says of the link in a direction, and whether that is anything.
-func (d *Detail) sent(l Outbound, dir int, oldest flow.Slice) (s Sent, some bool) {
-	s = Sent{Outbound: l, Packets: d.Packets[dir], Back: d.Packets[1-dir], Flags: d.Flags}
+// tell sets s to what a detail says of the link in a direction, and reports whether that is anything. It uses the
+// memory of the bursts that s has.
+func (d *Detail) tell(s *Sent, l Outbound, dir int, oldest flow.Slice) bool {
+	*s = Sent{Outbound: l, Bursts: s.Bursts[:0], Packets: d.Packets[dir], Back: d.Packets[1-dir], Flags: d.Flags}
 	if d.Scan.Skipped != (flow.Skipped{}) && d.Scan.Backward == (dir == backward) {
 		s.Skipped, s.Port, s.Proto, s.Flow = d.Scan.Skipped, d.Scan.Port, d.Scan.Proto, d.Scan.Flow
 	}
@@ -303,5 +248,5 @@ func (d *Detail) sent(l Outbound, dir int, oldest flow.Slice) (s Sent, some bool
 		}
 	}
 	s.Uses = d.uses(dir, oldest)
-	return s, len(s.Bursts) > 0 || len(s.Uses) > 0 || s.Skipped != (flow.Skipped{})
+	return len(s.Bursts) > 0 || len(s.Uses) > 0 || s.Skipped != (flow.Skipped{})
 }

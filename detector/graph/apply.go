@@ -121,6 +121,7 @@ func (g *Graph) refresh(l *lookup) bool {
 // note enters a contact into its pair, whose live bits include the contact's.
 func (g *Graph) note(r ref, l *lookup) {
 	p, c := g.pairEntry(r), l.contact
+	g.pairs[r.shard()].touch(r.local())
 	for dir := forward; dir <= backward; dir++ {
 		if l.bits&(1<<dir) != 0 && c.Slice > wide(g.oldest, p.seen[dir]) {
 			p.seen[dir] = uint16(c.Slice)

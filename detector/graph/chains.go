@@ -107,6 +107,7 @@ func (ps *pairs) takeCalls(room *callsByPair) {
 		}
 		if p := &ps.entries[local]; p.bits&liveBits != 0 { // the degree cap may have dropped it since
 			ps.extend(p, room.one)
+			ps.touch(local)
 			ps.checkBeacon(local)
 		}
 	}
@@ -194,50 +195,41 @@ type Chain struct {
 func (g *Graph) FreezeChains() (*View, []Chain) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	paced := g.roomForChains()
-	v, _ := g.freeze(paced)
-	return v, paced.all
+	v, n, _ := g.freeze(nil)
+	return v, g.pacedChains(n)
 }
 
-// roomForChains returns room for the chains that have a pace.
-func (g *Graph) roomForChains() *pacedChains {
-	var sizes [flow.Shards]int
+// pacedChains returns the chains that have a pace, by the vertices of a new view.
+func (g *Graph) pacedChains(n *numbers) []Chain {
+	var first [flow.Shards + 1]uint32 // by shard, the place of its first chain
 	inParallel(flow.Shards, func(s int) {
 		for i := range g.pairs[s].chains.states {
 			if g.pairs[s].chains.states[i].Recurs() {
-				sizes[s]++
+				first[s]++
 			}
 		}
 	})
-	var paced pacedChains
-	total := 0
-	for s, size := range sizes {
-		paced.next[s] = total
-		total += size
-	}
-	paced.all = huge.Make[Chain](total)
-	return &paced
+	begins(first[:], 0)
+	all := huge.Make[Chain](int(first[flow.Shards]))
+	inParallel(flow.Shards, func(s int) {
+		ps, next := &g.pairs[s], first[s]
+		for i := 0; next < first[s+1]; i++ {
+			if p := &ps.entries[i]; p.chain != 0 && p.bits&liveBits != 0 && ps.chains.state(p.chain).Recurs() {
+				all[next] = p.asChain(ps.chains.state(p.chain), n)
+				next++
+			}
+		}
+	})
+	return all
 }
 
-// pacedChains takes the chains that have a pace. Each shard has a part of its own.
-type pacedChains struct {
-	all  []Chain
-	next [flow.Shards]int
-}
-
-// add adds the chain of a pair of shard s, if it has a pace.
-func (cs *pacedChains) add(s int, state chain.State, p *pair, lo, hi Vertex) {
-	if !state.Recurs() {
-		return
+// asChain returns a pair with its chain.
+func (p *pair) asChain(state chain.State, n *numbers) Chain {
+	caller, server := p.ordered(p.calling())
+	return Chain{
+		Caller: n.of(caller), Server: n.of(server), Port: p.port, Proto: p.proto,
+		Inbound: isOutside(p.ends, p.calling()), SampledBytes: p.sampledBytes(), State: state,
 	}
-	c := Chain{Caller: lo, Server: hi, Port: p.port, Proto: p.proto, SampledBytes: p.sampledBytes(), State: state}
-	customers := p.ends & customerBits // the caller in the lower bit
-	if p.bits&loServesBit != 0 {
-		c.Caller, c.Server, customers = hi, lo, reversed(customers)
-	}
-	c.Inbound = customers == 2
-	cs.all[cs.next[s]] = c
-	cs.next[s]++
 }
 
 // sampledBytes returns the [Chain.SampledBytes] of a pair.

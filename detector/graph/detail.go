@@ -34,38 +34,13 @@ type Scan struct {
 }
 
 const (
-	// detailBytes is the memory of a detail with its place in a map.
+	// detailBytes is the most memory of a detail with its place in a map.
 	detailBytes = uint64(unsafe.Sizeof(Detail{})) + 32
 	// maxDetails bounds those with one home: 300 MB in all. A slice begins with keptDetails at most.
 	maxDetails, keptDetails = 1 << 12, 1 << 11
 	// leastPacket is the size of a bare TCP ACK.
 	leastPacket = 40
 )
-
-// detail returns that of the pair at a place, nil if it has none.
-func (ps *pairs) detail(local uint32) *Detail {
-	if ps.entries[local].ends&detailBit == 0 {
-		return nil
-	}
-	return ps.details[local]
-}
-
-// addDetail gives the pair at a place a copy of a detail, and returns that.
-func (ps *pairs) addDetail(local uint32, d Detail) *Detail {
-	if ps.details == nil {
-		ps.details = map[uint32]*Detail{}
-	}
-	ps.details[local] = &d
-	ps.entries[local].ends |= detailBit
-	return &d
-}
-
-func (ps *pairs) removeDetail(local uint32) {
-	if p := &ps.entries[local]; p.ends&detailBit != 0 {
-		delete(ps.details, local)
-		p.ends &^= detailBit
-	}
-}
 
 // home returns the shard against whose bound the detail of a pair counts: that of its customer. One node has
 // all pairs of these customers with outside hosts, so a ring keeps the details that a single node keeps.
@@ -76,14 +51,14 @@ func (p *pair) home() flow.Shard {
 	return p.lo.shard()
 }
 
-// admitDetail gives a pair without a detail a copy of one, and returns that; nil if there is no room.
-func (g *Graph) admitDetail(r ref, d Detail) *Detail {
+// admitsDetail reports whether there is room for the detail of a pair that has none, and counts it if so.
+func (g *Graph) admitsDetail(r ref) bool {
 	home := g.pairEntry(r).home()
 	if g.details[home] >= maxDetails {
-		return nil
+		return false
 	}
 	g.details[home]++
-	return g.pairs[r.shard()].addDetail(r.local(), d)
+	return true
 }
 
 // noteDetail enters a contact into the detail of a pair, which has the contact already.
@@ -92,12 +67,13 @@ func (g *Graph) noteDetail(r ref, l *lookup) {
 	if l.lo != &l.contact.Local {
 		c = c.Flip()
 	}
-	d := g.pairs[r.shard()].detail(r.local())
-	if d == nil && !inbound(&c) {
-		d = g.admitDetail(r, newDetail(g.pairEntry(r), &c))
-	}
-	if d == nil {
-		return
+	ps := &g.pairs[r.shard()]
+	var d Detail
+	if !ps.loadDetail(r.local(), &d) {
+		if inbound(&c) || !g.admitsDetail(r) {
+			return
+		}
+		d = newDetail(g.pairEntry(r), &c)
 	}
 	d.Packets = [2]uint64{satAdd(d.Packets[forward], c.Out.Packets), satAdd(d.Packets[backward], c.In.Packets)}
 	if c.Proto == tcp {
@@ -116,6 +92,7 @@ func (g *Graph) noteDetail(r ref, l *lookup) {
 		d.add(b, l.before)
 		d.Slice = max(d.Slice, c.Slice)
 	}
+	ps.storeDetail(r.local(), &d)
 }
 
 // add adds the skipped targets of a contact of the lesser host. Those of another scan replace the
@@ -177,10 +154,10 @@ func (g *Graph) expireDetails() {
 
 func (ps *pairs) expireDetails(oldest flow.Slice) {
 	for local, d := range ps.details {
-		if d.Slice < oldest {
+		if d.slice < oldest {
 			ps.removeDetail(local)
-		} else if d.Largest.Slice < oldest {
-			d.Largest = Burst{}
+		} else if d.rest != nil && d.rest.largest.Slice < oldest {
+			d.rest.largest = Burst{}
 		}
 	}
 	if len(ps.details) == 0 {
@@ -189,7 +166,7 @@ func (ps *pairs) expireDetails(oldest flow.Slice) {
 }
 
 // allDetails yields each detail with its pair.
-func (g *Graph) allDetails(yield func(ref, *Detail) bool) {
+func (g *Graph) allDetails(yield func(ref, *storedDetail) bool) {
 	for s := range g.pairs {
 		for local, d := range g.pairs[s].details {
 			if !yield(makeRef(flow.Shard(s), local), d) {
@@ -228,8 +205,10 @@ func (g *Graph) evictDetails() {
 
 // worth orders details by what they may show: scans and bursts of TCP and ICMP are rare, and come
 // before UDP and TCP uploads without replies, the fastest first.
-func (d *Detail) worth() (worth uint64) {
+func (s *storedDetail) worth() (worth uint64) {
 	const rare, minuteMS = 1 << 32, 60_000
+	var d Detail
+	s.load(&d)
 	if d.Scan.Skipped != (flow.Skipped{}) {
 		worth = rare + uint64(d.Scan.Silent)
 	}

@@ -124,6 +124,7 @@ func (g *Graph) unlink(r ref, dir int) {
 	p := g.pairEntry(r)
 	source := p.source(dir)
 	p.bits &^= 1 << dir
+	g.pairs[r.shard()].touch(r.local())
 	g.pairs[r.shard()].flows.remove(linkAt(r.local(), dir))
 	g.hostEntry(source).out--
 	g.stats.Links--

@@ -1,14 +1,10 @@
 package graph
 
 import (
-	"cmp"
 	"iter"
-	"runtime"
-	"slices"
 	"sort"
 
 	"github.com/flowhound/flowhound/internal/flow"
-	"github.com/flowhound/flowhound/internal/parallel"
 )
 
 // A report needs a flow that the host itself sent. The graph keeps the newest one of each link that a
@@ -125,30 +121,9 @@ type sentFlow struct {
 // freezeFlows returns the flows of a view that was just made.
 func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
 	fs := &Flows{hosts: v.Hosts(), publics: map[[2]Vertex]public{}}
-	var d dealer[sentFlow]
-	var stored [flow.Shards][]storedFlow
-	inParallel(flow.Shards, func(s int) {
-		stored[s] = g.storedFlows(s)
-		for _, f := range stored[s] {
-			if from, _, ok := g.sender(s, f.link); ok {
-				d.next[s][from.shard()]++
-			}
-		}
-	})
-	d.makeRoom()
-	inParallel(flow.Shards, func(s int) {
-		for _, f := range stored[s] {
-			if from, to, ok := g.sender(s, f.link); ok {
-				*d.place(s, from.shard(), 0) = sentFlow{n.of(from), n.of(to), f.LastFlow}
-			}
-		}
-		stored[s] = nil
-	})
-	sorters := make([]flowSorter, runtime.GOMAXPROCS(0))
-	parallel.For(flow.Shards, len(sorters), func(worker, s int) {
-		fs.sent[s] = d.all[d.begin[s]:d.begin[s+1]]
-		sorters[worker].sort(fs.sent[s], v.Len())
-	})
+	all := new([flow.Shards]dealt[sentFlow])
+	withOwn(flowSorter{}, func(by *flowSorter, s flow.Shard) { by.deal(&all[s], g, s, n) })
+	withOwn(flowSorter{}, func(by *flowSorter, s flow.Shard) { fs.sent[s] = by.sorted(all, v, s) })
 	for s := range g.pairs {
 		for link, p := range g.pairs[s].flows.publics {
 			from, to := g.pairs[s].entries[link>>1].ordered(int(link & 1))
@@ -160,43 +135,63 @@ func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
 
 // storedFlow is an element of flows.last.
 type storedFlow struct {
-	link uint32
+	link     uint32
+	from, to ref
 	flow.LastFlow
 }
 
-// storedFlows returns the flows of a shard in any order. A pass over them is faster than one over their map,
-// whose steps cannot overlap the cache misses of the pairs.
-func (g *Graph) storedFlows(s int) []storedFlow {
-	all := make([]storedFlow, 0, len(g.pairs[s].flows.last))
-	for link, f := range g.pairs[s].flows.last {
-		all = append(all, storedFlow{link, f})
-	}
-	return all
-}
-
-// sender returns the hosts of a link of shard s. ok is false if the sender's own node stores the pair.
-func (g *Graph) sender(s int, link uint32) (from, to ref, ok bool) {
-	p, dir := &g.pairs[s].entries[link>>1], int(link&1)
-	from, to = p.ordered(dir)
-	return from, to, g.owned[from.shard()] || isOutside(p.ends, dir)
-}
-
-// flowSorter is the memory in which flows are sorted.
+// flowSorter is the memory in which one processor deals and sorts flows.
 type flowSorter struct {
-	linkSorter
+	stored   []storedFlow
 	unsorted []sentFlow
+	radix    // has a key for each unsorted flow, with its index in the lower half
 }
 
-// sort orders the flows of a view with so many vertices by sender and peer.
-func (by *flowSorter) sort(flows []sentFlow, vertices int) {
-	by.unsorted = append(by.unsorted[:0], flows...)
-	by.keys = by.keys[:0]
-	for i, f := range flows {
-		by.keys = append(by.keys, linkKey{uint64(f.from)*uint64(vertices) + uint64(f.to), uint32(i)})
+// deal deals the flows of a shard's pairs to their senders, but for those whose own node stores the pair.
+func (by *flowSorter) deal(d *dealt[sentFlow], g *Graph, s flow.Shard, n *numbers) {
+	ps := &g.pairs[s]
+	if len(ps.flows.last) == 0 {
+		return
 	}
-	for i, k := range by.sorted() {
-		flows[i] = by.unsorted[k.place]
+	all := by.stored[:0]
+	for link, f := range ps.flows.last { // the steps of a map cannot overlap the cache misses of the pairs
+		all = append(all, storedFlow{link: link, LastFlow: f})
 	}
+	by.stored = all[:0]
+	for _, f := range all {
+		p, dir := &ps.entries[f.link>>1], int(f.link&1)
+		if f.from, f.to = p.ordered(dir); g.owned[f.from.shard()] || isOutside(p.ends, dir) {
+			by.stored = append(by.stored, f)
+			d.count(f.from.shard())
+		}
+	}
+	d.makeRoom()
+	for _, f := range by.stored {
+		*d.place(f.from.shard()) = sentFlow{n.of(f.from), n.of(f.to), f.LastFlow}
+	}
+}
+
+// sorted returns the flows of a shard's hosts, by sender and peer.
+func (by *flowSorter) sorted(all *[flow.Shards]dealt[sentFlow], v *View, s flow.Shard) []sentFlow {
+	const half = 32
+	lo, hi := v.Shard(s)
+	by.unsorted, by.keys = by.unsorted[:0], by.keys[:0]
+	for from := 0; from < flow.Shards && lo < hi; from++ {
+		by.unsorted = append(by.unsorted, all[from].to(s)...)
+	}
+	for i, f := range by.unsorted {
+		by.keys = append(by.keys, uint64(f.to)<<half|uint64(i))
+	}
+	by.sortBy(half, v.Len())
+	for i, key := range by.keys {
+		by.keys[i] = uint64(by.unsorted[uint32(key)].from-lo)<<half | uint64(uint32(key))
+	}
+	by.sortBy(half, int(hi-lo))
+	flows := make([]sentFlow, len(by.keys))
+	for i, key := range by.keys {
+		flows[i] = by.unsorted[uint32(key)]
+	}
+	return flows
 }
 
 // from returns the flows of a host.
@@ -235,11 +230,33 @@ func (fs *Flows) From(h flow.Host) iter.Seq2[flow.Host, flow.OwnFlow] {
 
 // Between returns the newest flow that a host sent to a peer, the zero value if none is known.
 func (fs *Flows) Between(h, peer flow.Host) flow.OwnFlow {
-	if sent := fs.from(h); len(sent) > 0 {
-		y, known := fs.hosts.Find(peer)
-		if i, ok := slices.BinarySearchFunc(sent, y, func(s sentFlow, y Vertex) int { return cmp.Compare(s.to, y) }); ok && known {
-			return fs.whole(sent[i])
-		}
+	if fs == nil {
+		return flow.OwnFlow{}
 	}
-	return flow.OwnFlow{}
+	x, hasHost := fs.hosts.Find(h)
+	y, hasPeer := fs.hosts.Find(peer)
+	if !hasHost || !hasPeer {
+		return flow.OwnFlow{}
+	}
+	return fs.between(x, y)
+}
+
+func (fs *Flows) between(x, y Vertex) flow.OwnFlow {
+	all := fs.sent[fs.hosts.ShardOf(x)]
+	i := sort.Search(len(all), func(i int) bool { return all[i].from > x || all[i].from == x && all[i].to >= y })
+	if i == len(all) || all[i].from != x || all[i].to != y {
+		return flow.OwnFlow{}
+	}
+	return fs.whole(all[i])
+}
+
+// Flow is [Flows.Between] for two vertices of the activity's view.
+func (a *Activity) Flow(x, peer Vertex) flow.OwnFlow {
+	switch {
+	case a.flows == nil:
+		return flow.OwnFlow{}
+	case a.flows.hosts.isNumberedAs(a.view):
+		return a.flows.between(x, peer)
+	}
+	return a.flows.Between(a.view.Host(x), a.view.Host(peer))
 }

@@ -26,12 +26,7 @@ func (h *History) TakeUntil(s flow.Slice) (v Visits, ok bool) {
 }
 
 // History returns the folded visits of a host.
-func (a *Activity) History(x Vertex) History {
-	if !a.hosts.has(uint32(x)) {
-		return History{}
-	}
-	return a.histories[a.hosts.of(uint32(x))]
-}
+func (a *Activity) History(x Vertex) History { return a.extraOf(x).history }
 
 // Clients returns how many clients the collectors have counted for a web server, those with a link
 // included. It is 0 unless visits to the server were folded. The activity may be nil.
@@ -86,7 +81,11 @@ func (g *Graph) freezeFolded(a *Activity, n *numbers) {
 	inParallel(flow.Shards, func(s int) {
 		for name, f := range g.folded[s] {
 			if local, ok := g.hosts[s].find(g.hashHost(&name), &name); ok {
-				a.setFolded(n.of(makeRef(flow.Shard(s), local)), &f)
+				x := n.of(makeRef(flow.Shard(s), local))
+				v.clients[x] = f.clients()
+				if a.Has(x) {
+					a.countVisits(x, f.Visits)
+				}
 			} else if len(f.Clients) > 0 && !hasAllPairs {
 				v.unlinked[s] = append(v.unlinked[s], unlinkedServer{newSortKey(&name, 0), f.clients()})
 			}
@@ -95,15 +94,18 @@ func (g *Graph) freezeFolded(a *Activity, n *numbers) {
 	})
 }
 
-func (a *Activity) setFolded(x Vertex, f *Folded) {
-	a.view.clients[x] = f.clients()
-	if len(f.Visits) == 0 || !a.Has(x) {
-		return
+// historyOf returns the folded visits of a customer.
+func (g *Graph) historyOf(h flow.Host) History {
+	visits := g.folded[h.Shard][h.Pseudonym].Visits
+	if len(visits) == 0 {
+		return History{}
 	}
-	host, last := a.hosts.of(uint32(x)), len(f.Visits)-1
-	a.histories[host] = History{older: f.Visits[:last], last: f.Visits[last]}
-	counts := &a.counts[host]
-	for _, v := range f.Visits {
+	return History{older: visits[:len(visits)-1], last: visits[len(visits)-1]}
+}
+
+func (a *Activity) countVisits(x Vertex, visits []Visits) {
+	counts := &a.counts[a.hosts.of(uint32(x))]
+	for _, v := range visits {
 		counts.Folded = satAdd32(counts.Folded, v.Servers)
 		counts.TwoWay = satAdd32(counts.TwoWay, v.TwoWay)
 		counts.OneWay = satAdd32(counts.OneWay, v.OneWay)

@@ -2,40 +2,52 @@ package graph
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
-	"sync/atomic"
 
 	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// gatherer makes the [Activity] of a view, in two further passes over the pairs: only the view shows
-// which links are visits. One chooses and counts the links, so that the other needs no memory but theirs.
-type gatherer struct {
-	*Activity
-	numbers *numbers
-	oldest  flow.Slice
-	visited bitset.Set[Vertex] // servers to which a link may be a visit
-
-	chosen  [flow.Shards][]uint64 // a bit for each pair that is a link
-	links   dealer[Outbound]
-	chains  dealer[Recurring]
-	mails   [flow.Shards][]mail      // by the shard of the pair
-	called  [flow.Shards][]intake    // likewise
-	replies [flow.Shards][]lastReply // likewise
-
-	chosenUnsure [flow.Shards][]uint32 // places of pairs
-	unsure       dealer[Unsure]
+// FreezeActivity is [Graph.FreezeChains] with the activity of the customers. watch returns the hosts of
+// the view to which no link is a visit; it must not use the graph.
+func (g *Graph) FreezeActivity(watch func(*View) []Vertex) (*View, []Chain, *Activity) {
+	return g.FreezeScreened(nil, false, func(v *View) Choice { return Choice{Watched: watch(v), FlagsAll: true} })
 }
 
-// mail is a link on which a host receives mail.
-type mail struct {
-	to Vertex
-	Inbound
+// FreezeScreened is [Graph.FreezeActivity] for an activity in which only some customers are flagged: see
+// [Activity.IsFlagged]. A thin one has no links of the others, and comes without chains. choose must not use the graph.
+//
+// Unless the screen is nil, the graph keeps the view, and makes the next one of it and of the changes since.
+func (g *Graph) FreezeScreened(s *Screen, isThin bool, choose func(*View) Choice) (*View, []Chain, *Activity) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	g.changes.mu.Lock()
+	defer g.changes.mu.Unlock()
+	v, n, sums := g.freeze(s)
+	if s != nil {
+		g.setBase(v, s.Name)
+	}
+	choice := choose(v)
+	a := newCountedActivity(v, sums)
+	a.oldest, a.span = g.oldest, g.span()
+	for _, x := range choice.Watched {
+		a.watched.Add(x)
+	}
+	a.flows = g.freezeFlows(v, n)
+	g.freezeFolded(a, n)
+	in := gatherer{finder: finder{graph: g, view: v, refs: n.refs(v.Len())}, activity: a, visited: a.visitedServers()}
+	if s != nil && !choice.FlagsAll && v.hasCustomers() {
+		a.flag(screener{finder: in.finder, scale: scale{Screen: s}}, sums, choice, in.visited)
+	}
+	a.gather(in, isThin)
+	if isThin {
+		return v, nil, a
+	}
+	return v, g.pacedChains(n), a
 }
 
-func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
+// newCountedActivity returns the activity of a new view, with the counts of its links.
+func newCountedActivity(v *View, sums *[flow.Shards]sums) *Activity {
 	all := !v.hasCustomers()
 	a := newActivity(v, func(yield func(Vertex) bool) {
 		for x := range v.OwnedVertices() {
@@ -44,131 +56,165 @@ func (g *Graph) activity(v *View, n *numbers, watched []Vertex) *Activity {
 			}
 		}
 	})
-	a.flows = g.freezeFlows(v, n)
-	a.oldest = g.oldest
-	g.freezeFolded(a, n)
-	for _, x := range watched {
-		a.watched.Add(x)
-	}
-	in := &gatherer{Activity: a, numbers: n, oldest: g.oldest, visited: bitset.New[Vertex](v.Len())}
-	for x := range Vertex(v.Len()) {
-		if IsVisit(Web, a.Peers(v, x), a.Serves(v, x)) && !in.watched.Has(x) {
-			in.visited.Add(x)
+	for s := range sums {
+		for _, c := range sums[s].counts {
+			if a.Has(c.host) {
+				a.counts[a.hosts.of(uint32(c.host))] = c.Counts
+			}
 		}
-	}
-	for s := range g.pairs {
-		in.gatherDetails(&g.pairs[s])
-	}
-	inParallel(flow.Shards, func(s int) { in.choose(s, &g.pairs[s]) })
-	in.gatherInboxes()
-	in.gatherIntakes()
-	in.links.makeRoom()
-	in.chains.makeRoom()
-	in.unsure.makeRoom()
-	inParallel(flow.Shards, func(s int) {
-		in.gatherLinks(s, &g.pairs[s])
-		in.gatherUnsure(s, &g.pairs[s])
-	})
-	in.gatherReplies()
-	a.unsure = in.unsure.byHost(a, func(u *Unsure) *Outbound { return &u.Outbound })
-	a.links = in.links.byHost(a, func(l *Outbound) *Outbound { return l })
-	a.chains = in.chains.byHost(a, func(r *Recurring) *Outbound { return &r.Outbound })
-	for _, sent := range a.details {
-		slices.SortFunc(sent, func(a, b Sent) int { return cmp.Compare(a.Peer, b.Peer) })
 	}
 	return a
 }
 
-// choose counts a shard's pairs for their hosts, and chooses those that are links.
-func (in *gatherer) choose(s int, ps *pairs) {
-	in.chosen[s] = make([]uint64, len(ps.entries)/64+1)
-	for i := range ps.entries {
-		in.numbers.fetch(&ps.entries[min(i+group, len(ps.entries)-1)])
-		p := &ps.entries[i]
-		if p.bits&liveBits == 0 {
-			continue
+// visitedServers returns the servers to which a link may be a visit.
+func (a *Activity) visitedServers() bitset.Set[Vertex] {
+	v := a.view
+	visited := bitset.New[Vertex](v.Len())
+	for x := range Vertex(v.Len()) {
+		if IsVisit(Web, a.Peers(v, x), a.Serves(v, x)) && !a.watched.Has(x) {
+			visited.Add(x)
 		}
-		dir := p.calling()
-		caller, server := p.ordered(dir)
-		x, peer := uint32(in.numbers.of(caller)), in.numbers.of(server)
-		if IsSMTP(p.port) && p.proto == tcp && p.answered() && in.hosts.has(uint32(peer)) {
-			flows, _ := p.unpack()
-			in.mails[s] = append(in.mails[s], mail{peer, Inbound{p.first(in.oldest), flows}})
-		}
-		if in.hosts.has(uint32(peer)) {
-			in.noteIntake(s, p, peer)
-			if p.mayBeReversed() {
-				in.chooseUnsure(s, i, p, server)
+	}
+	return visited
+}
+
+// gather gives an activity the records of its hosts. A thin one gets only those of the flagged hosts.
+func (a *Activity) gather(in gatherer, isThin bool) {
+	gatherers := withOwn(in, func(in *gatherer, s flow.Shard) {
+		for x, end := a.view.Shard(s); x < end; x++ {
+			if (!isThin || a.IsFlagged(x)) && a.Has(x) {
+				a.setRecord(x, in.recordOf(x))
 			}
 		}
-		if !in.hosts.has(x) {
-			continue
-		}
-		in.counts[in.hosts.of(x)].addWays(p)
-		if IsVisit(LayerOf(p.proto, p.port), Popular, in.visited.Has(peer)) {
-			continue
-		}
-		if !p.live(dir) {
-			if p.isConversation() {
-				in.chooseUnsure(s, i, p, caller)
-			}
-			continue
-		}
-		in.chosen[s][i/64] |= 1 << (i % 64)
-		if in.links.next[s][caller.shard()]++; ps.chains.state(p.chain).Recurs() {
-			in.chains.next[s][caller.shard()]++
+	})
+	a.lastReplies = map[[2]flow.Host]flow.Slice{}
+	for i := range gatherers {
+		for _, r := range gatherers[i].replies {
+			a.lastReplies[[2]flow.Host{a.view.Host(r.client), a.view.Host(r.server)}] = r.slice
 		}
 	}
 }
 
-// gatherInboxes gives each host the mail that choose has found.
-func (in *gatherer) gatherInboxes() {
-	for _, mails := range in.mails {
-		for _, m := range mails {
-			in.inboxes[m.to] = append(in.inboxes[m.to], m.Inbound)
+// gatherer reads the pairs of one host after the other. Each processor has its own.
+type gatherer struct {
+	finder
+	activity *Activity
+	visited  bitset.Set[Vertex]
+	replies  []lastReply // of all its hosts
+	links    slab[Outbound]
+	chains   slab[Recurring]
+	unsure   slab[Unsure]
+
+	// These are of the current host, and their memory is used again.
+	detail Detail
+	lists  record
+	extra  extra
+}
+
+// recordOf returns the record of a host.
+func (in *gatherer) recordOf(x Vertex) record {
+	isFlagged := in.activity.IsFlagged(x)
+	in.lists = record{links: in.lists.links[:0], chains: in.lists.chains[:0], unsure: in.lists.unsure[:0]}
+	in.extra = extra{sent: in.extra.sent[:0], inbox: in.extra.inbox[:0], intakes: in.extra.intakes[:0]}
+	for f := range in.pairsOf(x, func(_ int, p Peer) bool { return isFlagged || !in.isVisit(p) }) {
+		in.addLink(x, f)
+		if isFlagged {
+			in.addExtra(f)
 		}
 	}
-	for x, inbox := range in.inboxes {
-		slices.SortFunc(inbox, func(a, b Inbound) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Flows, b.Flows)) })
-		in.counts[in.hosts.of(uint32(x))].MailClients = uint32(len(inbox))
+	if isFlagged {
+		in.extra.history = in.graph.historyOf(in.view.Host(x))
+	}
+	return record{
+		links:  in.links.sortedCopy(in.lists.links, func(a, b Outbound) int { return byLastUse(&a, &b) }),
+		chains: in.chains.sortedCopy(in.lists.chains, func(a, b Recurring) int { return byLastUse(&a.Outbound, &b.Outbound) }),
+		unsure: in.unsure.sortedCopy(in.lists.unsure, func(a, b Unsure) int { return byLastUse(&a.Outbound, &b.Outbound) }),
+		extra:  in.extra.clone(),
 	}
 }
 
-// gatherLinks gathers the chosen pairs of a shard.
-func (in *gatherer) gatherLinks(s int, ps *pairs) {
-	for i, set := range in.chosen[s] {
-		for ahead := set; ahead != 0; ahead &= ahead - 1 {
-			in.numbers.fetch(&ps.entries[64*i+bits.TrailingZeros64(ahead)])
+func (in *gatherer) isVisit(p Peer) bool {
+	return IsVisit(p.Layer(), Popular, in.visited.Has(p.Vertex()))
+}
+
+// addLink adds a pair to the lists of its host x.
+func (in *gatherer) addLink(x Vertex, f *foundPair) {
+	p, dir, peer, oldest := f.pair(), f.dir, f.peer, in.graph.oldest
+	switch isCaller := p.calling() == dir; {
+	case isCaller && in.isVisit(peer):
+	case isCaller && p.live(dir):
+		l := p.outbound(dir, peer.Vertex(), oldest)
+		in.lists.links = append(in.lists.links, l)
+		if state := f.pairs.chains.state(p.chain); state.Recurs() {
+			in.lists.chains = append(in.lists.chains, Recurring{l, state})
 		}
-		for ; set != 0; set &= set - 1 {
-			p := &ps.entries[64*i+bits.TrailingZeros64(set)]
-			caller, server := p.ordered(p.calling())
-			host, l := in.hosts.of(uint32(in.numbers.of(caller))), p.outbound(p.calling(), in.numbers.of(server), in.oldest)
-			*in.links.place(s, caller.shard(), host) = l
-			if in.watched.Has(l.Peer) {
-				in.noteReply(s, p, in.numbers.of(caller), &l)
-			}
-			if state := ps.chains.state(p.chain); state.Recurs() {
-				*in.chains.place(s, caller.shard(), host) = Recurring{l, state}
-			}
+		if in.activity.watched.Has(l.Peer) {
+			in.noteReply(p, x, &l)
 		}
+	case p.isUnsureOf(dir):
+		u := p.unsure(dir, peer.Vertex(), oldest)
+		if u.IsReversed && p.live(dir) {
+			u.PeerPort = f.pairs.flows.last[linkAt(f.local, dir)].DstPort
+		}
+		in.lists.unsure = append(in.lists.unsure, u)
 	}
 }
 
-// gatherDetails gathers those of a shard's pairs.
-func (in *gatherer) gatherDetails(ps *pairs) {
-	for local, d := range ps.details {
-		p := &ps.entries[local]
-		for dir := forward; dir <= backward; dir++ {
-			x := in.numbers.of(p.source(dir))
-			if !p.live(dir) || !in.hosts.has(uint32(x)) {
-				continue
-			}
-			if s, some := d.sent(p.outbound(dir, in.numbers.of(p.source(1-dir)), in.oldest), dir, in.oldest); some {
-				in.details[x] = append(in.details[x], s)
-			}
-		}
+// addExtra adds a pair to the extra of its host.
+func (in *gatherer) addExtra(f *foundPair) {
+	p, dir, peer, oldest := f.pair(), f.dir, f.peer.Vertex(), in.graph.oldest
+	var sent Sent
+	if d := &in.detail; p.live(dir) && f.pairs.loadDetail(f.local, d) && d.tell(&sent, p.outbound(dir, peer, oldest), dir, oldest) {
+		in.extra.sent = append(in.extra.sent, sent)
 	}
+	if p.calling() == dir {
+		return
+	}
+	in.extra.intakes = append(in.extra.intakes, p.intake(oldest))
+	if _, own := p.outcomes(); own == tookMail {
+		flows, _ := p.unpack()
+		in.extra.inbox = append(in.extra.inbox, Inbound{p.first(oldest), flows})
+	}
+}
+
+// clone returns the finished extra of a host, nil if it is empty.
+func (e *extra) clone() *extra {
+	if len(e.sent) == 0 {
+		e.intakes = slices.DeleteFunc(e.intakes, func(l intake) bool { return !l.isLarge() })
+	}
+	if len(e.sent)+len(e.inbox)+len(e.intakes) == 0 && e.history.last == (Visits{}) {
+		return nil
+	}
+	slices.SortFunc(e.inbox, func(a, b Inbound) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Flows, b.Flows)) })
+	return &extra{sent: cloneOrNil(e.sent), inbox: cloneOrNil(e.inbox), intakes: cloneOrNil(e.intakes), history: e.history}
+}
+
+// byLastUse is the order of [Activity.Links].
+func byLastUse(a, b *Outbound) int {
+	if a.Last != b.Last {
+		return cmp.Compare(a.Last, b.Last)
+	}
+	return cmp.Compare(a.Peer, b.Peer)
+}
+
+// cloneOrNil returns a copy of a list, nil if it is empty.
+func cloneOrNil[T any](list []T) []T { return append([]T(nil), list...) }
+
+// slab is memory for many short lists. The garbage collector would have to mark each that has its own.
+type slab[T any] []T
+
+// sortedCopy sorts a list, and returns a copy of it.
+func (s *slab[T]) sortedCopy(list []T, compare func(a, b T) int) []T {
+	const mostItems = 1 << 13
+	slices.SortFunc(list, compare)
+	if len(list) == 0 || len(list) > mostItems/16 {
+		return cloneOrNil(list)
+	}
+	if len(*s)+len(list) > cap(*s) {
+		*s = make([]T, 0, min(2*(cap(*s)+len(list)), mostItems))
+	}
+	*s = append(*s, list...)
+	return slices.Clip((*s)[len(*s)-len(list):])
 }
 
 // calling returns the direction from the host that calls.
@@ -178,26 +224,4 @@ func (p *pair) calling() int { return int(p.bits & loServesBit / loServesBit) }
 func (p *pair) ordered(dir int) (from, to ref) {
 	ends := [2]ref{p.lo, p.hi}
 	return ends[dir&1], ends[^dir&1]
-}
-
-// sampledBoth is the number of sampled flows from which those of a TCP link are in both directions, but for
-// one link in a hundred.
-const sampledBoth = 6
-
-// addWays counts a pair as two-way or one-way, if it tells: an ACK flood does not. Many may add at
-// the same time.
-func (c *Counts) addWays(p *pair) {
-	flows, bytes := p.unpack()
-	isSparse := p.sampling() > 0 && flows < sampledBoth
-	switch {
-	case !p.established() || p.ends&detailBit != 0 || bytes == 0:
-	case isSparse && p.live(1-p.calling()):
-		atomic.AddUint32(&c.Heard, 1)
-	case isSparse:
-		atomic.AddUint32(&c.Unheard, 1)
-	case p.bits&liveBits == liveBits:
-		atomic.AddUint32(&c.TwoWay, 1)
-	case p.live(p.calling()):
-		atomic.AddUint32(&c.OneWay, 1)
-	}
 }

@@ -36,6 +36,7 @@ type Graph struct {
 	// unlinks counts dropped pairs: a reference found before is stale.
 	unlinks uint64
 	stats   Stats
+	changes changes
 }
 
 // New returns an empty graph of all shards, see [Of].

@@ -98,13 +98,15 @@ func (hs *hosts) bytes() uint64 {
 	return uint64(cap(hs.entries))*uint64(unsafe.Sizeof(hostEntry{})) + 4*uint64(cap(hs.slots)+cap(hs.free))
 }
 
-// grow makes room for one more element in steps of an eighth: the arrays are
-// large and many, and append's quarter would waste twice as much.
+// grow makes room for one more element in steps of a sixteenth: the arrays are
+// large and many, and append's quarter would waste four times as much.
 func grow[T any](s []T) []T {
 	if len(s) < cap(s) {
 		return s
 	}
-	t := huge.Advise(make([]T, len(s), len(s)+len(s)/8+8))
+	more := max(len(s)/16, min(len(s), small)/8) // a small array is not worth so many copies
+	more += min(len(s)+1, 8)
+	t := huge.Advise(make([]T, len(s), len(s)+more))
 	copy(t, s)
 	return t
 }

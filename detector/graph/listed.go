@@ -29,11 +29,8 @@ func (g *Graph) keepUse(r ref) {
 	if !p.live(dir) {
 		return
 	}
-	d := ps.detail(local)
-	if d == nil {
-		d = g.admitDetail(r, Detail{})
-	}
-	if d == nil {
+	var d Detail
+	if !ps.loadDetail(local, &d) && !g.admitsDetail(r) {
 		return
 	}
 	l := p.outbound(dir, 0, g.oldest)
@@ -42,6 +39,7 @@ func (g *Graph) keepUse(r ref) {
 		use.Flow = f
 	}
 	d.addUse(use)
+	ps.storeDetail(local, &d)
 }
 
 // useOf returns the use that a contact of the lesser host shows.

@@ -1,7 +1,7 @@
 package graph
 
-// A mark says what in the links between a row's host and a peer looks like a port scan.
-type mark uint8
+// A mark says what in the links between a row's host and a peer looks like a port scan. Its upper bits are in tally.go.
+type mark uint16
 
 // Bits of a mark. The lower two are directions, as in a [Peer].
 const (
@@ -49,5 +49,5 @@ func (v *View) marksOf(x Vertex, i int) mark {
 	if v.marks == nil {
 		return 0
 	}
-	return v.marks[int(v.Start[x])+i]
+	return v.marks[int(v.Start[x])+i] & allMarks
 }

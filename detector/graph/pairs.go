@@ -4,6 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/flowhound/flowhound/detector/chain"
+	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/prefetch"
 )
@@ -118,8 +119,9 @@ type pairs struct {
 	free    []uint32
 	dropped []uint32 // places that are free from the next Expire on: calls may be of them
 	chains  chains
-	details map[uint32]*Detail // by place, of the pairs with detailBit
+	details map[uint32]*storedDetail // by place, of the pairs with detailBit
 	flows   flows
+	changed bitset.Set[uint32] // places, since the base of the next view
 }
 
 func hashPair(lo, hi ref) uint32 { return mix(uint64(lo)<<32|uint64(hi), 0x8ebc6af09c88c6e3) }
@@ -168,6 +170,7 @@ func (g *Graph) newPair(lo, hi ref) (r ref, ok bool) {
 	}
 	ps.entries[local] = pair{lo: lo, hi: hi}
 	ps.insert(hashPair(lo, hi), local)
+	ps.touch(local)
 	g.stats.Pairs++
 	return makeRef(lo.shard(), local), true
 }
@@ -186,6 +189,7 @@ func (g *Graph) dropPair(r ref) {
 	ps.chains.remove(ps.entries[local].chain)
 	ps.removeDetail(local)
 	g.stats.Pairs--
+	g.noteDrop(lo, hi)
 	g.release(lo)
 	g.release(hi)
 	g.unlinks++

@@ -125,8 +125,9 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	added.lo, added.hi = lower, higher
 	g.noteCustomers(added)
 	added.chain = g.pairs[r.shard()].chains.add(from.pairs[other.shard()].chains.state(p.chain))
-	if d := from.pairs[other.shard()].detail(other.local()); d != nil {
-		g.pairs[r.shard()].addDetail(r.local(), *d)
+	var d Detail
+	if from.pairs[other.shard()].loadDetail(other.local(), &d) {
+		g.pairs[r.shard()].storeDetail(r.local(), &d)
 		g.details[added.home()]++
 	}
 	for dir := forward; dir <= backward; dir++ {

@@ -11,19 +11,10 @@ type lastReply struct {
 	slice          flow.Slice
 }
 
-// noteReply notes the last reply on a link of a shard, if it is older than the link's last use.
-func (in *gatherer) noteReply(s int, p *pair, client Vertex, l *Outbound) {
-	if last := wide(in.oldest, p.seen[1-p.calling()]); l.Heard && last < l.Last {
-		in.replies[s] = append(in.replies[s], lastReply{client, l.Peer, last})
-	}
-}
-
-func (in *gatherer) gatherReplies() {
-	in.lastReplies = map[[2]flow.Host]flow.Slice{}
-	for _, replies := range in.replies {
-		for _, r := range replies {
-			in.lastReplies[[2]flow.Host{in.view.Host(r.client), in.view.Host(r.server)}] = r.slice
-		}
+// noteReply notes the last reply on a link, if it is older than the link's last use.
+func (in *gatherer) noteReply(p *pair, client Vertex, l *Outbound) {
+	if last := wide(in.graph.oldest, p.seen[1-p.calling()]); l.Heard && last < l.Last {
+		in.replies = append(in.replies, lastReply{client, l.Peer, last})
 	}
 }
 

@@ -230,7 +230,7 @@ func (ps *pairs) restoreOpening(local uint32, saved *SavedPair) error {
 		p.ends |= ackBit
 	}
 	if saved.Detail != nil {
-		ps.addDetail(local, *saved.Detail)
+		ps.storeDetail(local, saved.Detail)
 	}
 	for dir, f := range saved.Last {
 		if f.Known() && !p.live(dir) {

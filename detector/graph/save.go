@@ -45,7 +45,7 @@ type SavedPair struct {
 	Private   bool        // see [flow.Traits]
 	Renewed   bool        // the pair is older than the window; else Due is its first slice
 	Rate      flow.Rate
-	Detail    *Detail         // nil if it has none; a Saver's belongs to the graph
+	Detail    *Detail         // nil if it has none
 	Last      [2]flow.OwnFlow // the newest flow by direction; zero if it is not live, or if none is known
 }
 
@@ -139,7 +139,10 @@ func (s *Saver) Pairs(to []SavedPair, chunk int) (flow.Shard, []SavedPair) {
 			to = append(to, SavedPair{})
 			saved, ps := &to[len(to)-1], &s.g.pairs[c.shard]
 			s.pair(saved, c.shard, p)
-			saved.Detail = ps.detail(at)
+			if p.ends&detailBit != 0 {
+				saved.Detail = new(Detail)
+				ps.loadDetail(at, saved.Detail)
+			}
 			for dir := range saved.Last {
 				if link := linkAt(at, dir); s.withFlow[c.shard].has(link) {
 					saved.Last[dir] = ps.flows.of(link)

@@ -88,8 +88,10 @@ func (ps *pairs) compact(moved *[flow.Shards][]uint32) {
 	}
 	details, flows := ps.details, ps.flows
 	*ps = pairs{entries: kept, chains: cs}
-	for local, d := range details {
-		ps.addDetail(to[local]-1, *d)
+	var d Detail
+	for local, stored := range details {
+		stored.load(&d)
+		ps.storeDetail(to[local]-1, &d)
 	}
 	for _, f := range flows.pending {
 		if local := to[f.link>>1]; local > 0 {

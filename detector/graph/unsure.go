@@ -1,5 +1,7 @@
 package graph
 
+import "github.com/flowhound/flowhound/internal/flow"
+
 // Unsure is a pair of a customer and an outside host that is no [Outbound] link, although the customer may be the
 // client. Either only the server's packets were sampled, or no flow shows who began and the guess may be wrong.
 type Unsure struct {
@@ -7,15 +9,12 @@ type Unsure struct {
 	Outbound
 	// IsReversed says that the outside host was taken for the client. The port is then the customer's.
 	IsReversed bool
+	// PeerPort is the port to which the customer of a reversed pair sent last, 0 if no such flow is known.
+	PeerPort uint16
 }
 
 // Unsure returns those of a customer, the oldest first. The slice belongs to the activity.
-func (a *Activity) Unsure(x Vertex) []Unsure {
-	if !a.hosts.has(uint32(x)) {
-		return nil
-	}
-	return a.unsure.of(a.hosts.of(uint32(x)))
-}
+func (a *Activity) Unsure(x Vertex) []Unsure { return valueOf(a, a.unsure, x) }
 
 // isConversation reports whether a pair is more than a probe, as far as one direction shows that.
 func (p *pair) isConversation() bool {
@@ -29,31 +28,24 @@ func (p *pair) mayBeReversed() bool {
 	return p.rate&synBit == 0 && p.port >= firstUserPort && p.isConversation() && LayerOf(p.proto, p.port) == Open
 }
 
-// customerDirection returns the direction from the customer of a pair that has one.
-func (p *pair) customerDirection() int { return int(p.ends & customerBits >> 1) }
-
-// chooseUnsure chooses the pair at a place of a shard, if it has one customer, and that is the given host.
-func (in *gatherer) chooseUnsure(s, place int, p *pair, customer ref) {
-	from, _ := p.ordered(p.customerDirection())
-	hasOneCustomer := p.ends&customerBits != 0 && p.ends&customerBits != customerBits
-	if hasOneCustomer && from == customer {
-		in.chosenUnsure[s] = append(in.chosenUnsure[s], uint32(place))
-		in.unsure.next[s][customer.shard()]++
+// isUnsureOf reports whether a pair that is no link of the host at one end is [Unsure].
+func (p *pair) isUnsureOf(end int) bool {
+	if isOnlyCustomer := isOutside(p.ends, 1-end); !isOnlyCustomer {
+		return false
 	}
+	if p.calling() == end {
+		return p.isConversation()
+	}
+	return p.mayBeReversed()
 }
 
-// gatherUnsure gathers the pairs of a shard that chooseUnsure has chosen.
-func (in *gatherer) gatherUnsure(s int, ps *pairs) {
-	for _, place := range in.chosenUnsure[s] {
-		p := &ps.entries[place]
-		dir := p.customerDirection()
-		customer, peer := p.ordered(dir)
-		u := Unsure{IsReversed: dir != p.calling()}
-		if !p.live(dir) {
-			dir = 1 - dir
-		}
-		u.Outbound = p.outbound(dir, in.numbers.of(peer), in.oldest)
-		u.Opened = false
-		*in.unsure.place(s, customer.shard(), in.hosts.of(uint32(in.numbers.of(customer)))) = u
+// unsure returns a pair as the customer sees it whose direction is dir.
+func (p *pair) unsure(dir int, peer Vertex, oldest flow.Slice) Unsure {
+	u := Unsure{IsReversed: dir != p.calling()}
+	if !p.live(dir) {
+		dir = 1 - dir
 	}
+	u.Outbound = p.outbound(dir, peer, oldest)
+	u.Opened = false
+	return u
 }
