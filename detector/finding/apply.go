@@ -123,8 +123,12 @@ func (w *Window) matches(rules []Rule, s flow.Shard, exempt map[exemption]bool) 
 		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
 			continue
 		}
+		isFlagged := w.Activity.IsFlagged(x)
 		for i := range rules {
 			r := &rules[i]
+			if !r.judges(isFlagged) {
+				continue
+			}
 			hit := r.Check(w, x)
 			if hit.Key == "" && hit.Text == "" || exempt[exemption{cmp.Or(r.Exemption, r.Name), w.View.Host(x)}] {
 				continue

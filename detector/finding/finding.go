@@ -133,7 +133,8 @@ type Preparer interface {
 	Prepare(w *Window) error
 }
 
-// Reader is a Search that reads the activity and what the rules found, before the activity is freed.
+// Reader is a Search that reads the activity and what the rules found, before the activity is freed. That has no
+// flows, and bursts only of the customers that it flags.
 type Reader interface {
 	Read(w *Window, subjects []Subject) error
 }

@@ -8,8 +8,7 @@ import (
 
 // Flow returns the newest flow that the host sent on the link's service, the zero value if none is known.
 func (l Link) Flow() flow.OwnFlow {
-	view, s := l.w.View, l.Service()
-	f := l.w.Activity.Flows().Between(view.Host(l.host), view.Host(l.Peer()))
+	f, s := l.w.Activity.Flow(l.host, l.Peer()), l.Service()
 	if f.Proto != s.Proto || f.DstPort != s.Port && flow.HasPorts(f.Proto) {
 		return flow.OwnFlow{}
 	}

@@ -54,7 +54,7 @@ func (w *Window) UnsureLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) it
 					turned = new(graph.Outbound)
 				}
 				*turned = *raw
-				turned.Port = w.Activity.Flows().Between(w.View.Host(x), w.View.Host(raw.Peer)).DstPort
+				turned.Port = all[i].PeerPort
 				raw, ownPort = turned, raw.Port
 			}
 			if !yield(Link{raw, w, x}, ownPort) {
@@ -148,6 +148,12 @@ func (l Link) Reply() Answer {
 func (l Link) isAnswered() bool {
 	raw := l.raw
 	return raw.Answered && (raw.Bytes > 0 || raw.Ack || raw.Heard && raw.Proto != TCP)
+}
+
+// mayBeIgnored reports whether Reply or PeerSent can be AnswerNo, or the peer of a link without ports was not heard.
+func (l Link) mayBeIgnored() bool {
+	isSampledTCP := l.raw.Proto == TCP && l.raw.Rate > 0
+	return !l.isAnswered() || !l.raw.Heard && !isSampledTCP
 }
 
 // expectsReply reports whether the host sent a request, on a link that TCP flags do not explain.

@@ -50,7 +50,7 @@ const (
 // if no prefixes are known, and else at least 1.
 func (w *Window) Customers() int { return int(max(w.totals.Active, min(w.totals.Customers, 1))) }
 
-// Began returns the slice in which the oldest link of any customer began. What began then may be older than the export.
+// Began returns the slice in which the oldest link or visit of any customer began. What began then may be older than the export.
 func (w *Window) Began() flow.Slice { return w.began }
 
 // Sends reports whether a customer that this node owns sent anything in the window.
@@ -132,17 +132,23 @@ func (w *Window) serverOf(x graph.Vertex) server {
 // ownTotals returns the totals of the owned hosts.
 func (w *Window) ownTotals() (sum totals) {
 	for x := range w.View.OwnedVertices() {
-		c := w.Activity.Counts(x)
-		t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay), Heard: uint64(c.Heard), Unheard: uint64(c.Unheard)}
-		if w.View.Has(x, graph.Customer) {
-			t.Customers = 1
-			if w.Sends(x) {
-				t.Active = 1
-			}
+		isCustomer, hasActivity := w.View.Has(x, graph.Customer), w.Activity.Has(x)
+		if !isCustomer && !hasActivity {
+			continue
 		}
-		if w.Activity.Has(x) {
-			out, in := w.View.Degrees(x)
-			t.Senders, t.Receivers = uint64(min(1, out)), uint64(min(1, out, in))
+		c, sends := w.Activity.Counts(x), w.Sends(x)
+		t := totals{TwoWay: uint64(c.TwoWay), OneWay: uint64(c.OneWay), Heard: uint64(c.Heard), Unheard: uint64(c.Unheard)}
+		if isCustomer {
+			t.Customers = 1
+		}
+		if isCustomer && sends {
+			t.Active = 1
+		}
+		if hasActivity && sends {
+			t.Senders = 1
+			if slices.ContainsFunc(w.View.Of(x), func(p graph.Peer) bool { return p.Has(graph.In) }) {
+				t.Receivers = 1
+			}
 		}
 		sum.add(t)
 	}

@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"math"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/graph"
@@ -29,11 +28,13 @@ func (l Link) IsSharedTarget() bool {
 	return l.IsDead() && l.w.Peers(l.Peer()) > 1 && !isNeighbour
 }
 
+// severalFailures are the new targets with which a customer fails in the slice of an outage.
+const severalFailures = 5
+
 // failures is what a node tells the others about its customers.
 type failures struct {
-	From, To  flow.Slice         // the span of their links
-	Began     flow.Slice         // of the first link
-	Customers map[flow.Slice]int // that failed with several new targets
+	graph.Span                    // of their links
+	Customers  map[flow.Slice]int // that failed with several new targets
 }
 
 // findOutages finds the slices in which many customers failed at once. It takes one round.
@@ -42,11 +43,9 @@ func (w *Window) findOutages() error {
 	if err != nil {
 		return err
 	}
-	sum := failures{From: math.MaxUint32, Began: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	sum := failures{Span: graph.NoSpan(), Customers: map[flow.Slice]int{}}
 	for _, node := range all {
-		sum.From = min(sum.From, node.From)
-		sum.To = max(sum.To, node.To)
-		sum.Began = min(sum.Began, node.Began)
+		sum.Span = sum.Join(node.Span)
 		for s, n := range node.Customers {
 			sum.Customers[s] += n
 		}
@@ -69,7 +68,7 @@ func (f *failures) median() int {
 		counts = append(counts, n)
 	}
 	slices.Sort(counts)
-	span := int(f.To) - int(f.From) + 1
+	span := int(f.Last) - int(f.First) + 1
 	middle := len(counts) - 1 - span/2 // the slices without a count come first
 	if middle < 0 || middle >= len(counts) {
 		return 0
@@ -78,25 +77,24 @@ func (f *failures) median() int {
 }
 
 func (w *Window) ownFailures() failures {
-	const several = 5
-	own := failures{From: math.MaxUint32, Began: math.MaxUint32, Customers: map[flow.Slice]int{}}
+	own := failures{Span: w.Activity.Span(), Customers: map[flow.Slice]int{}}
 	targets := map[flow.Slice]int{} // of one customer
 	for x := range w.View.OwnedVertices() {
-		links := w.Links(x)
-		isJudged := w.Customers() == 0 || w.View.Has(x, graph.Customer)
-		if links.Len() == 0 || !isJudged {
+		if !w.Activity.IsFlagged(x) {
 			continue
 		}
-		own.From = min(own.From, links.At(0).Last())
-		own.To = max(own.To, links.Final().Last())
+		links := w.Links(x)
+		isJudged := w.Customers() == 0 || w.View.Has(x, graph.Customer)
+		if links.Len() < severalFailures || !isJudged {
+			continue
+		}
 		clear(targets)
 		for l := range links.All() {
-			own.Began = min(own.Began, l.First())
 			if l.isAnswered() || l.Reply() != AnswerNo || l.IsProbe() {
 				continue
 			}
 			targets[l.First()]++
-			if targets[l.First()] == several {
+			if targets[l.First()] == severalFailures {
 				own.Customers[l.First()]++
 			}
 		}

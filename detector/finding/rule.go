@@ -37,6 +37,8 @@ type Rule struct {
 	// Prepare replaces Check in a rule that must first learn from the hosts of all nodes. It returns
 	// the Check for one window, or nil if no host can match. It may take rounds, as a [Search] does.
 	Prepare func(w *Window) (func(w *Window, x graph.Vertex) Hit, error)
+	// Needs spare an epoch most customers. With one rule that has none, it freezes and judges all.
+	Needs *Needs
 }
 
 // Hit is what a [Rule] found of a host, and becomes a [Finding]. The zero value means nothing.

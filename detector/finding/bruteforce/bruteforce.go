@@ -14,7 +14,7 @@ import (
 var Rule = finding.Rule{
 	Title: "Brute force", Advice: "Rule out monitoring and deployment tools.",
 	Name: "brute-force", Is: "hosts that open many brief connections to login services", Does: "brute-forcing logins on",
-	Level: finding.Likely, Check: check,
+	Level: finding.Likely, Check: check, Needs: &finding.Needs{Links: neededLinks, Sent: finding.AnyBurst(isGuessing)},
 	Report: finding.Report{Category: "connection", Type: "login_attack", Class: finding.Class{Taxonomy: "intrusion-attempts", Type: "brute-force"}},
 }
 
@@ -42,6 +42,13 @@ const (
 )
 
 const manyWeight, oneWeight, hintWeight = 75, 60, 20
+
+func neededLinks(l finding.Glance) int {
+	if !takesLogins(l.Service()) {
+		return 0
+	}
+	return leastServers
+}
 
 func check(w *finding.Window, x graph.Vertex) finding.Hit {
 	many, one := atMany(w, x), atOne(w, x)
@@ -128,10 +135,9 @@ func skippedByPeer(w *finding.Window, x graph.Vertex) map[graph.Vertex]flow.Skip
 // adb is the Android Debug Bridge. It asks for no password, but bots get a shell there as briefly as by one.
 var adb = finding.Service{Proto: finding.TCP, Port: 5555}
 
-func isLogin(l finding.Link) bool {
-	s := l.Service()
-	return (s.Login() || s == adb) && l.Client() == finding.AnswerYes
-}
+func takesLogins(s finding.Service) bool { return s.Login() || s == adb }
+
+func isLogin(l finding.Link) bool { return takesLogins(l.Service()) && l.Client() == finding.AnswerYes }
 
 func (t *tally) add(l finding.Link) {
 	t.rate = max(t.rate, l.Rate())

@@ -20,7 +20,7 @@ var Rule = finding.Rule{
 	Advice: "Check the feed entry first: it may be wrong if the clients browse the server and do not beacon, or if it is months old. " +
 		"Reveal the server's address, and look it up at the feed and in WHOIS. Block the server only if the entry holds.",
 	Name: "c2", Is: "hosts that connect to a server which a threat feed lists as C2", Does: "connecting to",
-	Level: finding.Likely, Target: finding.Server, Prepare: prepare,
+	Level: finding.Likely, Target: finding.Server, Prepare: prepare, Needs: &finding.Needs{Listing: true, Sent: neededUses},
 	Aim: func(f *finding.Facts) string {
 		return f.NameCentre("C2 server") + f.On() + ", listed by " + f.Entry.Source()
 	},
@@ -30,6 +30,9 @@ var Rule = finding.Rule{
 const Key = "a listed C2 server"
 
 const answeredWeight, silentWeight, hintWeight = 90, 75, 25
+
+// neededUses flags the client of a listed server that has used several of its services.
+func neededUses(_ finding.Glance, sent *graph.Sent) int { return min(1, len(sent.Uses)) }
 
 // prepare returns the check for a window, nil if no feed lists a host.
 func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {

@@ -10,7 +10,8 @@ import (
 var Listed = finding.Rule{
 	Title: "Listed in a threat feed", Advice: "Check that the address had the same subscriber when it was listed.",
 	Name: "listed", Is: "customers that a threat feed lists", Does: "listed by", Hearsay: true, Check: checkListed,
-	Aim: func(f *finding.Facts) string { return f.Entry.Source() },
+	Needs: &finding.Needs{Listing: true},
+	Aim:   func(f *finding.Facts) string { return f.Entry.Source() },
 }
 
 // listedWeight is the least of all that convict: the address may have had another subscriber then.

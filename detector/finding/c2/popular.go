@@ -14,7 +14,7 @@ var Popular = finding.Rule{
 	Is:     "hosts that use a server which a threat feed lists as C2, but which looks legitimate",
 	Does:   "using",
 	Advice: "Check the server. If it is legitimate, mark the case harmless and add the server to a feed with the role shared.",
-	Target: finding.Server, Prepare: preparePopular,
+	Target: finding.Server, Prepare: preparePopular, Needs: Rule.Needs,
 	Aim: func(f *finding.Facts) string {
 		return f.NameCentre("popular server") + f.On() + ", listed by " + f.Entry.Source()
 	},

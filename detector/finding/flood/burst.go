@@ -51,6 +51,11 @@ func (b *burst) judge() (what string, v verdict) {
 	return nameOf(b.Proto), v
 }
 
+// mayBeFlood reports whether a burst is large enough for any verdict. It reads nothing but the burst itself.
+func (b *burst) mayBeFlood() bool {
+	return b.reaches(leastPackets, slow) || finding.SureConnections(b.Burst) >= fewConnections
+}
+
 // nameOf returns the name of an IP protocol.
 func nameOf(proto uint8) string {
 	switch proto {

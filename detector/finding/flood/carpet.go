@@ -158,8 +158,7 @@ func (c *carpet) hit() finding.Hit {
 
 // newestFlow returns the newest flow to a target, on whichever port.
 func (c *carpet) newestFlow(t target) flow.OwnFlow {
-	view := c.w.View
-	return c.w.Activity.Flows().Between(view.Host(c.sender), view.Host(t.Peer()))
+	return c.w.Activity.Flow(c.sender, t.Peer())
 }
 
 // median returns the median of some value of the targets, of which there is at least one.

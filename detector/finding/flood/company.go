@@ -63,9 +63,6 @@ func gatherCompany(w *finding.Window) (*company, error) {
 
 func ownSightings(w *finding.Window) (own []sighting) {
 	for x := range w.View.OwnedVertices() {
-		if !w.Activity.Has(x) {
-			continue
-		}
 		all := w.Activity.Sent(x)
 		for i := range all {
 			for j := range all[i].Bursts {

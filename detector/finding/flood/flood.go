@@ -23,6 +23,7 @@ var Rule = finding.Rule{
 	Title: "DDoS flood", Advice: "Filter the traffic to the victim if the flood continues.",
 	Name: "flood", Is: "hosts that flood a victim with packets or connections", Does: "flooding",
 	Level: finding.Likely, Target: finding.Victim, Prepare: prepare, Aim: aim,
+	Needs:  &finding.Needs{Links: neededLinks, Sent: neededBursts},
 	Report: finding.Report{Category: "connection", Type: "ddos", Class: finding.Class{Taxonomy: "availability", Type: "ddos"}},
 }
 
@@ -68,6 +69,25 @@ func aim(f *finding.Facts) string {
 		return manyVictims + ", among them " + f.NameCentre("victim")
 	}
 	return f.NameCentre("victim") + f.On()
+}
+
+func neededLinks(l finding.Glance) int {
+	if !isHeavyFailure(l) {
+		return 0
+	}
+	return fewTargets
+}
+
+func neededBursts(l finding.Glance, sent *graph.Sent) int {
+	for i := range sent.Bursts {
+		if b := (burst{Burst: &sent.Bursts[i]}); b.mayBeFlood() {
+			return 1
+		}
+	}
+	if len(sent.Bursts) == 0 || !l.MayBeIgnored() {
+		return 0
+	}
+	return fewTargets
 }
 
 func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit, error) {

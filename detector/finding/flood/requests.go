@@ -10,6 +10,9 @@ import (
 // connections names the kind of flood that is counted in connections.
 const connections = "connections"
 
+// fewConnections give a hint.
+const fewConnections = 2000
+
 // hasRequests reports whether a burst opens many TCP connections, or tries to.
 func (b *burst) hasRequests() bool {
 	return b.Proto == finding.TCP && (b.isSYN() || b.HasConnections() && b.manySockets())
@@ -35,7 +38,6 @@ func (b *burst) wantsNoAnswers() bool {
 // judgeConnections finds floods of complete TCP connections, as of HTTP and HTTPS. A client that wants the
 // answers fetches content, and has usually used its server before.
 func (b *burst) judgeConnections() verdict {
-	const fewConnections = 2000 // give a hint
 	if !b.HasConnections() {
 		return harmless
 	}

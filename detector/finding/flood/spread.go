@@ -55,19 +55,26 @@ func mayHaveCarpet(w *finding.Window, x graph.Vertex) bool {
 		most = max(most, n)
 	}
 	for l := range w.Links(x).All() {
-		if l.Reply() != finding.AnswerYes && l.SurePackets() >= briefPackets {
+		if isHeavyFailure(l.Glance()) {
 			count(l.SurePackets())
 		}
 	}
 	all := w.Activity.Sent(x)
 	for i := range all {
 		skipped += uint64(all[i].Skipped.Silent)
+		var inBursts uint64
 		for j := range all[i].Bursts {
-			count(all[i].Bursts[j].Packets)
+			inBursts += all[i].Bursts[j].Packets
+		}
+		if inBursts > 0 && w.LinkOf(x, &all[i]).Glance().MayBeIgnored() {
+			count(inBursts)
 		}
 	}
 	return targets >= fewTargets && packets+most*skipped >= leastStream
 }
+
+// isHeavyFailure reports whether a link has many packets, and is not known to be answered.
+func isHeavyFailure(l finding.Glance) bool { return !l.IsAnswered() && l.SurePackets() >= briefPackets }
 
 func (s *spread) add(l finding.Link) {
 	packets, isAgreed := l.SurePackets(), false

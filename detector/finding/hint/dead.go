@@ -6,7 +6,9 @@ import (
 )
 
 // DeadServer finds retries to servers that answer nobody, as after the takedown of a C2 server.
-var DeadServer = finding.Rule{Name: "dead-server", Title: "Dead server", Target: finding.Server, Check: checkDead}
+var DeadServer = finding.Rule{
+	Name: "dead-server", Title: "Dead server", Target: finding.Server, Check: checkDead, Needs: &finding.Needs{Links: neededDead},
+}
 
 // A browser gives up after a few tries. A bot goes on, often through a list of servers.
 const (
@@ -19,6 +21,16 @@ const (
 
 	deadWeight, listWeight = 20, 30
 )
+
+func neededDead(l finding.Glance) int {
+	switch {
+	case l.Flows() < listTries || l.Service().Proto != finding.TCP || l.IsAnswered():
+		return 0
+	case l.Flows() < leastTries:
+		return leastList
+	}
+	return 1
+}
 
 func checkDead(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	dead := links(w, x, func(l finding.Link) bool {

@@ -8,7 +8,9 @@ import (
 
 // OddPort finds repeated connections with little data to a rare server, on a port that no widely used
 // program has.
-var OddPort = finding.Rule{Name: "odd-port", Title: "Unusual port", Target: finding.Server, Check: checkOdd}
+var OddPort = finding.Rule{
+	Name: "odd-port", Title: "Unusual port", Target: finding.Server, Check: checkOdd, Needs: &finding.Needs{Links: neededOdd},
+}
 
 const (
 	leastConnections = 8
@@ -25,6 +27,18 @@ const (
 
 	oddWeight, beaconWeight = 15, 25
 )
+
+func neededOdd(l finding.Glance) int {
+	if !mayBeOdd(l) {
+		return 0
+	}
+	return 1
+}
+
+func mayBeOdd(l finding.Glance) bool {
+	s := l.Service()
+	return l.Flows() >= leastConnections && !l.IsSampled() && s.Proto == finding.TCP && l.IsAnswered() && s.Uncommon()
+}
 
 func checkOdd(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	odd := links(w, x, func(l finding.Link) bool { return hasSmallSessions(w, l) })
@@ -49,12 +63,12 @@ func checkOdd(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 // hasSmallSessions reports whether a link is known to have many small connections to a rare server on an
 // uncommon port.
 func hasSmallSessions(w *finding.Window, l finding.Link) bool {
-	if l.Flows() < leastConnections || l.Rate() > 0 || !l.Service().Uncommon() || w.Peers(l.Peer()) >= graph.Popular {
+	if !mayBeOdd(l.Glance()) || w.Peers(l.Peer()) >= graph.Popular {
 		return false
 	}
 	n := l.Connections()
 	isSmall := l.Volume().AtLeast(n*mostBytes) == finding.AnswerNo
-	return n >= leastConnections && isSmall && l.Reply() == finding.AnswerYes && l.Client() == finding.AnswerYes
+	return n >= leastConnections && isSmall && l.Client() == finding.AnswerYes
 }
 
 // beaconOf returns the beacon of a link, and whether it has a clear one.

@@ -23,7 +23,9 @@ import (
 
 // Rule gives a hint to each customer with a trait of a family in [finding.Window.Families]. It takes one
 // round, and a second one if a family has a trait.
-var Rule = finding.Rule{Name: "family", Title: "Resembles a confirmed family", Prepare: prepare}
+var Rule = finding.Rule{
+	Name: "family", Title: "Resembles a confirmed family", Prepare: prepare, Needs: &finding.Needs{Links: neededLinks, Family: true},
+}
 
 const weight = 25
 

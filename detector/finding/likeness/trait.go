@@ -115,6 +115,26 @@ func (o *observer) rare(server graph.Vertex) bool {
 	return o.Peers(server) < graph.Popular || o.confirmed(server) || o.IsSeed(server)
 }
 
+// neededLinks returns how many such links make a trait.
+func neededLinks(l finding.Glance) int {
+	state, recurs := l.Chain()
+	switch {
+	case recurs && state.Beat(0).Evenness >= leastEvenness, l.IsAnswered() && isTelling(l.Service()):
+		return 1
+	case l.IsAnswered():
+		return 0
+	}
+	return leastSwept
+}
+
+// isTelling reports whether everyday programs do not use a service.
+func isTelling(s finding.Service) bool {
+	if s.Proto != finding.TCP || slices.Contains(everyday, s.Port) {
+		return false
+	}
+	return s.Unusual() || s.Port > 0 && s.Port < 1024
+}
+
 // traits appends those of a host, in no particular order.
 func (o *observer) traits(all []trait, x graph.Vertex) []trait {
 	return o.services(o.beacons(all, x), x)
@@ -173,10 +193,7 @@ func (o *observer) classOf(l finding.Link) (class, bool) {
 	if l.Reply() != finding.AnswerYes {
 		return class{sweep, s, false}, isSilent(l) && !o.Serves(l.Peer())
 	}
-	if s.Proto != finding.TCP || slices.Contains(everyday, s.Port) {
-		return class{}, false
-	}
-	return class{port, s, true}, (s.Unusual() || s.Port > 0 && s.Port < 1024) && o.rare(l.Peer())
+	return class{port, s, true}, isTelling(s) && o.rare(l.Peer())
 }
 
 // flow returns the newest flow of a host's trait.

@@ -15,7 +15,7 @@ import (
 var Rule = finding.Rule{
 	Title: "Port scan", Advice: "Rule out security scanners that you know of.",
 	Name: "scan", Is: "hosts that probe many addresses on one port, with no reply", Does: "scanning",
-	Level: finding.Likely, Check: check,
+	Level: finding.Likely, Check: check, Needs: &finding.Needs{Links: neededLinks, Sent: finding.AnySkipped},
 	Report: finding.Report{Category: "connection", Type: "port_scan", Class: finding.Class{Taxonomy: "information-gathering", Type: "scanner"}},
 }
 
@@ -30,6 +30,13 @@ const (
 )
 
 const weight, hintWeight = 85, 30
+
+func neededLinks(l finding.Glance) int {
+	if l.IsAnswered() {
+		return 0
+	}
+	return few
+}
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	if services := candidates(w, x); len(services) > 0 { // sorting allocates, and most hosts have none

@@ -50,7 +50,8 @@ func (s *Search) Read(w *finding.Window, subjects []finding.Subject) error {
 	if s.campaigns, err = own.walk(); err != nil {
 		return fmt.Errorf("shared servers: %w", err)
 	}
-	own.bots.countOnce(w, subjects) // the walk has merged them
+	own.bots.countOnce(w, subjects)         // the walk has merged them
+	w.Activity = w.Activity.WithoutUnsure() // the next steps need the memory, and no later search reads it
 	near, err := own.near()
 	if err != nil {
 		return err

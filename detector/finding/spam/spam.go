@@ -12,7 +12,7 @@ import (
 var Rule = finding.Rule{
 	Title: "Spam", Advice: "Rule out mail servers, and consider blocking outbound TCP 25.",
 	Name: "spam", Is: "hosts that send mail to many servers, and receive almost none", Does: "sending spam to",
-	Level: finding.Likely, Check: check,
+	Level: finding.Likely, Check: check, Needs: &finding.Needs{Links: neededLinks, Sent: finding.AnySkipped},
 	Report: finding.Report{Category: "messaging", Type: "spam", Class: finding.Class{Taxonomy: "abusive-content", Type: "spam"}},
 }
 
@@ -27,6 +27,14 @@ const (
 
 	weight, hintWeight = 80, 25
 )
+
+func neededLinks(l finding.Glance) int {
+	const leastSampled = 40 // fewer give no [finding.Targets.Estimate] beyond a short list
+	if !graph.IsSMTP(l.Service().Port) {
+		return 0
+	}
+	return min(leastServers, leastSampled)
+}
 
 func check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	links := mailLinks(w, x)
