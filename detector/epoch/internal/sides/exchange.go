@@ -58,7 +58,7 @@ func (s *solver) sumsOf(hosts []place) []byte {
 	message := make([]byte, 0, usualSize*len(s.systems)*len(hosts))
 	for _, y := range s.systems {
 		for _, at := range hosts {
-			message = appendSums(message, y.cells[at].sums)
+			message = appendSums(message, y.cell(at).sums)
 		}
 	}
 	return message
@@ -67,7 +67,7 @@ func (s *solver) sumsOf(hosts []place) []byte {
 func (s *solver) readSums(_ int, r *reader) {
 	for _, y := range s.systems {
 		for _, at := range s.owned[s.ring.Self] {
-			r.addSums(&y.cells[at].sums)
+			r.addSums(&y.cell(at).sums)
 		}
 	}
 }

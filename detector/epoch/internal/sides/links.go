@@ -65,6 +65,7 @@ func newLinks(v *graph.View, ring *round.Ring, places []place, innerHosts int) (
 		return nil, err
 	}
 	l := &links{leaves: make([]uint32, innerHosts<<endShift)}
+	l.outer.ends = make([]end, 0, len(v.Peers)/2) // a link has two ends
 	var row []end
 	for x := range graph.Vertex(v.Len()) {
 		isInner := places[x] != nowhere

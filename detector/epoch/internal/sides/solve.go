@@ -7,7 +7,7 @@ import (
 	"github.com/flowhound/flowhound/detector/round"
 	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/huge"
-	"github.com/flowhound/flowhound/internal/parallel"
+	"github.com/flowhound/flowhound/internal/prefetch"
 )
 
 // mostSweeps ends a ranking that does not converge. A damping of 0.99 needs about 600.
@@ -30,9 +30,12 @@ type solver struct {
 type system struct {
 	table  *Table
 	weight int
-	cells  []cell // by place
+	cells  []cell // those of all systems, from its first one on
+	stride int    // the number of weights
 	totals
 }
+
+func (y *system) cell(at place) *cell { return &y.cells[int(at)*y.stride] }
 
 // cell is what a sweep reads and adds up of an inner host, by rank. It takes half a cache line.
 type cell struct{ shares, sums [2]int64 }
@@ -43,11 +46,15 @@ type totals struct{ ranks, changes [2]int64 }
 // solve sets the ranks of the table.
 func (s *solver) solve(tolerance float64) error {
 	t := s.table
-	for weight := range 1 + min(1, t.Seeds) {
-		s.systems = append(s.systems, system{table: t, weight: weight, cells: huge.Make[cell](t.len())})
+	stride := 1 + min(1, t.Seeds)
+	cells := huge.Make[cell](stride * t.len()) // by place and weight, so that the systems share a cache line
+	for weight := range stride {
+		s.systems = append(s.systems, system{table: t, weight: weight, cells: cells[weight:], stride: stride})
 	}
 	for {
-		s.each(s.update)
+		for i := range s.systems {
+			s.update(&s.systems[i])
+		}
 		if err := s.exchangeRanks(); err != nil {
 			return fmt.Errorf("ranks of sweep %d: %w", t.Sweeps, err)
 		}
@@ -57,15 +64,11 @@ func (s *solver) solve(tolerance float64) error {
 			return nil
 		}
 		t.Sweeps++
-		s.each(func(y *system) { y.sweep(s.links) })
+		s.sweep()
 		if err := s.exchangeSums(); err != nil {
 			return fmt.Errorf("sums of sweep %d: %w", t.Sweeps, err)
 		}
 	}
-}
-
-func (s *solver) each(f func(*system)) {
-	parallel.For(len(s.systems), len(s.systems), func(_, i int) { f(&s.systems[i]) })
 }
 
 // update makes new ranks of the own inner hosts from their sums.
@@ -77,7 +80,7 @@ func (s *solver) update(y *system) {
 			b = float64(t.Hosts) / float64(t.Seeds)
 		}
 		r := t.record(at)
-		for which, sum := range y.cells[at].sums {
+		for which, sum := range y.cell(at).sums {
 			before := r.rank(y.weight, which)
 			r.setRank(y.weight, which, t.rankOf(b, sum))
 			now := r.rank(y.weight, which)
@@ -101,14 +104,36 @@ func (s *solver) noteTotals() {
 }
 
 // sweep sets the sums to what this node's links carry to the inner hosts.
-func (y *system) sweep(l *links) {
+func (s *solver) sweep() {
+	const lookAhead = 32 // ends; rows are so short that their cache misses would not overlap
+	for i := range s.systems {
+		s.systems[i].reset()
+	}
+	outer, passed, fetched := &s.links.outer, 0, 0
+	for _, row := range outer.all {
+		passed += len(row)
+		for until := min(passed+lookAhead, len(outer.ends)); fetched < until; fetched++ {
+			prefetch.Value(s.systems[uniform].cell(outer.ends[fetched].place()))
+		}
+		for i := range s.systems {
+			s.systems[i].passOn(row, 1)
+		}
+	}
+	for i := range s.systems {
+		s.systems[i].sweepRest(s.links)
+	}
+}
+
+// reset begins a sweep.
+func (y *system) reset() {
 	y.totals = totals{}
-	for at := range y.cells {
-		y.cells[at] = cell{shares: y.table.record(place(at)).shares(y.weight)}
+	for at := range place(y.table.len()) {
+		*y.cell(at) = cell{shares: y.table.record(at).shares(y.weight)}
 	}
-	for _, row := range l.outer.all {
-		y.passOn(row, 1)
-	}
+}
+
+// sweepRest adds what the links of leaves and those between inner hosts carry.
+func (y *system) sweepRest(l *links) {
 	for e, hosts := range l.leaves {
 		if hosts > 0 {
 			y.passOn([]end{end(e)}, int64(hosts))
@@ -116,7 +141,7 @@ func (y *system) sweep(l *links) {
 	}
 	for i, row := range l.inner.all {
 		serverSum, clientSum, _, _ := y.pull(row)
-		c := &y.cells[l.receivers[i]]
+		c := y.cell(l.receivers[i])
 		c.sums[server] += serverSum
 		c.sums[client] += clientSum
 	}
@@ -124,9 +149,8 @@ func (y *system) sweep(l *links) {
 
 // pull returns the sums of the shares that come over a row, and its numbers of outbound and inbound links.
 func (y *system) pull(row []end) (serverSum, clientSum, out, in int64) {
-	cells := y.cells
 	for _, e := range row {
-		c := &cells[e.place()]
+		c := y.cell(e.place())
 		to, from := e.masks()
 		serverSum += c.shares[server] & from
 		clientSum += c.shares[client] & to
@@ -145,9 +169,8 @@ func (y *system) passOn(row []end, hosts int64) {
 	y.ranks[client] += hosts * int64(clientRank*unit)
 	serverShare := hosts * shareOf(serverRank, out)
 	clientShare := hosts * shareOf(clientRank, in)
-	cells := y.cells
 	for _, e := range row {
-		c := &cells[e.place()]
+		c := y.cell(e.place())
 		to, from := e.masks()
 		c.sums[server] += serverShare & to
 		c.sums[client] += clientShare & from
