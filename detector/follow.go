@@ -146,7 +146,7 @@ func (d *Detector) closed(c wire.Close) {
 		d.noteStep(c.Slice)
 		d.freeze(c)
 	}
-	if at >= d.start.close && c.Slice == d.frozen.Slice && d.members.place(c) >= 0 {
+	if at >= d.start.close && c.Slice == d.frozen.Slice && d.frozen.View != nil && d.members.place(c) >= 0 {
 		d.rank(c)
 	}
 }

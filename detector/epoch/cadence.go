@@ -31,6 +31,11 @@ func (c Cadence) isRecent(searched, now flow.Slice) bool {
 	return searched > 0 && searched < now && now-searched <= 2*c.Every
 }
 
+// isOfPeriod reports whether the epoch of a slice repeats the search of another one, and no search is due.
+func (c Cadence) isOfPeriod(searched, now flow.Slice) bool {
+	return c.isRecent(searched, now) && c.period(searched) == c.period(now)
+}
+
 // Leader returns the node that searches a slice. The nodes take turns.
 func (c Cadence) Leader(s flow.Slice, nodes int) int { return int(c.period(s)) % max(1, nodes) }
 
@@ -72,6 +77,9 @@ func (k *earlier) check(want version) error {
 // ownEarlier returns the newest search of this node that the epoch may use. A slice that is ranked again does
 // not use what it made the first time.
 func (e *computation) ownEarlier() (own earlier) {
+	if e.repeated != nil {
+		own.Searched = *e.repeated
+	}
 	for _, s := range e.Earlier {
 		if e.cadence.isRecent(s.At, e.Slice) && s.At > own.Searched.At {
 			own.Searched = *s
@@ -87,7 +95,9 @@ func (e *computation) ownEarlier() (own earlier) {
 // search itself, or describe the groups. If a node lacks them, it takes one round to pass them on.
 func (e *computation) takeEarlier() (err error) {
 	newest := slices.MaxFunc(e.versions, version.compare)
-	if !e.cadence.Applies(e.Links) || !e.cadence.isRecent(newest.SearchedAt, e.Slice) {
+	// A graph that has become small ends its period, for a node may have frozen a thin window.
+	isLarge := e.cadence.Applies(e.Links) || e.cadence.isOfPeriod(newest.SearchedAt, e.Slice)
+	if !isLarge || !e.cadence.isRecent(newest.SearchedAt, e.Slice) {
 		return nil
 	}
 	taken := e.ownEarlier()

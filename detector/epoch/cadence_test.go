@@ -65,7 +65,8 @@ func TestCadence(t *testing.T) {
 	f("the last search is too old", everySixth, 600, 613, 613, false)
 	f("the slice is ranked again", everySixth, 606, 606, 606, false)
 	f("no search yet", everySixth, 0, 5, 5, false)
-	f("a small graph", Cadence{Every: 6, Large: 1 << 20}, 600, 605, 605, false)
+	f("a graph that has become small", Cadence{Every: 6, Large: 1 << 20}, 600, 605, 600, false)
+	f("a small graph", Cadence{Every: 6, Large: 1 << 20}, 600, 606, 606, false)
 }
 
 // A ring searches after an epoch as a single node does, whichever node leads. A node that lacks the search

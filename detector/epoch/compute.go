@@ -56,6 +56,8 @@ func ComputeAt(cadence Cadence, w Window, cfg Config, clock func() time.Time) (*
 	e.Usual = nil
 	e.Earlier = nil
 	e.LastDescribed = nil
+	e.repeated = nil
+	c.flows = nil // a search refers to the computation
 	return e, c.due, nil
 }
 
@@ -86,6 +88,9 @@ func (e *computation) run(clock func() time.Time) error {
 	finish("group")
 	e.Took["chain"] = search.chainsTook
 	e.Took["group"] -= search.chainsTook
+	if e.cadence.Applies(e.Links) { // readers keep the view while the next one is made
+		e.View = e.View.Lean()
+	}
 	profile.Stage("rank")
 	sentBefore := e.ring.Sent
 	if err := e.rank(); err != nil {

@@ -33,6 +33,8 @@ type description struct {
 	Services    []finding.Service // by pair, if they replace those of the search: see [computation.rereadsServices]
 	HasEvidence bool
 	Abusers     []placed[finding.Abuse] // the members of the sample whose attacks count against the group
+
+	members []result.Member // of the result, which the epochs of one process share
 }
 
 // Check reports a description that no epoch can have made. It is for one from another node, or from a disk.

@@ -2,6 +2,7 @@ package epoch
 
 import (
 	"cmp"
+	"errors"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -37,6 +38,7 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
 	e.Subjects = applied.Subjects
 	search.in = e.in
+	search.in.Activity = e.in.Activity.WithoutFlows()
 	search.subjects = applied.Subjects
 	e.Activity = nil
 	e.in.Activity = nil
@@ -48,6 +50,9 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 func (e *computation) takeSearched(search *Search, clock func() time.Time) (err error) {
 	if err := e.takeEarlier(); err != nil {
 		return err
+	}
+	if e.Searched == nil && e.repeated != nil {
+		return errors.New("a node announced a search that this slice cannot use")
 	}
 	if e.Searched == nil {
 		e.Searched, err = search.run(clock)

@@ -183,7 +183,7 @@ func (e *computation) gatherMembers(drafts []draft) error {
 		if err := e.takeObserved(&drafts[i], sent); err != nil {
 			return fmt.Errorf("members of group %d: %w", i+1, err)
 		}
-		e.setObserved(&e.Groups[i], drafts[i].Observed)
+		e.setMembers(&e.Groups[i], &drafts[i])
 	}
 	for _, m := range messages {
 		for _, host := range m.Listed {
@@ -194,27 +194,32 @@ func (e *computation) gatherMembers(drafts []draft) error {
 	return nil
 }
 
-// newGroup returns a group of the result, with what every node knows of its members.
+// newGroup returns a group of the result, without its members.
 func newGroup(g *draft) result.Group {
-	r := result.Group{Facts: g.Facts, Members: make([]result.Member, len(g.Members)), Pairs: g.pairsOf(g.Group)}
-	kind := all.KindOf(g.Kind)
-	centre := g.Centre()
-	if centre != nil {
+	r := result.Group{Facts: g.Facts, Pairs: g.pairsOf(g.Group)}
+	if centre := g.Centre(); centre != nil {
 		r.Centre = centre.Pseudonym
 	}
+	return r
+}
+
+// newMembers returns those of a group that is observed.
+func newMembers(g *draft) []result.Member {
+	members := make([]result.Member, len(g.Members))
+	kind, centre := all.KindOf(g.Kind), g.Centre()
 	for i, m := range g.Members {
-		r.Members[i] = result.Member{Host: m.Host, Generation: m.Generation, Listed: m.Seed, Role: kind.Others}
+		members[i] = result.Member{Host: m.Host, Generation: m.Generation, Listed: m.Seed, Role: kind.Others, Observed: g.Observed[i]}
 		if centre != nil && m.Host == centre.Host {
-			r.Members[i].Role = kind.Centre.Role
+			members[i].Role = kind.Centre.Role
 		}
 		if g.Campaign.HasServer(m.Pseudonym) {
-			r.Members[i].Role = finding.Server
+			members[i].Role = finding.Server
 		}
 		if g.Ranks != nil {
-			r.Members[i].Rank = g.Ranks[i]
+			members[i].Rank = g.Ranks[i]
 		}
 	}
-	return r
+	return members
 }
 
 // ownMembers observes the members of a group that this node has.
@@ -246,11 +251,14 @@ func (e *computation) takeObserved(g *draft, sent [][]placed[result.Observed]) e
 	return addUp(g.Observed, sent, e.addObserved)
 }
 
-// setObserved completes the members of a group, and counts the customers.
-func (e *computation) setObserved(g *result.Group, observed []result.Observed) {
+// setMembers gives a group the members of its draft, and counts the customers.
+func (e *computation) setMembers(g *result.Group, d *draft) {
+	if d.members == nil {
+		d.members = newMembers(d)
+	}
+	g.Members = d.members
 	customers := 0
-	for i, o := range observed {
-		g.Members[i].Observed = o
+	for _, o := range d.Observed {
 		if o.Customer {
 			customers++
 		}

@@ -69,7 +69,8 @@ func appendText(b []byte, text string) []byte {
 // takes a round only if they differ.
 func (e *computation) agreeOnSeeds(digests []digest) (err error) {
 	heard := []map[string][]wire.Seed{e.Ring.Seeds}
-	if allSame := len(slices.Compact(digests)) == 1; !allSame {
+	e.seedsDiffered = len(slices.Compact(digests)) > 1
+	if e.seedsDiffered {
 		if heard, err = round.Gather(&e.ring, e.Ring.Seeds); err != nil {
 			return err
 		}

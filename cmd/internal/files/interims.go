@@ -33,6 +33,9 @@ func (in *interims) compute(w epoch.Window) (*epoch.Epoch, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !cadence.Applies(e.Links) {
+		return e, nil
+	}
 	if hasSearched := e.Searched.At == w.Slice; hasSearched {
 		in.uses = 0
 	}

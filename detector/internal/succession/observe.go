@@ -88,24 +88,58 @@ type tallied struct {
 // ownTally counts those of some bots that this node owns.
 func ownTally(w *finding.Window, bots []flow.Host) (t tally) {
 	least, most := max(leastClients, len(bots)/sizeRatio), len(bots)*sizeRatio
-	counts := map[graph.Vertex]int{}
-	for _, h := range bots {
-		x, isInView := w.View.Find(h)
-		if !isInView || !w.Owns(x) {
-			continue
-		}
-		t.Bots++
-		for _, p := range w.View.Of(x) {
-			peers := w.Peers(p.Vertex())
-			if peers >= least && peers <= most && mayBeControl(p.Layer()) && !w.View.Has(p.Vertex(), graph.Customer) {
-				counts[p.Vertex()]++
-			}
-		}
-	}
+	hasSize := func(y graph.Vertex) bool { return w.Peers(y) >= least && w.Peers(y) <= most }
+	var counts map[graph.Vertex]int
+	t.Bots, counts = countBots(w.View, bots, hasSize)
 	for y, n := range counts {
 		t.Servers = append(t.Servers, tallied{w.View.Host(y), n, w.Peers(y), int(w.View.WholeDegree(y))})
 	}
 	return t
+}
+
+// countBots counts those of some bots that a view owns, in all and at the servers of a size.
+func countBots(v *graph.View, bots []flow.Host, hasSize func(graph.Vertex) bool) (own int, byServer map[graph.Vertex]int) {
+	byServer = map[graph.Vertex]int{}
+	for _, h := range bots {
+		x, isInView := v.Find(h)
+		if !isInView || !v.Owns(x) {
+			continue
+		}
+		own++
+		for _, p := range v.Of(x) {
+			if y := p.Vertex(); hasSize(y) && mayBeControl(p.Layer()) && !v.Has(y, graph.Customer) {
+				byServer[y]++
+			}
+		}
+	}
+	return own, byServer
+}
+
+// Candidates returns servers among which [Observe] chooses the others of some botnets. A node of a ring cannot tell
+// them, for the bots may be on other nodes. It reports whether it has returned all.
+func Candidates(v *graph.View, botnets map[uint32][]flow.Host) (servers []graph.Vertex, areAll bool) {
+	for _, bots := range botnets {
+		if len(bots) >= leastClients && !ownsAllShards(v) {
+			return nil, false
+		}
+		isSmall := func(y graph.Vertex) bool { return int(v.Degree(y)) <= len(bots)*sizeRatio }
+		_, counts := countBots(v, bots, isSmall)
+		for y, n := range counts {
+			if n >= leastClients {
+				servers = append(servers, y)
+			}
+		}
+	}
+	return servers, true
+}
+
+func ownsAllShards(v *graph.View) bool {
+	for s := range flow.Shards {
+		if !v.Owned(flow.Shard(s)) {
+			return false
+		}
+	}
+	return true
 }
 
 // mayBeControl reports whether the clients of a layer choose their servers. Those of DNS and NTP go where they are sent.
