@@ -57,7 +57,7 @@ func drawWindow(ctx context.Context, subscribers int) (*window, error) {
 	c := edge.DefaultConfig()
 	c.Subscribers = subscribers
 	c.Edge = c.WithoutScanning() // half of the records, and next to none of the links
-	scenario, err := edge.NewScenario(c, lastSlice-edge.FirstSlice+1)
+	scenario, err := edge.NewScenario(c, lastSlice-edge.FirstSlice+2)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func drawWindow(ctx context.Context, subscribers int) (*window, error) {
 		}
 	}
 	log := memlog.New()
-	if _, err := scenario.Play(ctx, log, lastSlice); err != nil {
+	if _, err := scenario.Play(ctx, log, lastSlice+1); err != nil {
 		return nil, err
 	}
 	return w, w.read(log.Entries())
@@ -114,18 +114,23 @@ func (w *window) read(log []wire.Entry) error {
 }
 
 // setUpEpochs builds the graph. The stages are the epochs of two slices: the first one searches, and the
-// second one takes the groups of that search.
+// second one reads its contacts and takes the groups of that search.
 func setUpEpochs(input, _ string) ([]stage, error) {
 	var w window
 	if err := load(input, &w); err != nil {
 		return nil, err
 	}
-	n, err := newNode(&w)
-	if err != nil {
+	n := newNode(&w)
+	if err := n.readUntil(lastSlice); err != nil {
 		return nil, err
 	}
 	withSearch := func() (int, error) { return n.analyse(lastSlice) }
-	betweenSearches := func() (int, error) { return n.analyse(lastSlice + 1) }
+	betweenSearches := func() (int, error) {
+		if err := n.readUntil(lastSlice + 1); err != nil {
+			return 0, err
+		}
+		return n.analyse(lastSlice + 1)
+	}
 	return []stage{withSearch, betweenSearches}, nil
 }
 
@@ -133,30 +138,35 @@ func setUpEpochs(input, _ string) ([]stage, error) {
 type node struct {
 	graph  *graph.Graph
 	seeds  map[string][]wire.Seed
+	unread []flush
+	ended  flow.Slice
 	newest *epoch.Epoch // nil before the first
 }
 
-func newNode(w *window) (*node, error) {
-	const generation = 1 // of a scenario's pseudonyms
+func newNode(w *window) *node {
 	cfg := graph.DefaultConfig()
 	cfg.PairsOnce = true
-	g := graph.New(cfg)
+	return &node{graph: graph.New(cfg), seeds: w.Seeds, unread: w.Flushes}
+}
+
+// readUntil applies the flushes until a slice is over.
+func (n *node) readUntil(slice flow.Slice) (err error) {
+	const generation = 1 // of a scenario's pseudonyms
 	var contacts []flow.Contact
-	var err error
-	var ended flow.Slice
-	for _, f := range w.Flushes {
+	for ; len(n.unread) > 0 && n.ended < slice; n.unread = n.unread[1:] {
+		f := n.unread[0]
 		for _, b := range f.Batches {
 			if contacts, err = wire.ReadBatch(b.Payload, b.Shard, contacts[:0]); err != nil {
-				return nil, err
+				return err
 			}
-			g.Apply(generation, contacts)
+			n.graph.Apply(generation, contacts)
 		}
-		if f.Ended > ended {
-			g.EndSlice() // builds the chains in which the search looks for beacons
-			ended = f.Ended
+		if f.Ended > n.ended {
+			n.graph.EndSlice() // builds the chains in which the search looks for beacons
+			n.ended = f.Ended
 		}
 	}
-	return &node{graph: g, seeds: w.Seeds}, nil
+	return nil
 }
 
 // analyse freezes the graph and computes the epoch of a slice. It returns the number of links.
@@ -166,6 +176,7 @@ func (n *node) analyse(slice flow.Slice) (links int, err error) {
 	if n.newest != nil {
 		w.Earlier = []*epoch.Searched{n.newest.Searched}
 		w.LastDescribed = n.newest.Described
+		w.Follow(n.newest, cadence)
 	}
 	w.Freeze(n.graph, func(*graph.View) map[string][]wire.Seed { return n.seeds })
 	e, due, err := epoch.ComputeAt(cadence, w, epoch.DefaultConfig(), time.Now)

@@ -52,8 +52,8 @@ func TestWindowHasBotnets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := newNode(w)
-	if err != nil {
+	n := newNode(w)
+	if err := n.readUntil(lastSlice); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := n.analyse(lastSlice); err != nil {
