@@ -142,10 +142,10 @@ func (r *Real) WriteTable(w io.Writer) error {
 	}
 	first := r.Rows[0].Alone
 	hosts, counts := [][]string{hostColumns}, [][]string{{
-		"view", fmt.Sprintf("%d infected hosts: infected list; either list", first.Bots.Hosts), "beside a benign computer",
+		"view", fmt.Sprintf("%d infected hosts: infected list; watch list", first.Bots.Hosts), "beside a benign computer",
 		fmt.Sprintf("%d benign hosts, %.1f host-days: infected list; watch list", first.Benign.Hosts, r.BenignDays), "false alerts",
 	}}
-	bots := func(c Count) string { return fmt.Sprintf("%d; %d", c.Infected, c.Infected+c.Watch) }
+	bots := func(c Count) string { return fmt.Sprintf("%d; %d", c.Infected, c.Watch) }
 	for _, row := range r.Rows {
 		alone, mixed := row.Alone.Benign, row.Mixed.Benign // the worse of the two networks
 		benign := fmt.Sprintf("%d; %d", max(alone.Infected, mixed.Infected), max(alone.Watch, mixed.Watch))

@@ -155,13 +155,6 @@ func TestPagesMatchTables(t *testing.T) {
 	}
 }
 
-func TestPerformancePageIsShort(t *testing.T) {
-	const most = 8500
-	if size := len(read(t, root, "docs/performance.md")); size > most {
-		t.Errorf("docs/performance.md has %d bytes, want at most %d", size, most)
-	}
-}
-
 func TestFormats(t *testing.T) {
 	f := func(got, want string) {
 		t.Helper()

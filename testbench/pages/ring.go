@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/testbench/edge"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/report"
 	"github.com/flowhound/flowhound/testbench/ring"
 )
@@ -94,9 +95,14 @@ func busiest(nodes []ring.Node) (most needs) {
 
 // onTheLists says who is on a detector's lists.
 func onTheLists(listed edge.Listed) string {
-	return fmt.Sprintf("On the infected list or the watch list are %s P2P bots and %s single bots. Benign customers: %s infected, %s on the watch list.",
-		outOf(listed.P2P.Infected+listed.P2P.Watch, listed.P2P.Hosts), outOf(listed.Singles.Infected+listed.Singles.Watch, listed.Singles.Hosts),
-		number(listed.Benign.Infected), number(listed.Benign.Watch))
+	table := grid{{"customers", "all", "on the infected list", "on the watch list"}}
+	add := func(name string, c truth.Count) {
+		table.add(name, number(c.Hosts), number(c.Infected), number(c.Watch))
+	}
+	add("P2P bots", listed.P2P)
+	add("single bots", listed.Singles)
+	add("benign", listed.Benign)
+	return table.String()
 }
 
 // measureCapacity measures rings of the program.
