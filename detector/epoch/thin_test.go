@@ -183,3 +183,24 @@ func TestRuleWithoutNeeds(t *testing.T) {
 		t.Errorf("%d customers were spared, want none", spared)
 	}
 }
+
+// A window of files gets its families after its freeze, when the screen has not flagged the customers with a trait.
+func TestFamilyAfterFreeze(t *testing.T) {
+	n := &mixedNetwork{rng: rand.New(rand.NewPCG(1, 76)), contacts: map[flow.Slice][]flow.Contact{}, named: edgeBegin}
+	n.addEveryday()
+	for _, customer := range []int{0, 1, 2, 30} {
+		n.call(customer, n.stranger(), edgeBegin, tcp, 31_337)
+	}
+	g := storeOf(flow.AllShards())
+	for s := edgeBegin; s < edgeBegin+mixedSlices+2; s++ {
+		for _, c := range n.contacts[s] {
+			g.Apply(1, []flow.Contact{c, c.Flip()})
+		}
+	}
+	w := Window{Slice: edgeBegin + mixedSlices, End: edgeEnd}
+	w.Freeze(g, nil)
+	n.decide(&w)
+	if _, isFound := mustCompute(w, DefaultConfig()).Finding("family", clockHost(30)); !isFound {
+		t.Error("the customer with the family's port has no finding")
+	}
+}

@@ -17,7 +17,8 @@ type Needs struct {
 	Sent  func(Glance, *graph.Sent) int
 	// Listing says that the rule judges every customer, and reads only the links to listed hosts.
 	Listing bool
-	// Family says that the rule matches nobody until a family is confirmed.
+	// Family says that they count only while a family is confirmed. Such a rule judges every customer too, for a window
+	// of files gets its families after its freeze.
 	Family bool
 }
 
@@ -133,4 +134,6 @@ func fewer(a, b int) int {
 }
 
 // judges reports whether the rule is applied to a customer.
-func (r *Rule) judges(isFlagged bool) bool { return isFlagged || r.Needs == nil || r.Needs.Listing }
+func (r *Rule) judges(isFlagged bool) bool {
+	return isFlagged || r.Needs == nil || r.Needs.Listing || r.Needs.Family
+}
