@@ -1,7 +1,7 @@
 // Package graph holds the host graph of the shards that one node owns: who
 // talked to whom within the window, kept up to date as contacts arrive and
 // expire, and frozen into canonical views that the ranking algorithms read
-// (DESIGN decisions 2 to 4; BotCloud, François et al. 2011, §III).
+// (BotCloud, François et al. 2011, §III).
 //
 // The store has one dictionary per shard of the hosts' own shards, shared by
 // owned and foreign hosts, and one record per pair of hosts for both

@@ -1,5 +1,5 @@
 // Package metric makes the Prometheus registry of a process, checks the names
-// of what components register there against the house rules (STYLE.md,
+// of what components register there against the house rules (after
 // prometheus.io/docs/practices/naming) and writes docs/metrics.md from them.
 package metric
 

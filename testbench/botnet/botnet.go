@@ -1,6 +1,6 @@
 // Package botnet draws the overlays that peer-to-peer botnets form: Chord,
 // Kademlia, Koorde and de Bruijn graphs over bots with random 64-bit ring
-// ids, as BotCloud (François et al. 2011) §V and the detection notes use them.
+// ids, as BotCloud (François et al. 2011) §V uses them.
 // Everything is a pure function of the given random source.
 package botnet
 

@@ -203,8 +203,8 @@ func TestDeBruijnDoublesRanks(t *testing.T) {
 	}
 }
 
-// The detection notes §3.0 give the links per bot of 3,230 bots: Chord 12.0,
-// Koorde 2.0, logarithmic Koorde 12.0, de Bruijn 2.0. For Kademlia they report
+// The reference values for the links per bot of 3,230 bots are Chord 12.0,
+// Koorde 2.0, logarithmic Koorde 12.0, de Bruijn 2.0. For Kademlia they are
 // 71.8 and 152.9 from draws with repetition; full buckets hold 5 to 8 % more.
 func TestLinksPerBotMatchNotes(t *testing.T) {
 	f := func(fam Family, lo, hi float64) {

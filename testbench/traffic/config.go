@@ -1,6 +1,6 @@
 // Package traffic draws what an ISP's routers see in a day: subscribers who
 // call servers, file-sharing swarms, scanners, transit, and a botnet's overlay
-// among them, after detection notes §3.0. A [Network] gives directed links for
+// among them. A [Network] gives directed links for
 // graph experiments, and flow records for everything that starts at packets.
 // It is a pure function of a configuration and a seed.
 package traffic
@@ -78,7 +78,7 @@ var Names = []string{"isp", "nop2p", "uni", "p2pheavy", "flat"}
 // backgrounds are scaled to other numbers of hosts.
 const referenceHosts = 323_000
 
-// Background returns the named background of the detection notes, scaled to a
+// Background returns the named background, scaled to a
 // number of hosts and without a botnet: isp is the reference, nop2p has no
 // file sharing, uni sees few replies, in p2pheavy 15 % of the subscribers
 // share files, and flat has more subscribers of more equal activity.

@@ -21,7 +21,7 @@ func draw(t testing.TB, c Config, err error, seed uint64) *Network {
 	return n
 }
 
-// shape is what detection notes §3.0 tell about the isp background.
+// shape has the counts that characterise the isp background.
 type shape struct{ links, isolated, leaves, over100, largest int }
 
 func shapeOf(n *Network) shape {
@@ -50,7 +50,7 @@ func shapeOf(n *Network) shape {
 	return s
 }
 
-// The notes' draw had 0.92–0.99 M links, 264 k hosts of degree 1, 1,028 above
+// The reference draw had 0.92–0.99 M links, 264 k hosts of degree 1, 1,028 above
 // 100 and a largest degree of 9,077. The last is one draw of a heavy tail, so
 // it may lie anywhere between 40 % of it and the cap of a subscriber's calls
 // (20,000) with its share of the externals that nobody else calls.

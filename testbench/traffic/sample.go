@@ -7,7 +7,7 @@ import (
 )
 
 // draw returns a whole number of the distribution, at most limit: larger ones
-// are cut to it, as the bounds of the detection notes are caps.
+// are cut to it, and not drawn again.
 func (p pareto) draw(rng *rand.Rand, limit int) int {
 	x := p.Min * math.Pow(1-rng.Float64(), -1/p.Alpha)
 	if p.Max > 0 {
