@@ -52,6 +52,12 @@ type ListedHost struct {
 	Standing
 }
 
+// MayBeOutside reports whether only the window can tell that the host is a customer. A collector passes on
+// no report about another host.
+func (h ListedHost) MayBeOutside() bool {
+	return !slices.ContainsFunc(h.Findings, func(p score.Part) bool { return p.Report != nil })
+}
+
 // maxSharedPage is the longest page that is kept for other readers, in hosts of some 500 bytes.
 // A longer one would take the room of all other answers.
 const maxSharedPage = 20_000

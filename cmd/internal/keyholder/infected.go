@@ -120,7 +120,7 @@ func (r *revealCall) getInfected() (hosts []api.ListedHost, err error) {
 		}
 		hosts = append(hosts, page.Hosts...)
 	}
-	if !first.CustomersKnown && len(hosts) > 0 {
+	if !first.CustomersKnown && slices.ContainsFunc(hosts, api.ListedHost.MayBeOutside) {
 		if r.only != "" {
 			return nil, fmt.Errorf("--only %s: no host is known as a customer: set collector.customers", r.only)
 		}

@@ -96,3 +96,19 @@ func TestVictimIsSpared(t *testing.T) {
 		t.Errorf("the victim alone: got %s%s", out, said)
 	}
 }
+
+// A host of an abuse report is a customer, also before any flow has arrived.
+func TestRevealReportedWithoutFlows(t *testing.T) {
+	keyFile, name := newKeys(t)
+	f := func(p score.Part, wantWarning bool) {
+		t.Helper()
+		host := api.ListedHost{Pseudonym: name("192.0.2.1"), Score: 55, Findings: []score.Part{p}}
+		reveal := revealFrom(t, keyFile, func(*http.Request) any { return api.Infected{Total: 1, Hosts: []api.ListedHost{host}} })
+		out, said := reveal("--infected")
+		if !strings.Contains(out, "192.0.2.1") || strings.Contains(said, "No customer is known") != wantWarning {
+			t.Errorf("%s: got %s%s, want the address, and a warning: %t", p.Kind, out, said, wantWarning)
+		}
+	}
+	f(score.Part{Kind: "listed", Weight: 55, Report: &score.Report{Feed: "cert"}}, false)
+	f(score.Part{Kind: "scan", Weight: 55}, true)
+}

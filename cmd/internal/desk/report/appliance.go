@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/score"
 )
 
 // Appliance is the HTTP API of a detector.
@@ -61,16 +60,10 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	if r.list, err = readList(ctx, a); err != nil {
 		return nil, err
 	}
-	if !r.list.CustomersKnown && slices.ContainsFunc(r.list.Hosts, mayBeOutside) {
+	if !r.list.CustomersKnown && slices.ContainsFunc(r.list.Hosts, api.ListedHost.MayBeOutside) {
 		return nil, errors.New("the appliance cannot tell customers from outside hosts: set collector.customers on every collector")
 	}
 	r.outage = newestOutage(d.Collectors)
 	r.blind, err = whyBlind(ctx, a, &s)
 	return r, err
-}
-
-// mayBeOutside reports whether only the window can tell that a host is a customer. A collector passes on
-// no report about another host.
-func mayBeOutside(h api.ListedHost) bool {
-	return !slices.ContainsFunc(h.Findings, func(p score.Part) bool { return p.Report != nil })
 }
