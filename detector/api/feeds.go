@@ -47,7 +47,7 @@ func NewFeeds(collectors map[string][]wire.Feed, lists *score.Lists, now time.Ti
 }
 
 func feedWarning(feeds []Feed, now time.Time) string {
-	const effect = ", so bots that only contact their C2 server are missed."
+	const effect = ". Bots that only contact their C2 server can still be found through other bots of that server, or abuse reports. Otherwise they are missed."
 	switch {
 	case slices.ContainsFunc(feeds, func(f Feed) bool { return f.FindsC2(now) }):
 		return ""

@@ -68,19 +68,30 @@ func Outcomes(r wire.Rows) []Outcome {
 	all := []Outcome{
 		{Name: "named", Rows: r.Named, words: "named"},
 		{Name: "not_customer", Rows: r.NotCustomer, words: "not a customer"},
-		{Name: "no_holder", Rows: r.NoHolder, words: "no holder known"},
+		{Name: "no_holder", Rows: r.NoHolder, words: "with no known subscriber"},
 		{Name: "too_old", Rows: r.TooOld, words: "too old"},
 		{Name: "repeated", Rows: r.Repeated, words: "repeated"},
 		{Name: "invalid", Rows: r.Invalid, words: "invalid"},
 		{Name: "no_room", Rows: r.NoRoom, words: "beyond the limit"},
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Skipped)) {
-		all = append(all, Outcome{"skipped", name, r.Skipped[name], "skipped as " + name})
+		all = append(all, Outcome{"skipped", name, r.Skipped[name], saySkipped(name)})
 	}
 	return all
 }
 
-// SayRows says what became of the rows of a feed: "7 rows in 2 files: 5 named, 2 skipped as sinkhole-dns".
+// saySkipped says why the rows of a type were skipped.
+func saySkipped(rowType string) string {
+	switch rowType {
+	case "exempt":
+		return "skipped (the address is exempt)"
+	case "other":
+		return "skipped (the report type is not known to show an infection)"
+	}
+	return "skipped (the report type " + rowType + " shows no infection)"
+}
+
+// SayRows says what became of the rows of a feed: "7 rows in 2 files: 5 named, 2 too old".
 func SayRows(r wire.Rows) string {
 	var parts []string
 	total := 0
