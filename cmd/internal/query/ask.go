@@ -141,7 +141,8 @@ func NewExportersCommand() *cobra.Command {
   LOST       loss, calculated from sequence numbers
   SAMPLING   the sampling rate, 1 in N
   TEMPLATES  the number of templates
-  FORKS      signs of two senders behind one source IP (spoofing or NAT)
+  FORKS      jumps back to an earlier series of sequence numbers: a sign of two
+             senders behind one source IP (spoofing or NAT)
   CLOCK      how far the exporter's clock is ahead, in seconds
   SEEN       seconds since the last packet
   COVERAGE   the share of recent customer flows with a known subscriber, if
@@ -199,6 +200,8 @@ type heardExporter struct {
 	Coverage  *float64 `json:"subscriber_coverage"`
 }
 
+const forksLegend = "\nFORKS counts signs that two senders share one source IP (spoofing or NAT). It should be 0.\n"
+
 func listExporters(all []heardExporter) cli.Listing {
 	list := cli.Listing{Columns: []string{"exporter", "protocol", "rate", "records", "lost", "sampling", "templates", "forks", "clock", "seen", "problem"}}
 	for _, e := range all {
@@ -208,7 +211,7 @@ func listExporters(all []heardExporter) cli.Listing {
 		}
 		list.Rows = append(list.Rows, []any{e.Name, protocols(e.Versions), e.Rate, e.Records, e.Lost, e.Sampling, e.Templates, e.Forks, e.ClockSkew, seen, cmp.Or(e.Problem, e.Advice)})
 	}
-	list.Outro = exporterNotes(all)
+	list.Outro = forksLegend + exporterNotes(all)
 	if len(all) == 0 {
 		list.Outro = "no export packet has arrived yet: point a router's NetFlow, IPFIX or sFlow at this machine\n"
 	}

@@ -34,5 +34,6 @@ func TestCoverageColumn(t *testing.T) {
 	f(cli.Table, `(?s)SEEN +COVERAGE +PROBLEM\nbng [^\n]* 62 % +Look\.\ncore [^%]*A note`, bng, core)
 	f(cli.CSV, `seen,problem,coverage\r\nbng,.*,Look\.,0.625\r\ncore,.*,,\r\n$`, bng, core)
 	f(cli.Table, `SEEN +PROBLEM\n`, core)
+	f(cli.Table, `\nFORKS counts signs that two senders`, core)
 	f(cli.CSV, `seen,problem\r\n`, core)
 }
