@@ -30,10 +30,10 @@ func newDemoCommand() *cobra.Command {
 		Short: "find infected customers, a C2 server and a botnet in generated traffic, on loopback",
 		Long: `Starts a temporary appliance on free loopback ports, and sends it generated ISP traffic as
 NetFlow v5, v9 and IPFIX over UDP, and RADIUS accounting for each customer. It then prints
-the output of flowhound infected and flowhound cases, names some infected subscribers with
-flowhound reveal, and compares the result with the ground truth.
+the case of an unknown C2 server, and the output of flowhound infected and flowhound cases.
+It names some subscribers with flowhound reveal, and compares the result with the ground truth.
 
-The traffic hides a C2 server that no feed lists: 30 customers use it, and 8 of them scan.
+The traffic hides a C2 server that is in no feed: 30 customers use it, and 8 of them scan.
 It also hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan, two
 send spam, and three connect to listed C2 servers. At the end, a second, small appliance
 gets the verdict on such a server, and follows its bots to a new one. Background scanning and web traffic are
@@ -112,6 +112,7 @@ type shownDemo struct {
 	result    any         // for programs
 	truth     cli.Listing // for people
 	found     bool
+	unlisted  *testbench.UnlistedServer // nil if the traffic hides no C2 server
 }
 
 func runDemo(ctx context.Context, c testbench.DemoConfig) (*shownDemo, error) {
@@ -127,7 +128,7 @@ func runDemo(ctx context.Context, c testbench.DemoConfig) (*shownDemo, error) {
 			return nil, errors.Join(fmt.Errorf("demo: %w", err), d.Appliance.Stop())
 		}
 	}
-	return &shownDemo{d.Appliance, d.DemoResult, listDemo(&d.DemoResult), d.Found}, nil
+	return &shownDemo{Appliance: d.Appliance, result: d.DemoResult, truth: listDemo(&d.DemoResult), found: d.Found, unlisted: d.Unlisted}, nil
 }
 
 const (
@@ -160,7 +161,7 @@ Next steps:
 // How many infected customers and how many cases of a demonstration people see.
 const shownInfected, shownCases = 8, 10
 
-// printDemo prints what an operator sees, then the truth.
+// printDemo prints the case of the unknown C2 server, what an operator sees, and then the truth.
 func printDemo(ctx context.Context, w io.Writer, demo *shownDemo) error {
 	client := query.NewClient(demo.Appliance.HTTPAddress(), "")
 	infected, err := query.Page{Top: shownInfected}.Get(ctx, client)
@@ -171,6 +172,7 @@ func printDemo(ctx context.Context, w io.Writer, demo *shownDemo) error {
 	if err := client.Get(ctx, "/api/v1/cases?top=20", &seen); err != nil {
 		return err
 	}
+	fmt.Fprint(w, describeUnlisted(demo.unlisted))
 	cases := query.ListCases(&seen)
 	cases.Short.Intro = "\n" + cases.Short.Intro
 	if err := errors.Join(query.ListInfected(infected).Print(w, cli.Table), cases.Print(w, cli.Table)); err != nil {
@@ -179,9 +181,12 @@ func printDemo(ctx context.Context, w io.Writer, demo *shownDemo) error {
 	return errors.Join(printNames(ctx, w, demo.Appliance, infected), demo.truth.Print(w, cli.Table))
 }
 
-// firstCase returns the number of the case that flowhound cases lists first, 1 if there is none.
-// Numbers depend on the epochs that ran while the flows were sent.
+// firstCase returns the number of the unknown C2 server's case, or else of the one that flowhound cases
+// lists first, 1 if there is none. Numbers depend on the epochs that ran while the flows were sent.
 func firstCase(ctx context.Context, demo *shownDemo) uint32 {
+	if u := demo.unlisted; u != nil && u.Case != 0 {
+		return u.Case
+	}
 	var seen api.Cases
 	if err := query.NewClient(demo.Appliance.HTTPAddress(), "").Get(ctx, "/api/v1/cases?top=1", &seen); err != nil || len(seen.Cases) == 0 {
 		return 1
@@ -204,7 +209,7 @@ func describeCustomers(c testbench.Customers) string {
 	line(c.Singles["spam"], "spammers")
 	line(c.Singles["c2"], "bots that connect to a listed C2 server")
 	if c.Quiet.Hosts > 0 {
-		line(c.Quiet, "quiet bots of the unlisted C2 server")
+		line(c.Quiet, "hidden bots of the unknown C2 server")
 	}
 	line(c.Botnet, "customers in the botnet")
 	line(c.Benign, "benign customers")
@@ -220,10 +225,11 @@ func describeUnlisted(u *testbench.UnlistedServer) string {
 	case u == nil:
 		return ""
 	case u.Case == 0:
-		return fmt.Sprintf("\nThe C2 server %s, which no feed lists, was NOT found.\n", u.Server)
+		return fmt.Sprintf("The C2 server %s, which is in no feed, was NOT found.\n\n", u.Server)
 	}
-	return fmt.Sprintf("\nThe C2 server %s, which no feed lists, was found. Case %d says:\n  %s\n"+
-		"Its quiet bots move to the infected list with the verdict: flowhound judge %[2]d botnet\n", u.Server, u.Case, u.Says) + describeMove(u.Move)
+	return fmt.Sprintf("The C2 server %s, which is in no feed, was found. Case %d says:\n  %s\n"+
+		"Its other clients are hidden bots: they only talk to this server.\n"+
+		"They move to the infected list with the verdict: flowhound judge %[2]d botnet\n\n", u.Server, u.Case, u.Says)
 }
 
 // describeMove says what followed from that verdict in a second network. m may be nil.
@@ -231,7 +237,7 @@ func describeMove(m *testbench.Move) string {
 	if m == nil {
 		return ""
 	}
-	text := fmt.Sprintf("\nIn a second, small network, such a case got that verdict. Its bots also mine at the public pool %s.\n", m.Pool)
+	text := fmt.Sprintf("\nIn a second, small network, such a case got the verdict botnet. Its bots also mine at the public pool %s.\n", m.Pool)
 	if m.PoolLeftOut != "" {
 		text += "  The case left the pool out, because " + m.PoolLeftOut + ".\n"
 	}
@@ -281,7 +287,10 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 		fmt.Fprintf(&b, "%d hosts are in other cases: file sharing\n", apart)
 	}
 	b.WriteString(describeCustomers(r.Customers))
-	b.WriteString(describeUnlisted(r.Unlisted))
+	if u := r.Unlisted; u != nil && u.Case != 0 {
+		fmt.Fprintf(&b, "The unknown C2 server and its hidden bots are case %d.\n", u.Case)
+		b.WriteString(describeMove(u.Move))
+	}
 	if r.View == testbench.Full {
 		fmt.Fprintf(&b, "\nIn this demo, the routers saw all connections between bots. An ISP's edge sees only %s %% of them.\nUse --view edge to see what is found there.\n", words.Percent(r.EdgeShare))
 	} else {

@@ -34,7 +34,7 @@ func addSampledDemo(cmd *cobra.Command) func(ctx context.Context, c testbench.De
 		if err != nil {
 			return nil, err
 		}
-		return &shownDemo{d.Appliance, d.SampledDemoResult, listSampledDemo(&d.SampledDemoResult), d.Found}, nil
+		return &shownDemo{Appliance: d.Appliance, result: d.SampledDemoResult, truth: listSampledDemo(&d.SampledDemoResult), found: d.Found}, nil
 	}
 }
 

@@ -57,11 +57,12 @@ func TestDemoTeaches(t *testing.T) {
 	}
 	var out, said peer.Said
 	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000", "--probes", "20", "--web", "5"}, nil, &out, &said)
-	want := regexp.MustCompile(`(?s)^BOT_SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
+	want := regexp.MustCompile(`(?s)^The C2 server \S+ which is in no feed, was found.*8 of the 30 customers that use this server on TCP 5976 are scanning TCP 23.*` +
+		`\n\nBOT_SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
 		`names the subscribers:\n\n(  p1\S+  \S+ [a-z]+\d+@example\.net\n){3}.*This is the ground truth.*` +
 		`overlay: a P2P group.*Significance \(gain\) measures.*the botnet was found.*11 of 11 scanners\n +2 of 2 spammers\n +3 of 3 bots that.*` +
-		`0 of 22 quiet bots of the unlisted C2 server; 22 on the watch list.*\s0 of \d+ benign.*` +
-		`which no feed lists, was found.*8 of the 30 customers that use this server on TCP 5976 are scanning TCP 23.*` +
+		`0 of 22 hidden bots of the unknown C2 server; 22 on the watch list.*\s0 of \d+ benign.*` +
+		`its hidden bots are case \d+.*` +
 		`left the pool out.*moved from.*has taken over 30 bots.*30 of 30 bots are infected by a flow to the new server, and 0 of 8 clean miners.*` +
 		`edge sees only 1?\d(\.\d)? % of them`)
 	if code != 0 || !want.MatchString(out.String()) {
