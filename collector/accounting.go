@@ -151,7 +151,7 @@ func (c *Collector) accounting() *Accounting {
 
 const (
 	conflictsEvery = 5 * time.Second
-	conflictNotice = "%d sessions or leases claim an address that another subscriber holds too, so their flows count by address " +
+	conflictNotice = "%d sessions or leases have an address that another subscriber holds too, so their flows count by address " +
 		"and notices name nobody: if several BNGs use one pool, give each its own entry in collector.exporters, with its NAS address"
 )
 

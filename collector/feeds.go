@@ -112,7 +112,7 @@ func (c *Collector) tellSeen(ctx context.Context) {
 	bounded, cancel := context.WithTimeout(ctx, seedsTime)
 	defer cancel()
 	if err := c.known.Tell(bounded); err != nil && ctx.Err() == nil {
-		c.deps.Logger.Warn("cannot write the listed hosts to the contact log, retrying in the next slice", "err", err)
+		c.deps.Logger.Warn("cannot write the feeds' hosts to the contact log, retrying in the next slice", "err", err)
 	}
 }
 

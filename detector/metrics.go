@@ -62,7 +62,7 @@ var (
 	descShards     = desc("shards", "Shards of the host graph that this detector owned in the last epoch, out of 256.")
 	descSupersteps = desc("supersteps", "PageRank iterations (supersteps) of the last epoch, by weighting. The value for seeds is 0 until a host is queried.", "weight")
 	descOneSided   = desc("one_sided_links", "Links left out of the last epoch because only one of the two hosts' detectors had them.")
-	descSeeds      = desc("seeds", "Hosts that a threat feed lists (listed hosts) in the window of the last epoch.")
+	descSeeds      = desc("seeds", "Hosts of threat feeds (feed matches) in the window of the last epoch.")
 	descSuspects   = desc("suspects", "Suspects (members of cases) in the last epoch.")
 	descLeftOut    = desc("suspects_left_out", "Suspects left out of the last epoch because detector.max_suspects was reached.")
 	descOpenCases  = desc("open_cases", "Open cases, which wait for triage. A case is a group of hosts that are densely connected, beacon at the same interval, or share a finding.")

@@ -36,7 +36,7 @@ info:
     - **Finding**: one piece of evidence about one host. A weak finding is a **hint**.
     - **Case**: hosts that are grouped for one alert and one verdict.
     - **Dismissal**: a person's decision that one kind of finding does not count against one host.
-    - **Listed host**: a host in a threat feed or in `/api/v1/seeds`.
+    - **Feed match**: a host in a threat feed or in `/api/v1/seeds`.
     - **Contact**: the flows between two hosts, summed. A **link** is a pair of hosts with a contact in the window.
     - **Window**: the traffic that is analysed, by default the last 24 hours.
     - **Slice**: 5 minutes of traffic, by default. Slices have ascending numbers.
@@ -393,7 +393,7 @@ paths:
       operationId: setVerdict
       tags: [Cases]
       summary: Set a verdict
-      description: Sets or withdraws the verdict on a case. The change applies to the infected list at once. On a case of the kind `shared-servers`, `botnet` lists the servers, whose clients get the finding `c2` in the next epoch. Requires the role `triage`.
+      description: Sets or withdraws the verdict on a case. The change applies to the infected list at once. On a case of the kind `shared-servers`, `botnet` confirms the servers, whose clients get the finding `c2` in the next epoch. Requires the role `triage`.
       x-role: triage
       parameters:
         - {$ref: "#/components/parameters/CaseNumber"}
@@ -413,7 +413,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/CaseDetails"}}
         "400":
-          description: The request is invalid, or the case does not exist, is gone or was merged into another case. A case that lists servers always takes a verdict. The case `other targets` of the kinds `c2` and `popular-server` takes neither `botnet` nor `harmless`.
+          description: The request is invalid, or the case does not exist, is gone or was merged into another case. A case with confirmed servers always takes a verdict. The case `other targets` of the kinds `c2` and `popular-server` takes neither `botnet` nor `harmless`.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -512,7 +512,7 @@ paths:
       operationId: sendNotice
       tags: [Tickets]
       summary: Send a notice that waits for review
-      description: Releases findings from the review queue, and records the login in the audit file. The service sends the notice at its next poll, if the findings are still listed. The notice does not count towards the hourly limit.
+      description: Releases findings from the review queue, and records the login in the audit file. The service sends the notice at its next poll, if the findings are still on the infected list. The notice does not count towards the hourly limit.
       x-role: triage
       parameters:
         - name: pseudonym
@@ -589,7 +589,7 @@ paths:
       x-role: read
       responses:
         "200":
-          description: All listed hosts.
+          description: All hosts in feeds.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Seeds"}}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -599,7 +599,7 @@ paths:
     post:
       operationId: addSeeds
       tags: [Listed hosts]
-      summary: Add listed hosts
+      summary: Upload hosts, as if a feed had them
       description: Adds hosts under the source `api`. Hosts that were already added are skipped. Requires the role `admin`.
       x-role: admin
       requestBody:
@@ -610,7 +610,7 @@ paths:
             example: {hosts: [p1.1.abcdefghijklmnopqrstuvwxya]}
       responses:
         "200":
-          description: All listed hosts after the change.
+          description: All hosts in feeds after the change.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Seeds"}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -628,7 +628,7 @@ paths:
     delete:
       operationId: removeSeeds
       tags: [Listed hosts]
-      summary: Remove listed hosts
+      summary: Remove uploaded hosts
       description: Removes hosts that were added through the API. Requires the role `admin`.
       x-role: admin
       requestBody:
@@ -639,7 +639,7 @@ paths:
             example: {hosts: [p1.1.abcdefghijklmnopqrstuvwxya]}
       responses:
         "200":
-          description: All listed hosts after the change.
+          description: All hosts in feeds after the change.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Seeds"}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -661,7 +661,7 @@ paths:
       operationId: listSuspects
       tags: [Graph]
       summary: List suspects and their groups
-      description: Returns the groups of the latest epoch, their members and the listed hosts. To find customers to notify, use `/api/v1/infected`.
+      description: Returns the groups of the latest epoch, their members and the feed matches. To find customers to notify, use `/api/v1/infected`.
       x-role: read
       parameters:
         - name: top
@@ -1219,7 +1219,7 @@ components:
         The kind of a finding or a case. The kinds that `Group.kind` lacks are hints and never form a case.
 
         - `overlay`: P2P group
-        - `seeded`: group around listed hosts
+        - `seeded`: group around feed matches
         - `shared-peers`: customers that share outside peers or one unusual port
         - `shared-servers`: outside servers whose clients include more known bots than expected by chance
         - `star`: shared beacon (many hosts beacon to one server)
@@ -1229,8 +1229,8 @@ components:
         - `spam`: mail to many servers
         - `brute-force`: password guessing
         - `flood`: DDoS traffic to one address, or spread over many
-        - `c2`: connection to a listed C2 server
-        - `popular-server`: connection to a listed C2 server that looks legitimate (a hint, with a case to review)
+        - `c2`: connection to a known C2 server
+        - `popular-server`: connection to a known C2 server that looks legitimate (a hint, with a case to review)
         - `listed`: a threat feed lists the host itself
         - `dead-server`: repeated connections to servers that never reply
         - `odd-port`: repeated small connections to a rare server on an unusual port
@@ -1327,7 +1327,7 @@ components:
           description: The number of groups found.
           type: integer
         seeds:
-          description: The number of listed hosts in the graph.
+          description: The number of feed matches in the graph.
           type: integer
         supersteps:
           description: The number of PageRank iterations.
@@ -1427,7 +1427,7 @@ components:
           description: The malware family that a threat feed names.
           type: string
         server:
-          description: The pseudonym of the listed server that the host connected to.
+          description: The pseudonym of the known C2 server that the host connected to.
           type: string
         flow:
           description: The latest evidence flow.
@@ -1765,18 +1765,18 @@ components:
               description: The fraction of hosts with the same or a higher server rank.
               type: number
             seeded_client_rank:
-              description: The client rank when PageRank starts from the listed hosts. Null if the graph has no listed hosts.
+              description: The client rank when PageRank starts from the feed matches. Null if the graph has no feed matches.
               type: number
               nullable: true
             seeded_server_rank:
-              description: The server rank when PageRank starts from the listed hosts. Null if the graph has no listed hosts.
+              description: The server rank when PageRank starts from the feed matches. Null if the graph has no feed matches.
               type: number
               nullable: true
             seed:
-              description: True if the host is a listed host.
+              description: True if the host is a feed match.
               type: boolean
             feeds:
-              description: The feeds that list the host.
+              description: The feeds that name the host.
               type: array
               items: {type: string}
             out:
@@ -1838,7 +1838,7 @@ components:
       required: [withdrawn]
       properties:
         withdrawn:
-          description: The withdrawn findings of the latest epoch. Dismissals and exemptions are also listed if the host has no such finding.
+          description: The withdrawn findings of the latest epoch. Dismissals and exemptions are also included if the host has no such finding.
           type: array
           items: {$ref: "#/components/schemas/Withdrawal"}
 
@@ -1930,7 +1930,7 @@ components:
           type: string
 
     LaterTraffic:
-      description: For the kind `c2`, the use of a server that a confirmed case lists, or has not ruled out. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
+      description: For the kind `c2`, the use of a server that a verdict has confirmed, or has not ruled out. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
       type: object
       required: [pseudonym, kind, time]
       properties:
@@ -2071,10 +2071,10 @@ components:
           description: True if both hosts are in the same group.
           type: boolean
         seed:
-          description: True if the peer is a listed host.
+          description: True if the peer is a feed match.
           type: boolean
         feeds:
-          description: The feeds that list the peer.
+          description: The feeds that name the peer.
           type: array
           items: {type: string}
         out:
@@ -2184,7 +2184,7 @@ components:
           description: The number of members that are not customers, which can be 0. Omitted if no customer prefixes are known.
           type: integer
         seeds:
-          description: The number of members that are listed hosts.
+          description: The number of members that are feed matches.
           type: integer
         links:
           description: The number of linked pairs of members.
@@ -2246,7 +2246,7 @@ components:
           type: boolean
 
     Entry:
-      description: The feed entries behind a group. Only a group with one listed server has more than `feeds`.
+      description: The feed entries behind a group. Only a group with one known C2 server has more than `feeds`.
       type: object
       required: [feeds]
       properties:
@@ -2262,7 +2262,7 @@ components:
           type: string
           format: date
         beaconing:
-          description: The number of clients that beacon to the server, or keep a quiet connection open.
+          description: The number of clients that beacon to the server, or keep a low-traffic connection open.
           type: integer
         browsing:
           description: The number of clients that connect at random times, or download content.
@@ -2296,7 +2296,7 @@ components:
               type: integer
               format: int64
             feeds:
-              description: The feeds that list members of the case.
+              description: The feeds that name members of the case.
               type: array
               items: {type: string}
             life:
@@ -2331,13 +2331,13 @@ components:
               description: The number of its customers that are dismissed.
               type: integer
             listed_servers:
-              description: The number of C2 servers that the verdict lists, counted per port. Only for the kind `shared-servers`.
+              description: The number of C2 servers that the verdict confirms, counted per port. Only for the kind `shared-servers`.
               type: integer
             unreviewed_servers:
               description: The number of servers that wait for a repeated verdict `botnet`, counted per port. They joined after it, or are `undecided`.
               type: integer
             listing_lost:
-              description: When the group last lost listed hosts.
+              description: When the group last lost feed matches.
               type: string
               format: date-time
             listing_ended:
@@ -2397,7 +2397,7 @@ components:
           type: string
           pattern: ^[A-Za-z0-9-]{0,32}$
         days:
-          description: The number of days until the case reopens. Required for `later`. With `botnet` on a case of the kind `shared-servers`, it is how long the servers are listed, by default 30. Not allowed otherwise.
+          description: The number of days until the case reopens. Required for `later`. With `botnet` on a case of the kind `shared-servers`, it is how long the servers are confirmed, by default 30. Not allowed otherwise.
           type: integer
           minimum: 1
           maximum: 365
@@ -2421,7 +2421,7 @@ components:
           description: With `botnet`, also send the notices of members that join later, without a review.
           type: boolean
         servers:
-          description: With `botnet` on a case of the kind `shared-servers`, the pseudonyms of all servers to list. A listed server that is missing here loses its listing. By default, they are the proposed and the listed ones.
+          description: With `botnet` on a case of the kind `shared-servers`, the pseudonyms of all servers to confirm. A confirmed server that is missing here loses its confirmation. By default, they are the proposed and the confirmed ones.
           type: array
           minItems: 1
           maxItems: 4096
@@ -2535,11 +2535,11 @@ components:
               type: array
               items: {$ref: "#/components/schemas/CaseMember"}
             servers:
-              description: All servers of a case of the kind `shared-servers`, and those that have left it but are still listed. The one with the most known bots comes first.
+              description: All servers of a case of the kind `shared-servers`, and those that have left it but are still confirmed. The one with the most known bots comes first.
               type: array
               items: {$ref: "#/components/schemas/CaseServer"}
             usage:
-              description: How most clients use the listed server. Missing if no usage has a majority.
+              description: How most clients use the known C2 server. Missing if no usage has a majority.
               type: string
               enum: [beacons, browses]
 
@@ -2566,7 +2566,7 @@ components:
           type: string
           format: date-time
         clients:
-          description: The number of customers that use it. It is 0 if its bots have left, and only the listing remains.
+          description: The number of customers that use it. It is 0 if its bots have left, and only the confirmation remains.
           type: integer
         known_bots:
           description: The number of its clients that are among the known bots that led to the case, or that the verdict convicts.
@@ -2576,16 +2576,16 @@ components:
           type: string
           enum: [candidate, sinkhole, bots-only, shared]
         proposed:
-          description: True if the verdict `botnet` lists it, unless the verdict names other `servers`. Omitted otherwise.
+          description: True if the verdict `botnet` confirms it, unless the verdict names other `servers`. Omitted otherwise.
           type: boolean
         left_out:
-          description: Why it is not proposed, to be read after "because". Omitted if it is proposed or listed.
+          description: Why it is not proposed, to be read after "because". Omitted if it is proposed or confirmed.
           type: string
         warning:
-          description: Why a listing does not convict all its clients, for example because it is a CDN's address. Omitted if it does.
+          description: Why confirming it does not convict all its clients, for example because it is a CDN's address. Omitted if it does.
           type: string
         successor:
-          description: True if it took over the bots of a listed server, and inherited the listing.
+          description: True if it took over the bots of a confirmed server, and inherited the confirmation.
           type: boolean
         undecided:
           description: True if the bots have left for it, and the flows cannot tell whether it is their C2 server. The case is then `open`, and its verdict stays in force.
@@ -2599,15 +2599,15 @@ components:
           type: string
           format: date-time
         listed_by:
-          description: The case whose verdict lists it as a C2 server. Omitted if none does.
+          description: The case whose verdict confirms it as a C2 server. Omitted if none does.
           type: integer
           format: int64
         listed_since:
-          description: The time when a verdict first listed it.
+          description: The time when a verdict first confirmed it.
           type: string
           format: date-time
         listed_until:
-          description: The time when the listing expires.
+          description: The time when the confirmation expires.
           type: string
           format: date-time
 
@@ -2721,10 +2721,10 @@ components:
           description: The malware family that a threat feed names for that finding.
           type: string
         known_bot:
-          description: True if evidence outside this case puts the host on the infected list. Only for the kind `shared-servers`, whose other customers are quiet clients.
+          description: True if evidence outside this case puts the host on the infected list. Only for the kind `shared-servers`, whose other customers may be hidden bots.
           type: boolean
         server:
-          description: The pseudonym of the server, listed by this case's verdict, for which the host has the finding `c2`.
+          description: The pseudonym of the server, confirmed by this case's verdict, for which the host has the finding `c2`.
           type: string
         first_contact:
           description: The end of the slice with the earliest known contact in this case. Earlier contacts are possible.
@@ -2778,7 +2778,7 @@ components:
           required: [seed]
           properties:
             seed:
-              description: True if the host is a listed host.
+              description: True if the host is a feed match.
               type: boolean
 
     Tickets:
@@ -2947,7 +2947,7 @@ components:
           type: string
           format: date-time
         score:
-          description: The bot score when the customer was last listed.
+          description: The bot score when the customer was last on the infected list.
           type: integer
         findings:
           description: The findings that the state is about, the newest first.
@@ -3346,7 +3346,7 @@ components:
           type: integer
 
     Seeds:
-      description: The listed hosts from all sources.
+      description: The hosts in feeds, from all sources.
       type: object
       required: [seeds]
       properties:
@@ -3356,7 +3356,7 @@ components:
           items: {$ref: "#/components/schemas/Seed"}
 
     Seed:
-      description: A listed host.
+      description: A host in a feed.
       type: object
       required: [pseudonym, source, in_graph]
       properties:
@@ -3364,13 +3364,13 @@ components:
           description: The pseudonym of the host.
           type: string
         source:
-          description: The name of the collector that read the feed, `api`, or `case N` for a server that the verdict on case N lists.
+          description: The name of the collector that read the feed, `api`, or `case N` for a server that the verdict on case N confirms.
           type: string
         feed:
           description: The name of the feed.
           type: string
         role:
-          description: Whether the feed lists the host as a C2 server or as infected.
+          description: Whether the feed names the host as a C2 server or as infected.
           type: string
           enum: [c2, infected]
         port:
@@ -3428,7 +3428,7 @@ components:
           items: {$ref: "#/components/schemas/Cluster"}
 
     Suspect:
-      description: A host that is a member of a group, or a listed host.
+      description: A host that is a member of a group, or a feed match.
       type: object
       required: [pseudonym, gain, score, bot_score, client_rank, server_rank, cluster, case, partners, seed, evidence]
       properties:
@@ -3464,7 +3464,7 @@ components:
           description: The number of hosts in that group that this host has a link with.
           type: integer
         seed:
-          description: True if the host is a listed host.
+          description: True if the host is a feed match.
           type: boolean
         since:
           description: The time when the host joined the case.
@@ -3484,7 +3484,7 @@ components:
           required: [id]
           properties:
             id:
-              description: The position among the groups, starting at 1. It can change with each epoch. A listed host outside any group has an empty cluster with `id` 0.
+              description: The position among the groups, starting at 1. It can change with each epoch. A feed match outside any group has an empty cluster with `id` 0.
               type: integer
 
     ScoreLine:
@@ -3638,7 +3638,7 @@ components:
           description: The number of known exporters.
           type: integer
         seeds:
-          description: The number of listed hosts from this collector's feeds.
+          description: The number of hosts from this collector's feeds.
           type: integer
         packets:
           description: The number of export packets received.
@@ -4094,7 +4094,7 @@ components:
           description: The outcome, as text.
           type: string
         hosts:
-          description: The hosts, highest bot score first. After a key rotation, a host can have two pseudonyms. For a prefix, only the hosts with a finding or a case are listed.
+          description: The hosts, highest bot score first. After a key rotation, a host can have two pseudonyms. For a prefix, only the hosts with a finding or a case are returned.
           type: array
           items: {$ref: "#/components/schemas/Match"}
 
@@ -4138,11 +4138,11 @@ components:
               type: string
               format: date-time
             until:
-              description: The end, or with `last_record` the latest end. Missing while the tenure seems to go on.
+              description: The end, or with `last_record` the latest end. Missing while the subscriber seems to have the address still.
               type: string
               format: date-time
             last_record:
-              description: The last record of the tenure. Missing if a record proves its end.
+              description: The last record of the session or lease. Missing if a record proves its end.
               type: string
               format: date-time
 
@@ -4222,7 +4222,7 @@ components:
           type: array
           items: {$ref: "#/components/schemas/Listing"}
         services:
-          description: For a listed host, the services on which other hosts connect to it.
+          description: For a feed match, the services on which other hosts connect to it.
           type: array
           items: {$ref: "#/components/schemas/Service"}
 
@@ -4264,16 +4264,16 @@ components:
           description: The name of the feed.
           type: string
         entry:
-          description: The listed address or network.
+          description: The entry's address or network.
           type: string
         port:
-          description: The listed port.
+          description: The entry's port.
           type: integer
         family:
           description: The malware family that the feed names.
           type: string
         since:
-          description: When the feed listed the host.
+          description: When the feed added the host.
           type: string
           format: date-time
         set_aside:
@@ -4286,7 +4286,7 @@ components:
       required: [hosts]
       properties:
         hosts:
-          description: The pseudonyms of hosts that are or were in a case or on a list. Also includes listed hosts and the beacon servers of the baseline.
+          description: The pseudonyms of hosts that are or were in a case or on a list. Also includes feed matches and the beacon servers of the baseline.
           type: array
           items: {type: string}
 

@@ -22,7 +22,7 @@ collector:
   # `flowhound customers` suggests prefixes from the traffic.
   # customers: [198.51.100.0/24, 100.64.0.0/10, 2001:db8::/32]
 
-  # Threat feeds. A c2 feed flags the customers that connect to a listed host. An infected
+  # Threat feeds. A c2 feed flags the customers that connect to its servers. An infected
   # feed flags only the listed host itself. flowhound-feeds.timer updates the feeds that have a url.
   # feeds:
   #   honeypot: {path: /etc/flowhound/honeypot.txt, role: infected}

@@ -62,7 +62,7 @@ func TestAddressesInConsole(t *testing.T) {
 	v.awaitText("#address", callingBot)
 
 	v.open(v.Eval("document.querySelector('.findings a').getAttribute('href')").(string), "Show address of the server")
-	v.showAddress(wronglyListed, "Listed by demo-feed", "2 clients on TCP 8443", "kB", "harmless: mistake")
+	v.showAddress(wronglyListed, "Named by demo-feed", "2 clients on TCP 8443", "kB", "harmless: mistake")
 	v.keep("case")
 	v.wantNothingKept()
 	v.Open(v.Eval("location.href").(string))

@@ -74,7 +74,7 @@ func TestConsoleOfC2Cases(t *testing.T) {
 	titles := map[string]bool{}
 	for _, f := range found {
 		titles[f.Says] = true
-		if !strings.Contains(text("main"), f.Says) || !strings.HasSuffix(f.Says, " on TCP 4444, listed by demo-feed") {
+		if !strings.Contains(text("main"), f.Says) || !strings.HasSuffix(f.Says, " on TCP 4444, named by demo-feed") {
 			t.Errorf("got the title %q, want it on the page, with port and feed", f.Says)
 		}
 	}

@@ -41,7 +41,7 @@ func TestConsole(t *testing.T) {
 	v.look("case?number="+v.botnet, "Members")
 	v.look("host?pseudonym="+demo.Suspects[0].Pseudonym, "When this host clears")
 	v.behaviour("scan", "Port scan", "Evidence flow")
-	v.behaviour("c2", "C2 connection", "listed by")
+	v.behaviour("c2", "C2 connection", "named by")
 	v.open("infected?kind=spam", "2 found") // the addresses of the pages before
 	v.open("?search=case+"+v.botnet, "1 of ")
 	v.look("feeds", "demo-feed")

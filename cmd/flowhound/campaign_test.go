@@ -294,12 +294,12 @@ func TestCampaignInConsole(t *testing.T) {
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
 	page := "case?number=" + number
 	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (2)", "TCP 48101", "C2 candidate", "proposed", "left out",
-		"other customers use it too", "known bot", "quiet client")
-	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "TCP 48101  30       12", "is left out, because", "quiet client")
+		"other customers use it too", "known bot", "other client")
+	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "TCP 48101  30       12", "is left out, because", "other client")
 	confirm := func(ticked string) {
 		v.press("#judge-" + number)
 		v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'botnet malware'; form.verdict.dispatchEvent(new Event('change'))")
-		v.Await("document.getElementById('judge-effect').innerText.includes('listed as C2 servers')")
+		v.Await("document.getElementById('judge-effect').innerText.includes('confirmed as C2 servers')")
 		v.Await(fmt.Sprintf("[...form.server].map((box) => box.checked).join() === %q", ticked))
 		v.check("verdict")
 		v.Eval("form.by.value = 'anna'; form.requestSubmit()")
@@ -326,7 +326,7 @@ func TestCampaignInConsole(t *testing.T) {
 	})
 
 	x.awaitMove(c, outsider(46, 20))
-	v.look(page, "took over the bots of a listed server", "moved: a new server has taken over 30 bots", "Timeline")
+	v.look(page, "took over the bots of a confirmed server", "moved: a new server has taken over 30 bots", "Timeline")
 	v.Await("document.querySelectorAll('#moves circle').length === 3")
 	v.press("#judge-" + number)
 	v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'later waiting'; form.verdict.dispatchEvent(new Event('change'))")

@@ -35,7 +35,7 @@ It names some subscribers with flowhound reveal, and compares the result with th
 
 The traffic hides a C2 server that is in no feed: 30 customers use it, and 8 of them scan.
 It also hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan, two
-send spam, and three connect to listed C2 servers. At the end, a second, small appliance
+send spam, and three connect to known C2 servers. At the end, a second, small appliance
 gets the verdict on such a server, and follows its bots to a new one. Background scanning and web traffic are
 reduced so that the demo takes under a minute. For the volume of a real day, use
 --probes 6600 --web 2000.
@@ -207,7 +207,7 @@ func describeCustomers(c testbench.Customers) string {
 	}
 	line(c.Singles["scan"], "scanners")
 	line(c.Singles["spam"], "spammers")
-	line(c.Singles["c2"], "bots that connect to a listed C2 server")
+	line(c.Singles["c2"], "bots that connect to a known C2 server")
 	if c.Quiet.Hosts > 0 {
 		line(c.Quiet, "hidden bots of the unknown C2 server")
 	}

@@ -61,7 +61,7 @@ func listSampledDemo(r *testbench.SampledDemoResult) cli.Listing {
 	}
 	fmt.Fprintf(&b, "the busy botnets, %s and %s, %s\n", r.Botnets[0].Name, r.Botnets[1].Name, verdict)
 	b.WriteString(`
-Quiet bots leave too few sampled packets, and bots inside BitTorrent's DHT look like
+Low-traffic bots leave too few sampled packets, and bots inside BitTorrent's DHT look like
 file sharers. Shared peers alone put customers on the watch list. Known bots among them
 (--known 5) move these customers to the infected list, and expose bots on web ports.
 `)

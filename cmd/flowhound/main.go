@@ -37,9 +37,9 @@ func newRoot() *cobra.Command {
 		Short: "find infected customers in NetFlow, IPFIX and sFlow",
 		Long: `FlowHound tells an ISP which of its customers are infected, from NetFlow, IPFIX or sFlow.
 
-It finds port scans, spam, brute force, DDoS floods, connections to listed C2 servers and
-P2P botnets. From known bots, also those of abuse reports, it finds unlisted C2 servers and
-their quiet bots. It names the subscriber, and sends a notice with evidence to your ticket
+It finds port scans, spam, brute force, DDoS floods, connections to known C2 servers and
+P2P botnets. From known bots, also those of abuse reports, it finds unknown C2 servers and
+their hidden bots. It names the subscriber, and sends a notice with evidence to your ticket
 system. Stored traffic has pseudonyms instead of IP addresses.
 
 Start with flowhound demo, or with flowhound run and a router that exports to it.`,

@@ -22,7 +22,7 @@ func newBotsCommand() *cobra.Command {
 		Use:   "bots",
 		Short: "measure the detection rate and false positives for single bots",
 		Long: `Generates days of traffic for bots and for benign subscribers that resemble them, each with
-ordinary browsing. The bots scan ports, send spam, brute-force logins, flood or connect to a listed
+ordinary browsing. The bots scan ports, send spam, brute-force logins, flood or connect to a known
 C2 server. A simulated router samples the packets, and the collector and detector analyse its flow
 records. The run takes some minutes.
 

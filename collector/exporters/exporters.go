@@ -16,7 +16,7 @@ import (
 
 // Config is one exporter, or a group that needs no telling apart.
 type Config struct {
-	// Name identifies the exporter in metrics and listings: 1 to 64 letters, digits, dots, dashes
+	// Name identifies the exporter in metrics and tables: 1 to 64 letters, digits, dots, dashes
 	// and underscores.
 	Name string `yaml:"name"`
 	// From lists the exporter's source IP addresses or prefixes. If several exporters match a

@@ -24,7 +24,7 @@ func clears(x *cases.Case) string {
 	}
 	choices := surplus(x.Links) - x.Gain // what gain takes off the surplus
 	if choices <= 0 {
-		return "The case clears when its listed hosts are removed from their lists."
+		return "The case clears when its hosts are removed from the feeds."
 	}
 	least := sort.Search(x.Links, func(links int) bool { return surplus(links) > choices })
 	return finding.English.Sprintf("The case has %d links. It clears after an hour with fewer than %d.", x.Links, least)

@@ -23,7 +23,7 @@ func TestClears(t *testing.T) {
 	// 10·ln 10 − 9 = 14.03, 9·ln 9 − 8 = 11.78
 	f(100, 1, 14, "The case has 100 links. It clears after an hour with fewer than 10.")
 	f(100, 1, 14.1, "The case has 100 links. It clears after an hour with fewer than 11.")
-	f(100, 1, -3, "The case clears when its listed hosts are removed from their lists.")
+	f(100, 1, -3, "The case clears when its hosts are removed from the feeds.")
 	if got := clears(&cases.Case{Life: cases.Gone}); got != "" {
 		t.Errorf("a case that is gone: got %q", got)
 	}

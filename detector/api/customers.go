@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/roster"
 	"github.com/flowhound/flowhound/detector/score"
@@ -138,6 +139,6 @@ func (c customers) ended(number uint32) []score.Part {
 	if x == nil {
 		return []score.Part{}
 	}
-	does := strings.TrimSpace(all.KindOf(x.Kind).Does + " " + x.Key)
+	does := strings.TrimSpace(all.KindOf(x.Kind).Does + " " + finding.SayKey(x.Key))
 	return []score.Part{{Kind: x.Kind, Text: "is no longer " + cmp.Or(does, "in its group"), Case: number, Family: x.Verdict.Family}}
 }

@@ -127,7 +127,7 @@ func (a *API) replaceSeeds(r *http.Request, change func(old []wire.Seed) ([]wire
 	if err != nil || len(old)+len(next) == 0 {
 		return err
 	}
-	err = a.append(r.Context(), seq, wire.Seeds{Source: apiSource, Hosts: next}, "the listed hosts were changed by a concurrent request; try again")
+	err = a.append(r.Context(), seq, wire.Seeds{Source: apiSource, Hosts: next}, "the uploaded hosts were changed by a concurrent request; try again")
 	if added, removed := missingIn(old, next), missingIn(next, old); err == nil && len(added)+len(removed) > 0 {
 		a.logger.Info("seeds changed", "by", LoginOf(r).Name, "added", len(added), "removed", len(removed), "seeds", len(next),
 			"hosts", slices.Concat(added, removed)[:min(len(added)+len(removed), loggedSeeds)])

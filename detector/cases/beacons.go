@@ -57,9 +57,9 @@ func (c *Cases) mergeStars(servers map[flow.Pseudonym]bool) {
 			continue
 		}
 		if campaign := c.listsStar(&star.Group); campaign != nil {
-			campaign.absorb(c.At, star, "a verdict lists the server")
+			campaign.absorb(c.At, star, "a verdict confirms the server")
 		} else if server := c.caseAround(c2.Rule.Name, star.Centre); server != nil && joined[star.Centre] {
-			server.absorb(c.At, star, "a feed lists the server")
+			server.absorb(c.At, star, "a feed names the server")
 		}
 	}
 }

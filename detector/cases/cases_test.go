@@ -311,7 +311,7 @@ func TestVerdictHolds(t *testing.T) {
 	harmless := wire.Verdict{Is: Harmless, Reason: "application"}
 	f(harmless, []string{"abCd", "abCde", "bCdefg"}, "")
 	f(harmless, []string{"abcd", "", "", "", "abCd"}, "") // went and came back
-	f(harmless, []string{"aBCd"}, "reopened (was harmless, but now has 2 listed hosts, up from 1)")
+	f(harmless, []string{"aBCd"}, "reopened (was harmless, but now has 2 feed matches, up from 1)")
 	f(harmless, []string{"abCdefgh"}, "reopened (was harmless, but now has 8 hosts, up from 4)")
 	f(wire.Verdict{Is: Botnet}, []string{"ABCDEFGHIJ"}, "")
 	f(wire.Verdict{Is: Later, Days: 1}, slices.Repeat([]string{"abCd"}, day-1), "")

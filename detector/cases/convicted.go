@@ -87,7 +87,7 @@ func (g *Group) describeListed(clients map[Endpoint]int) {
 		links[Port{Proto: e.Proto, Number: e.Port}] += n
 	}
 	g.Campaign = withServers(&hostgroup.Campaign{IsFollowed: true, Clients: g.Links}, servers)
-	g.Evidence = []string{"each client's own traffic shows that it connects to a listed C2 server"}
+	g.Evidence = []string{"each client's own traffic shows that it connects to a known C2 server"}
 	for p, n := range links {
 		p.Links = n * min(g.Links, MaxPairs) / g.Links // of the pairs that are kept
 		g.Ports = append(g.Ports, p)

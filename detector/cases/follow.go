@@ -237,7 +237,7 @@ func (f follower) take(s *succession.Server, standing succession.Standing, bots 
 	}
 	switch moved := finding.Plural(bots, "bot"); {
 	case standing == succession.Successor:
-		f.tell(Event{Slice: f.Now, What: Moved, Reason: "a new server has taken over " + moved + ", and is listed"})
+		f.tell(Event{Slice: f.Now, What: Moved, Reason: "a new server has taken over " + moved + ", and is confirmed"})
 	case standing.NeedsDecision() && !wasUndecided:
 		f.tell(Event{Slice: f.Now, What: Reopened, Reason: moved + " left for a server that may be their next C2 server; the verdict still holds"})
 	}

@@ -78,9 +78,9 @@ func (x *Case) Proposals() []Proposal {
 func (t *Track) warning() string {
 	switch {
 	case t.IsShared:
-		return sharedAddress + ", so a listing convicts nobody"
+		return sharedAddress + ", so confirming it convicts nobody"
 	case t.IsPopular:
-		return "customers use it like a legitimate server, so a listing convicts at most those that beacon"
+		return "customers use it like a legitimate server, so confirming it convicts at most those that beacon"
 	}
 	return ""
 }
@@ -109,7 +109,7 @@ func (x *Case) Choice() (choice wire.Choice) {
 // have left the case after the person saw it.
 func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
 	if len(choice) == 0 {
-		return errors.New("servers: the verdict botnet lists at least one; if none is a C2 server, the case is harmless")
+		return errors.New("servers: the verdict botnet confirms at least one; if none is a C2 server, the case is harmless")
 	}
 	for _, name := range choice {
 		isServer := func(e Endpoint) bool { return e.Host.Pseudonym == c.names.newest(name).Pseudonym }
@@ -119,7 +119,7 @@ func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
 			return fmt.Errorf("servers: %s is no server of case %d", text, x.Number)
 		}
 		if !slices.ContainsFunc(x.Endpoints, hasPort) {
-			return fmt.Errorf("servers: %s cannot be listed: %s", text, noPort)
+			return fmt.Errorf("servers: %s cannot be confirmed: %s", text, noPort)
 		}
 	}
 	return nil

@@ -16,7 +16,7 @@ func (x *Case) Judge() finding.Judgement {
 	f.Seeds = 0
 	j := all.Judge(f)
 	j.Level = finding.Unclear
-	j.Confidence = "no longer listed"
+	j.Confidence = "no longer in a feed"
 	j.Looks = finding.Unknown
 	j.Signs = []finding.Sign{}
 	j.Says += " (closed: " + EntryGone + ")"

@@ -121,7 +121,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 	case v.FutureMembers && v.Is != Botnet:
 		return fmt.Errorf("the verdict %s releases no notices: only the verdict botnet can cover future members", v.Is)
 	case v.Servers != nil && x != nil && !listsServers:
-		return errors.New("servers: only the verdict botnet on a case of shared servers lists any")
+		return errors.New("servers: only the verdict botnet on a case of shared servers confirms any")
 	case v.Family != "" && wire.CheckName(v.Family) != nil:
 		return fmt.Errorf("family: %w", wire.CheckName(v.Family))
 	case wire.CheckRemark(v.Family) != nil:
@@ -133,7 +133,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 	case v.Is == Later && (v.Days < 1 || v.Days > maxDays):
 		return fmt.Errorf("later: want 1 to %d days, got %d", maxDays, v.Days)
 	case listsServers && (v.Days < 0 || v.Days > maxDays):
-		return fmt.Errorf("botnet: want 1 to %d days for which its servers are listed, got %d", maxDays, v.Days)
+		return fmt.Errorf("botnet: want 1 to %d days for which its servers are confirmed, got %d", maxDays, v.Days)
 	case v.Is != Later && v.Days != 0 && !listsServers:
 		return fmt.Errorf("the verdict %s does not expire: only the verdict later takes days", v.Is)
 	case x == nil:
@@ -170,7 +170,7 @@ func (c *Cases) gone(x *Case) error {
 func (x *Case) reconsider(s flow.Slice) {
 	v := x.Verdict
 	if v.Is == Botnet && x.isCampaign() && !x.ListsServers() {
-		x.reopen(s, "none of its servers is listed any more")
+		x.reopen(s, "none of its servers is confirmed any more")
 	}
 	if x.isShared() && decidesFindings(v.Is) && x.Seen == s {
 		x.reopen(s, "different servers cannot share a verdict")
@@ -183,7 +183,7 @@ func (x *Case) reconsider(s flow.Slice) {
 	case v.Is == Later && s >= v.Until:
 		x.reopen(s, "the postponement has expired")
 	case x.Seeds > v.Seeds:
-		x.reopen(s, fmt.Sprintf("now has %d listed hosts, up from %d", x.Seeds, v.Seeds))
+		x.reopen(s, fmt.Sprintf("now has %d feed matches, up from %d", x.Seeds, v.Seeds))
 	case x.hasOnlyNewServers(v.Since):
 		x.reopen(s, "now has other servers")
 	case x.hasOutgrown(v.Hosts):

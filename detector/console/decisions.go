@@ -148,7 +148,7 @@ func (o *overview) newServers() (steps []step) {
 		default:
 			steps = append(steps, step{
 				Title: "Review " + finding.Plural(c.UnreviewedServers, "new server") + " of case " + strconv.Itoa(int(c.Number)),
-				Text:  "A server that joined after the verdict convicts nobody until you list it.",
+				Text:  "A server that joined after the verdict convicts nobody until you confirm it.",
 				link:  toCase(c.Number),
 			})
 		}

@@ -30,7 +30,7 @@ type column struct{ Title, Class, Sort, Way string }
 
 var columns = []column{
 	{"Case", "name", "case", "ascending"}, {"Confidence", "line", "", ""}, {"Description", "wide", "", ""}, {"Hosts", "n", "hosts", "descending"},
-	{"Size history", "day", "joined", "descending"}, {"Trend", "line", "", ""}, {"Listed hosts", "n", "bots", "descending"},
+	{"Size history", "day", "joined", "descending"}, {"Trend", "line", "", ""}, {"Feed matches", "n", "bots", "descending"},
 	{"Since", "wide", "since", "descending"}, {"Verdict", "act", "", ""},
 }
 

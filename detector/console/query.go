@@ -109,7 +109,7 @@ var orders = []order{
 	{"", "highest confidence first", nil}, // as the API sorts them
 	{"hosts", "most hosts first", func(a, b *api.ListedCase) int { return cmp.Compare(b.Hosts, a.Hosts) }},
 	{"joined", "most new hosts first", func(a, b *api.ListedCase) int { return cmp.Compare(b.JoinedLately, a.JoinedLately) }},
-	{"bots", "most listed hosts first", func(a, b *api.ListedCase) int { return cmp.Compare(b.Seeds, a.Seeds) }},
+	{"bots", "most feed matches first", func(a, b *api.ListedCase) int { return cmp.Compare(b.Seeds, a.Seeds) }},
 	{"since", "newest first", func(a, b *api.ListedCase) int { return b.Since.Compare(a.Since) }},
 	{"case", "by number", func(a, b *api.ListedCase) int { return cmp.Compare(a.Number, b.Number) }},
 }

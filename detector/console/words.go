@@ -24,12 +24,12 @@ var words = slices.Concat(terms, kindWords())
 
 var terms = []word{
 	{Name: "Case", Text: "A set of hosts that gets one alert and one verdict. The hosts either share a finding, such as a scan of TCP 23, or form a group, such as a P2P network or a shared beacon. A group keeps its case number as long as half of its hosts remain."},
-	{Name: "Confidence", Text: "How likely a case is to be a botnet. “Likely a botnet” means that each host has a finding such as a port scan, or that the indicators clearly point to a botnet. Examples are a listed C2 server, or small flows on an unusual port. “May be a botnet” means that the indicators lean towards a botnet. “Unclear” means that they are balanced. “Probably harmless” means that the traffic looks benign, such as file sharing. A case with a single bot is “likely infected” or “may be infected”."},
+	{Name: "Confidence", Text: "How likely a case is to be a botnet. “Likely a botnet” means that each host has a finding such as a port scan, or that the indicators clearly point to a botnet. Examples are a known C2 server, or small flows on an unusual port. “May be a botnet” means that the indicators lean towards a botnet. “Unclear” means that they are balanced. “Probably harmless” means that the traffic looks benign, such as file sharing. A case with a single bot is “likely infected” or “may be infected”."},
 	{Name: "Description", Text: "A summary of what the hosts of a case do."},
 	{Name: "Hosts", Text: "The members of a case, both customers and outside hosts. A known subscriber is one host, with all its addresses. Any other IP address is a host of its own."},
 	{Name: "Size history", Text: "The number of hosts in a case over the last 24 hours. The newest value is on the right."},
 	{Name: "Trend", Text: "How a case is developing, regardless of its verdict. A new case is at most an hour old. A growing or shrinking case has changed in size by more than 10 % within a day. A case is gone when it has not been detected for an hour, or as soon as its feed entry is removed."},
-	{Name: "Listed hosts", Text: "Hosts that a threat feed or honeypot lists as infected or as a C2 server. A case without listed hosts can still be a botnet, because feeds do not know new botnets."},
+	{Name: "Feed matches", Text: "Hosts that a threat feed or honeypot names as infected or as a C2 server. A case without feed matches can still be a botnet, because feeds do not know new botnets."},
 	{Name: "Since", Text: "When a case was first detected."},
 	{Name: "Verdict", Text: "An operator's decision on a case: botnet, harmless or later. A verdict closes the case and ends its alert."},
 	{Name: "Dismissal", Text: "An operator's decision that one kind of finding is wrong for one customer, such as spam for a mail relay. The finding does not count until the dismissal expires or is undone. Other customers of the same case are not affected."},

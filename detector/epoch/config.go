@@ -7,7 +7,7 @@ type Config struct {
 	// Damping is the damping factor of PageRank, which FlowHound uses to rank hosts as clients and
 	// as servers. It must be at least 0 and less than 1. Default: 0.5.
 	Damping float64 `yaml:"damping"`
-	// MaxSuspects is the maximum number of suspects (members of cases) that are listed. Those with the
+	// MaxSuspects is the maximum number of suspects (members of cases) that are shown. Those with the
 	// weakest statistical evidence are left out. Cases and the infected list keep them. Default: 10000.
 	MaxSuspects int `yaml:"max_suspects"`
 }

@@ -98,10 +98,10 @@ func TestWords(t *testing.T) {
 		x, _ := e.View.Find(s.Host)
 		fmt.Fprintf(&got, "%d cluster %d seed %v: %s\n", x, s.Group, s.Seed, strings.Join(s.Evidence, "; "))
 	}
-	const group = "linked to 11 of the 12 hosts in its group and to 1 listed host; 12 hosts have 66 links to each other, against 8.0 expected by chance; the probability that such a group forms by chance is at most e^-66"
+	const group = "linked to 11 of the 12 hosts in its group and to 1 host in a feed; 12 hosts have 66 links to each other, against 8.0 expected by chance; the probability that such a group forms by chance is at most e^-66"
 	const want = "9 cluster 1 seed false: " + group + "; client rank 0.99 × the average (top 99 %); server rank 1.0 × the average (top 3 %)\n" +
 		"10 cluster 1 seed false: " + group + "; client rank 0.99 × the average (top 99 %); server rank 1.0 × the average (top 3 %)\n" +
-		"100 cluster 0 seed true: is a listed host; client rank 1.0 × the average (top 96 %); server rank 1.0 × the average (top 99 %)\n"
+		"100 cluster 0 seed true: is a feed match; client rank 1.0 × the average (top 96 %); server rank 1.0 × the average (top 99 %)\n"
 	if got.String() != want {
 		t.Errorf("got\n%swant\n%s", got.String(), want)
 	}

@@ -133,7 +133,7 @@ func TestSeeds(t *testing.T) {
 			t.Errorf("%s: found %.3f without seeds, %.3f with 20, and %.3f others", family, without, with, others)
 		}
 		for _, x := range seeds {
-			if i, ok := e.Place(x); !ok || !e.Suspects[i].Seed || e.Suspects[i].Evidence[0] != "is a listed host" {
+			if i, ok := e.Place(x); !ok || !e.Suspects[i].Seed || e.Suspects[i].Evidence[0] != "is a feed match" {
 				t.Errorf("%s: seed %d is no suspect with that evidence", family, x)
 			}
 		}

@@ -159,7 +159,7 @@ func TestRingIsOne(t *testing.T) {
 		if !strings.Contains(all, "2 operators see this group: 60 hosts") || !strings.Contains(all, "3 operators see this group: 412 hosts") {
 			t.Error("what operators found together is not there")
 		}
-		if !slices.ContainsFunc(whole.Groups, func(g result.Group) bool { return g.FileSharing }) || !strings.Contains(all, "is a listed host, listed by api, feodo") {
+		if !slices.ContainsFunc(whole.Groups, func(g result.Group) bool { return g.FileSharing }) || !strings.Contains(all, "is a feed match, named by api, feodo") {
 			t.Error("no group looks like file sharing, or nobody lists a bot")
 		}
 		for nodes := 2; nodes < 5; nodes++ {

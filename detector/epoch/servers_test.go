@@ -103,7 +103,7 @@ func TestOneCasePerServer(t *testing.T) {
 		d.step(entry)
 		d.want("1 c2 open!", "c2 1!, star 1")
 		x := d.known.Find(1)
-		const title = "30 hosts connecting to C2 server p1.1.2adqaa on TCP 8080, listed by feodo for qakbot"
+		const title = "30 hosts connecting to C2 server p1.1.2adqaa on TCP 8080, named by feodo for qakbot"
 		if got := x.Judge().Says; got != title || x.Period == 0 || x.Entry.Beaconing != 30 || x.Entry.Since != "2023-11-14" {
 			d.t.Errorf("got %q with the interval %g and the entry %+v, want %q with both", got, x.Period, x.Entry, title)
 		}

@@ -5,10 +5,10 @@ import "math"
 // Indicators that several kinds use.
 var (
 	KnownBots = Indicator{
-		ID: "known-bots", Topic: AboutKnown, Weigh: (*Facts).botPoints, Always: "the group includes listed hosts or known bots",
+		ID: "known-bots", Topic: AboutKnown, Weigh: (*Facts).botPoints, Always: "the group includes feed matches or known bots",
 		Holds: func(f *Facts) bool { return f.Accusing() > 0 },
 		Text: func(f *Facts) string {
-			return English.Sprintf("listed hosts in the group: %d of %d", f.Accusing(), f.Hosts)
+			return English.Sprintf("feed matches in the group: %d of %d", f.Accusing(), f.Hosts)
 		},
 	}
 	ClientsScan = Indicator{

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
@@ -62,6 +63,15 @@ type Hit struct {
 	Listing *Listing // if it rests on a feed
 }
 
+// keyWords has today's words for keys that stored cases and other nodes know, and that cannot change.
+var keyWords = strings.NewReplacer(
+	"a listed C2 server", "a known C2 server",
+	"a listed server that looks legitimate", "a feed's server that looks legitimate",
+)
+
+// SayKey returns the key of a [Hit], or a text that contains it, as people read it.
+func SayKey(text string) string { return keyWords.Replace(text) }
+
 // finding returns the finding of a hit, without its target and time.
 func (r *Rule) finding(h Hit) Finding {
 	weight := Convicts / 2
@@ -88,7 +98,7 @@ func (r *Rule) Kind() Kind {
 			if r.Hearsay {
 				return []string{"each host is " + r.Does + " " + g.Key}
 			}
-			return []string{"each bot's own traffic shows that it is " + r.Does + " " + g.Key}
+			return []string{"each bot's own traffic shows that it is " + r.Does + " " + SayKey(g.Key)}
 		},
 		Report: r.report(),
 	}

@@ -136,7 +136,7 @@ func (r *Result) candidates() (all []candidate) {
 // evidence returns the sentences that say why a host is a suspect.
 func (r *Result) evidence(c *Suspect) (sentences []string) {
 	if c.Seed {
-		sentences = append(sentences, "is a listed host"+ListedBy(r.FeedsOf(c.Host)))
+		sentences = append(sentences, "is a feed match"+ListedBy(r.FeedsOf(c.Host)))
 	}
 	if c.Group > 0 {
 		sentences = append(sentences, r.membership(&r.Groups[c.Group-1], c)...)
@@ -158,17 +158,17 @@ func (r *Result) membership(g *Group, m *Suspect) []string {
 	} else {
 		part = finding.English.Sprintf("linked to %d of the %d hosts in its group", m.Partners, len(g.Members))
 		if m.ListedPeers > 0 {
-			part += " and to " + finding.Plural(m.ListedPeers, "listed host")
+			part += " and to " + finding.Plural(m.ListedPeers, "host") + " in a feed"
 		}
 	}
 	return append([]string{part}, g.Evidence...)
 }
 
-// ListedBy returns the end of a sentence about a listed host: ", listed by feodo, honeypot". It returns
+// ListedBy returns the end of a sentence about a listed host: ", named by feodo, honeypot". It returns
 // "" if no feed is named.
 func ListedBy(feeds []string) string {
 	if len(feeds) == 0 {
 		return ""
 	}
-	return ", listed by " + strings.Join(feeds, ", ")
+	return ", named by " + strings.Join(feeds, ", ")
 }

@@ -83,7 +83,7 @@ func TestJudge(t *testing.T) {
 	shared.Seeds = 9 // feeds list file sharers, and nodes of the DHT
 	f(shared, h, p, Harmless, "100 hosts exchange a lot of data with many peers each: this looks like file sharing")
 	shared.Seeds = 10 // a tenth says what all of them are
-	f(shared, h, p, Likely, "100 hosts exchange a lot of data with many peers each", "true listed hosts in the group: 10 of 100")
+	f(shared, h, p, Likely, "100 hosts exchange a lot of data with many peers each", "true feed matches in the group: 10 of 100")
 	bot := overlay
 	bot.Seeds = 1
 	f(bot, h, nil, Likely, "100 hosts are densely connected (ports and volumes unknown)")
@@ -122,7 +122,7 @@ func TestJudge(t *testing.T) {
 	f(star, h, p, Unclear, "30 hosts beacon to one server on TCP 8443 every 5 minutes: the cause is unclear", "the server is rarely used otherwise: 0 other peers")
 	listed := star
 	listed.Seeds = 1
-	f(listed, h, p, Likely, "30 hosts beacon to one server on TCP 8443 every 5 minutes", "listed hosts in the group: 1 of 31")
+	f(listed, h, p, Likely, "30 hosts beacon to one server on TCP 8443 every 5 minutes", "feed matches in the group: 1 of 31")
 	listed.LoneSeeds = 1
 	f(listed, h, p, Unclear, "30 hosts beacon to one server on TCP 8443 every 5 minutes: the cause is unclear")
 	star.Strangers = 5000

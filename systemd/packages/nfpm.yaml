@@ -14,7 +14,7 @@ description: |
   finds infected customers and botnets in NetFlow, IPFIX and sFlow
   FlowHound receives the flow exports of an ISP's routers and pseudonymises
   every address. Every five minutes it looks for port scans, spam, brute force,
-  DDoS floods, connections to listed C2 servers and peer-to-peer botnets. It
+  DDoS floods, connections to known C2 servers and peer-to-peer botnets. It
   lists the infected customers, each with the evidence.
 contents:
   - {src: bin/packages/root/usr, dst: /usr, type: tree}

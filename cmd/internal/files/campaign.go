@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/group"
@@ -71,7 +72,7 @@ func (x *detectedGroup) sayCampaign(b *strings.Builder) {
 			}
 		}
 		if len(hosts) > 0 {
-			fmt.Fprintln(b, cli.Wrap("  "+finding.Plural(len(hosts), role)+": "+firstOf(hosts), 2, 4))
+			fmt.Fprintln(b, cli.Wrap("  "+finding.Plural(len(hosts), words.Role(role))+": "+firstOf(hosts), 2, 4))
 		}
 	}
 }

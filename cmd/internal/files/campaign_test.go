@@ -46,8 +46,8 @@ func TestDetectCampaign(t *testing.T) {
 		}
 	}
 	const server = "203.0.113.9 on TCP 5555: 30 clients, 12 known bots (candidate)"
-	f("table", "server "+server, "12 known bots: 100.64.0.", "18 quiet clients: 100.64.0.", "vendor's cloud")
-	f("html", "<dd>"+server, "<td>100.64.0.1</td><td>known bot</td>", "<td>100.64.0.30</td><td>quiet client</td>", "<td>203.0.113.9</td><td>server</td>")
+	f("table", "server "+server, "12 known bots: 100.64.0.", "18 other clients: 100.64.0.", "vendor's cloud")
+	f("html", "<dd>"+server, "<td>100.64.0.1</td><td>known bot</td>", "<td>100.64.0.30</td><td>other client</td>", "<td>203.0.113.9</td><td>server</td>")
 	f("json", `"servers":[{"host":"203.0.113.9","proto":6,"port":5555,"clients":30,"known_bots":12,"class":"candidate"}]`, `"quiet client"`)
 	f("csv", "shared-servers,203.0.113.9,server,30,false", "shared-servers,100.64.0.1,,1,true", "shared-servers,100.64.0.30,,1,false")
 }

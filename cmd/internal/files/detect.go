@@ -29,7 +29,7 @@ hosts and the watch list, with each host's bot score (1 to 100) and findings. It
 the groups of hosts, highest confidence first, with the indicators for (+) and against (-)
 a botnet. A table of statistics follows, in which KIND is one of:
 
-` + words.KindsText() + `  beat         one host that beacons to one server, often benign; at most 20 are listed
+` + words.KindsText() + `  beat         one host that beacons to one server, often benign; at most 20 are shown
 
 INTERVAL is the beacon interval. SIGNIFICANCE (field gain) measures how unlikely a group is
 by chance, not how harmful it is. The probability of such a group is at most e^-gain.

@@ -28,7 +28,7 @@ func TestDetectNamesSkippedSeeds(t *testing.T) {
 	feed := writeFile(t, "feed.txt", "203.0.113.5\n203.0.113.6\n203.0.113.900\n")
 	var out, said strings.Builder
 	code := cli.Run(t.Context(), newRoot(), []string{"detect", flows, "--seeds", feed, "--output", "json"}, nil, &out, &said)
-	if code != 0 || !strings.Contains(said.String(), feed+":3: skipped") || !strings.Contains(out.String(), "is a listed host") {
+	if code != 0 || !strings.Contains(said.String(), feed+":3: skipped") || !strings.Contains(out.String(), "is a feed match") {
 		t.Errorf("exit status %d, said %q, printed %s", code, said.String(), out.String())
 	}
 }
@@ -58,14 +58,14 @@ func TestDetectC2(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, h := range found.Infected {
-			got += h.ID + " " + regexp.MustCompile(`listed by \S+`).FindString(h.Findings[0].Text) + "\n"
+			got += h.ID + " " + regexp.MustCompile(`named by \S+`).FindString(h.Findings[0].Text) + "\n"
 		}
 		if !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%q: got %q, want %q", flags, got, want)
 		}
 	}
-	f(`^10.0.0.1 listed by feodo-tracker\n10.0.0.4 listed by own\n$`, "--c2", first, "--c2", second)
-	f(`^10.0.0.4 listed by own\n$`, "--c2", first, "--c2", second, "--exempt", "c2=10.0.0.0/30,192.0.2.1", "--exempt", "scan=10.0.0.4")
+	f(`^10.0.0.1 named by feodo-tracker\n10.0.0.4 named by own\n$`, "--c2", first, "--c2", second)
+	f(`^10.0.0.4 named by own\n$`, "--c2", first, "--c2", second, "--exempt", "c2=10.0.0.0/30,192.0.2.1", "--exempt", "scan=10.0.0.4")
 	f(`^$`, "--c2", writeFile(t, "unseen.txt", "198.51.100.1\n"))
 	f(`no such file`, "--c2", first+".missing")
 	f(`--exempt: kind "mail": want one of .*brute-force, `, "--exempt", "mail=10.0.0.1")

@@ -161,7 +161,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		return nil, nil, unread
 	// With customers they may have sent only probes, and with subscribers have had several holders.
 	case known > 0 && len(r.Seeds) == 0 && len(f.customers) == 0 && held.table == nil:
-		return nil, nil, fmt.Errorf("%s: none of its %d listed hosts is in the files", f.seeds, known)
+		return nil, nil, fmt.Errorf("%s: none of its %d hosts is in the files", f.seeds, known)
 	}
 	if err := files.sources.checkAdmitted(); err != nil {
 		return nil, nil, errors.Join(files.damaged, err)

@@ -107,7 +107,7 @@ func pageMembers(g *loadedGraph, e *epoch.Epoch, x *detectedGroup) []report.Host
 	}
 	list[0].Role = x.Role
 	for i, role := range x.Roles {
-		list[i].InCampaign = role
+		list[i].InCampaign = words.Role(role)
 		list[i].Bot = role == api.AsKnownBot
 		if role == api.AsServer {
 			list[i].Role = role

@@ -44,7 +44,7 @@ type graphFlags struct {
 
 func addGraphFlags(cmd *cobra.Command) *graphFlags {
 	f := &graphFlags{EdgeFlags: cli.AddEdgeFlags(cmd)}
-	cmd.Flags().StringVar(&f.seeds, "seeds", "", "`file` of listed hosts (known bots), one per line")
+	cmd.Flags().StringVar(&f.seeds, "seeds", "", "`file` of known bots, one per line")
 	return f
 }
 
@@ -118,10 +118,10 @@ func (f *graphFlags) readSeeds() ([]uint64, error) {
 func (f *graphFlags) find(w io.Writer, seeds, ids []uint64) ([]graph.Vertex, error) {
 	found, missing := edgelist.Vertices(ids, seeds)
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%s: none of its %d listed hosts is in the edge list", f.seeds, len(seeds))
+		return nil, fmt.Errorf("%s: none of its %d hosts is in the edge list", f.seeds, len(seeds))
 	}
 	if missing > 0 {
-		fmt.Fprintf(w, "%s: skipped %d listed hosts that are not in the edge list\n", f.seeds, missing)
+		fmt.Fprintf(w, "%s: skipped %d hosts that are not in the edge list\n", f.seeds, missing)
 	}
 	return found, nil
 }
@@ -153,7 +153,7 @@ sums to 1. The ranks are equations 2 and 3 of BotCloud (François et al. 2011).`
 	cmd.Flags().Float64Var(&p.Damping, "damping", p.Damping, "damping factor `d`: the share of a host's rank that is passed along its links")
 	cmd.Flags().IntVar(&p.Iterations, "iterations", 0, "run exactly `N` iterations instead of stopping at --tolerance")
 	cmd.Flags().Float64Var(&p.Tolerance, "tolerance", p.Tolerance, "stop when the L1 change of the ranks in one iteration is at most `E`")
-	lambda := cmd.Flags().Float64("lambda", 1, "with --seeds: the `share` of the personalisation vector W that the listed hosts get")
+	lambda := cmd.Flags().Float64("lambda", 1, "with --seeds: the `share` of the personalisation vector W that the known bots get")
 	cmd.Flags().BoolVar(&p.DanglingW, "dangling-w", false, "with --seeds: distribute the rank of dangling hosts by W instead of uniformly")
 	order := cmd.Flags().String("order", "id", "`id|rank`: ascending id, or descending server rank")
 	verify := cmd.Flags().Bool("verify", false, "compare with a slow float64 reference implementation, and fail if the ranks differ")

@@ -21,7 +21,7 @@ const feedOutput cli.Format = "feed"
 func (r *revealCall) confirmedHosts() ([]api.CaseMember, error) {
 	servers := r.listedServers()
 	if r.of.ListedServers == 0 {
-		return nil, fmt.Errorf("case %d lists no C2 server: --output %s needs the verdict botnet", r.of.Number, r.output)
+		return nil, fmt.Errorf("case %d has no confirmed C2 server: --output %s needs the verdict botnet", r.of.Number, r.output)
 	}
 	isUnconvicted := func(m api.CaseMember) bool { return m.Server == "" }
 	switch r.output {

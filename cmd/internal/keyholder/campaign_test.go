@@ -34,6 +34,7 @@ func TestRevealCampaign(t *testing.T) {
 	feed, reports := []string{"--output", "feed"}, []string{"--output", "xarf"}
 	outside, customers := []string{"--output", "gobgp", "--only", "outside"}, []string{"--output", "gobgp", "--only", "customers"}
 	f([]string{"--output", "csv"}, "203.0.113.2", ",server,", ",known bot,", ",quiet client,")
+	f(nil, "other client", "!quiet")
 	for _, args := range [][]string{feed, reports, outside, customers} {
 		f(args, "needs the verdict botnet", "!203.0.113", "!198.51.100")
 	}

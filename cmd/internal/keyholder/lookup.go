@@ -138,7 +138,7 @@ func lookUpHosts(cmd *cobra.Command, c *query.Client, keys *pseudonym.Keys, audi
 	progress.Done()
 	for i, h := range names {
 		if h.known != nil && asked.Has(h.known.ListedAs) { // its findings are shown with the subscriber
-			names[i] = lookedUp{Host: h.Host, Pseudonym: h.Pseudonym, Revealed: h.Revealed, in: "listed as " + h.known.ListedAs}
+			names[i] = lookedUp{Host: h.Host, Pseudonym: h.Pseudonym, Revealed: h.Revealed, in: "shown under " + h.known.ListedAs}
 		}
 	}
 	found := worthShowing(names, asked)

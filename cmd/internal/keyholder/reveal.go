@@ -17,6 +17,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/cmd/internal/query"
+	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/escape"
@@ -75,7 +76,7 @@ If the hosts of a case connect to nearly the same servers, those servers get nei
 report nor a route.
 
 A case of shared servers needs the verdict botnet for reports and routes. These cover only
-the servers that the verdict lists, and the clients that these servers convict.
+the servers that the verdict confirms, and the clients that these servers convict.
 --output feed prints those servers as a threat feed: CSV with port, family and expiry.`,
 		Example: `  flowhound reveal --infected --reason "daily notices" --since 24h --output csv
   flowhound reveal --case 7 --reason "ticket 2026-117"
@@ -246,6 +247,11 @@ func (r *revealCall) print(w io.Writer, hosts []revealedHost) error {
 		line := cmp.Or(hosts[0].address(), "-") + " " + hosts[0].say()
 		_, err := fmt.Fprintln(w, escape.Line(strings.TrimSpace(line)))
 		return err
+	}
+	if r.output == cli.Table {
+		for i := range hosts {
+			hosts[i].Role = words.Role(hosts[i].Role)
+		}
 	}
 	return listRevealed(hosts, r.hasNetworks(hosts)).Print(w, r.output)
 }

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -20,7 +21,7 @@ func sayServers(b *strings.Builder, c *api.CaseDetails) {
 	}
 	b.WriteString("\nservers:\n")
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tLISTED_AS_C2\tCLASS")
+	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tCONFIRMED_C2\tCLASS")
 	var notes []string
 	for _, s := range c.Servers {
 		counts := finding.English.Sprintf("%d\t%d", s.Clients, s.KnownBots)
@@ -48,7 +49,7 @@ func shortName(pseudonym string) string {
 // notesOn returns what is to be said of a server, each to be read after its name.
 func notesOn(s api.CaseServer) (notes []string) {
 	if s.Successor {
-		notes = append(notes, " has taken over the bots of a listed server")
+		notes = append(notes, " has taken over the bots of a confirmed server")
 	}
 	if s.Undecided && s.Proposed {
 		notes = append(notes, " is where the bots are now, but the flows cannot tell whether it is their C2 server")
@@ -84,11 +85,11 @@ func nextForServers(c api.Case, servers []api.CaseServer) string {
 	}
 	switch {
 	case c.UnreviewedServers > 0 && servers == nil:
-		return fmt.Sprintf("  %s; check before you list more: flowhound case %d\n", news, c.Number)
+		return fmt.Sprintf("  %s; check before you confirm more: flowhound case %d\n", news, c.Number)
 	case c.UnreviewedServers > 0:
-		return fmt.Sprintf("  %s. To list those that are not left out: %s%s", news, judgeAgain(c), choose)
+		return fmt.Sprintf("  %s. To confirm those that are not left out: %s%s", news, judgeAgain(c), choose)
 	case c.State == cases.Open:
-		return fmt.Sprintf("  To list %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet%s",
+		return fmt.Sprintf("  To confirm %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet%s",
 			proposed(servers), cases.ListingDays, c.Number, choose)
 	}
 	return ""
@@ -124,7 +125,7 @@ func shortClients(c *api.CaseDetails, intro string) *cli.Listing {
 		case !m.Until.IsZero():
 			note = "left"
 		}
-		list.Rows = append(list.Rows, []any{m.Pseudonym, m.InCampaign(), UnlessZero(m.BotScore), m.LastContact, note})
+		list.Rows = append(list.Rows, []any{m.Pseudonym, words.Role(m.InCampaign()), UnlessZero(m.BotScore), m.LastContact, note})
 	}
 	return list
 }

@@ -28,7 +28,7 @@ statistically significant group. A case keeps its number between epochs.
 CONFIDENCE shows how likely the case is to be a botnet:
 
   likely a botnet    a finding in each host's own traffic, two independent indicators,
-                     or a listed host (a match in a threat feed)
+                     or a feed match (a host in a threat feed)
   may be a botnet    one more indicator for a botnet than against
   unclear            the indicators cancel out, or there are none
   probably harmless  file sharing or similar; these cases are summarised in one line
@@ -153,7 +153,7 @@ indicators for (+) and against (-). The statistics, the history and the hosts fo
 
 ROLE marks the central host, such as the server of a shared beacon or the client
 ("caller") of a fan-out beacon. In a case of shared servers, it tells servers, known
-bots and quiet clients apart. PEERS counts a host's peers within the case. If the hosts
+bots and other clients apart. PEERS counts a host's peers within the case. If the hosts
 have a finding in common, the table shows each host's BOT_SCORE and finding.
 The table omits columns that do not fit. CSV and JSON output have all columns.
 
@@ -177,7 +177,7 @@ func headline(c api.Case) string {
 		state += " (collector.harmless: " + c.Rule + ")"
 	}
 	if c.ListedServers > 0 {
-		state += ", lists " + finding.Plural(c.ListedServers, "C2 server")
+		state += ", confirms " + finding.Plural(c.ListedServers, "C2 server")
 	}
 	return fmt.Sprintf("case %d: %s, %s, %s%s", c.Number, state, c.Life, c.Size(), coverage(c))
 }

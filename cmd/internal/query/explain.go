@@ -57,7 +57,7 @@ func listHost(h *api.Host) cli.Listing {
 		}
 	}
 	if h.Seed && h.Suspect == nil {
-		fmt.Fprintf(&b, "  - is a listed host%s\n", result.ListedBy(h.Feeds))
+		fmt.Fprintf(&b, "  - is a feed match%s\n", result.ListedBy(h.Feeds))
 	}
 	list := cli.Listing{Columns: []string{"pseudonym", "score", "links", "flows", "bytes", "service", "seen", "bot_score", "gain"}}
 	if h.Out+h.In == 0 {

@@ -28,7 +28,7 @@ func NewJudgeCommand() *cobra.Command {
   open      undoes the last verdict
 
 The verdict applies at once to cases, bot scores, metrics and alerts, and it survives
-restarts. A harmless or postponed case reopens automatically when it gains listed hosts
+restarts. A harmless or postponed case reopens automatically when it gains feed matches
 or doubles in size. Open cases that behave like a named family are marked as such.
 To clear one customer instead of a whole case, use flowhound dismiss.
 
@@ -36,11 +36,11 @@ The verdict botnet releases the notices of the customers that the case has now. 
 later members wait for review, unless their kind is in report.automatic. Repeat the verdict
 to cover them, or add --future-members to send their notices unseen.
 
-On a case of shared servers, botnet lists the servers that the case proposes as C2 servers for
-` + strconv.Itoa(cases.ListingDays) + ` days, or for --days. From the next epoch, their clients get the finding c2. flowhound case
+On a case of shared servers, botnet confirms the proposed servers as C2 servers for
+` + strconv.Itoa(cases.ListingDays) + ` days, or for --days. From the next analysis, their clients get the finding c2. flowhound case
 shows why the other servers are left out; change that with --list and --leave-out. A new server
-that takes over the bots of a listed one is listed too. Repeat the verdict to renew the
-listing, or to change the servers. Any other verdict ends it, and retracts its notices.
+that takes over the bots of a confirmed one is confirmed too. Repeat the verdict to renew the
+confirmation, or to change the servers. Any other verdict ends it, and retracts its notices.
 
 ` + reasonsText(),
 		Example: "  flowhound judge 7 harmless --reason file-sharing\n  flowhound judge 3 5 8-11 harmless --reason file-sharing\n  flowhound judge 8 later --days 14\n  flowhound judge 9 botnet --family pushdo\n  flowhound judge 9 botnet --leave-out p1.1.k5xw2ab7",
@@ -56,10 +56,10 @@ listing, or to change the servers. Any other verdict ends it, and retracts its n
 	family := cmd.Flags().String("family", "", "with botnet: the `name` of the malware family")
 	future := cmd.Flags().Bool("future-members", false, "with botnet: also send the notices of members that join later, without a review")
 	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses or subscribers' names")
-	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: list its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
+	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: confirm its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
 	var change serverChange
-	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also list this `server`, given by its pseudonym or the beginning of it")
-	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not list this `server`, or end its listing")
+	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also confirm this `server`, given by its pseudonym or the beginning of it")
+	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not confirm this `server`, or end its confirmation")
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return []string{cases.Botnet, cases.Harmless, cases.Later, cases.Open}, cobra.ShellCompDirectiveNoFileComp

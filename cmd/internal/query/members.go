@@ -27,7 +27,7 @@ func NewMembersCommand() *cobra.Command {
   HEARD    when the node was last seen
   REACHES  how many nodes it can reach
 
-Missing nodes are listed below the table, with advice. The ring forgets a missing node
+Missing nodes are shown below the table, with advice. The ring forgets a missing node
 after a day.
 
 With --drain NAME, the other nodes take over the shards of node NAME at the end of the

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -79,4 +80,12 @@ func KindsAndCases(parts []score.Part) (kinds, cases string) {
 		}
 	}
 	return strings.Join(names, " "), strings.Join(numbers, " ")
+}
+
+// Role returns what people read for a host's role in a case. JSON and CSV keep the released values.
+func Role(role string) string {
+	if role == api.AsQuietClient {
+		return "other client"
+	}
+	return role
 }

@@ -178,7 +178,7 @@ var errUnusedPort = errors.New("a possible port is not used, so all ports match:
 
 // uncertainties returns the warnings about entries that may be misread.
 func (p *parser) uncertainties(name string) (all []error) {
-	const remedy = "keep only the column with the listed hosts, for example with cut or jq"
+	const remedy = "keep only the column with the bots or C2 servers, for example with cut or jq"
 	if p.allFields {
 		return nil
 	}

@@ -68,7 +68,7 @@ var reasonTexts = [reasons]string{
 	outside:         "an address outside the feed's indicators",
 	notForDetection: "not for detection (to_ids is false)",
 	revoked:         "revoked, deleted or replaced",
-	innocent:        "listed as benign, as vulnerable or as a victim, not as a bot",
+	innocent:        "marked as benign, as vulnerable or as a victim, not as a bot",
 	conditional:     "a rule that matches on content, not on the address alone",
 }
 

@@ -16,8 +16,8 @@ const intelMQEvents = `{"destination.ip": "203.0.113.1", "source.network": "192.
 `
 
 func TestIntelMQ(t *testing.T) {
-	want(t, intelMQEvents, "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "4 a host name", "3 listed as benign")
-	want(t, "# from the CERT\n```json\n"+intelMQEvents+"```", "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "6 a host name", "5 listed as benign")
+	want(t, intelMQEvents, "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "4 a host name", "3 marked as benign")
+	want(t, "# from the CERT\n```json\n"+intelMQEvents+"```", "192.0.2.10=mirai@bot 198.51.100.7:23@c2 198.18.0.0/24", "6 a host name", "5 marked as benign")
 	want(t, `{"__type": "Event", "destination.ip": "203.0.113.1", "source.ip": "192.0.2.10"}`, "192.0.2.10")
 	want(t, "destination.ip;source.ip;classification.type\n203.0.113.1;192.0.2.10;scanner\n203.0.113.1;;scanner\n", "192.0.2.10@attacker", "3 no IP address")
 }
@@ -60,8 +60,8 @@ func TestShadowserver(t *testing.T) {
 	want(t, sinkholeReport, "192.0.2.10=andromeda@bot 198.51.100.7@attacker")
 	want(t, "timestamp,dst_ip,src_ip,family\n2026-10-01,203.0.113.1,192.0.2.10,mirai\n", "192.0.2.10=mirai@bot")
 	want(t, "timestamp,ip,port,geo,infection,cc_ip\n2020-01-01,192.0.2.10,50000,ZZ,zeus,203.0.113.1\n", "192.0.2.10=zeus@bot")
-	want(t, "timestamp,ip,protocol,port,tag,geo,naics\n2026-10-01,203.0.113.1,tcp,23,telnet,ZZ,0\n", "", "2 listed as benign")
-	want(t, "timestamp,src_ip,dst_ip,infection,avg_pps\n2026-10-01,203.0.113.1,203.0.113.2,ddos-amplification,9\n", "", "2 listed as benign")
+	want(t, "timestamp,ip,protocol,port,tag,geo,naics\n2026-10-01,203.0.113.1,tcp,23,telnet,ZZ,0\n", "", "2 marked as benign")
+	want(t, "timestamp,src_ip,dst_ip,infection,avg_pps\n2026-10-01,203.0.113.1,203.0.113.2,ddos-amplification,9\n", "", "2 marked as benign")
 }
 
 const threatFoxCSV = `################
@@ -101,7 +101,7 @@ const stixBundle = `{"type": "bundle", "id": "bundle--1", "objects": [
 {"type": "malware", "id": "malware--1", "name": "Mirai"}]}`
 
 func TestSTIX(t *testing.T) {
-	want(t, stixBundle, "192.0.2.10=Mirai 198.51.100.7@bot 203.0.113.4?outdated", "9 an address outside", "4 revoked, deleted or replaced (3 in all", "8 listed as benign")
+	want(t, stixBundle, "192.0.2.10=Mirai 198.51.100.7@bot 203.0.113.4?outdated", "9 an address outside", "4 revoked, deleted or replaced (3 in all", "8 marked as benign")
 	want(t, `{"objects": [{"type": "ipv4-addr", "id": "ipv4-addr--1", "value": "192.0.2.10"}]}`, "192.0.2.10")
 	indicator := func(pattern string) string { return fmt.Sprintf(`{"type": "indicator", "pattern": %q}`, pattern) }
 	f := func(pattern, entries string, skipped ...string) {
@@ -132,7 +132,7 @@ alert ip 203.0.113.6 any <> 203.0.113.7 any (sid:7;)
 
 func TestRules(t *testing.T) {
 	want(t, rules, "192.0.2.10:443=Dridex@c2 198.51.100.7:443=Dridex@c2 198.18.0.0 198.18.0.2/31",
-		"8 several addresses", "6 no IP address", "5 listed as benign", "7 a rule that matches on content")
+		"8 several addresses", "6 no IP address", "5 marked as benign", "7 a rule that matches on content")
 	refused(t, "alert ip any any -> [192.0.2.10,198.51.", "1: a rule whose header")
 }
 
@@ -141,7 +141,7 @@ func TestEventsAreEntries(t *testing.T) {
 		t.Helper()
 		want(t, `{"source.ip": "192.0.2.10", "classification.type": "`+kind+`", `+more+"}", entries, warnings...)
 	}
-	const benign = "1 listed as benign"
+	const benign = "1 marked as benign"
 	f("other", `"classification.identifier": "sinkholedns"`, "", benign)
 	f("masquerade", `"classification.identifier": "ip-spoofer"`, "", benign)
 	f("ddos", `"classification.identifier": "amplification-ddos-victim"`, "", benign)
@@ -153,7 +153,7 @@ func TestEventsAreEntries(t *testing.T) {
 	const xarf = `{"xarf_version": "4.2.0", "source_identifier": "192.0.2.10", "type": "botnet", "confidence": 1, "malware_family": "Mirai"}`
 	want(t, xarf, "192.0.2.10=Mirai@bot")
 	want(t, strings.Replace(xarf, "botnet", "open_service", 1), "", benign)
-	want(t, "ip,type\n192.0.2.10,open-resolver\n192.0.2.11,bot\n", "192.0.2.11@bot", "2 listed as benign")
+	want(t, "ip,type\n192.0.2.10,open-resolver\n192.0.2.11,bot\n", "192.0.2.11@bot", "2 marked as benign")
 }
 
 func TestReadReports(t *testing.T) {

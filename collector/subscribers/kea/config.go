@@ -36,7 +36,7 @@ func (c Config) Validate() error {
 			return errors.New("files: an empty path, want a lease file")
 		}
 		if slices.Contains(c.Files[:i], path) {
-			return fmt.Errorf("files: %q is listed twice", path)
+			return fmt.Errorf("files: %q is given twice", path)
 		}
 	}
 	switch c.Name {

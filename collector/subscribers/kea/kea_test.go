@@ -220,7 +220,7 @@ func TestValidate(t *testing.T) {
 	for want, c := range map[string]Config{
 		`name: "mac", want hw-address, remote-id or circuit-id`: {Name: "mac"},
 		"files: an empty path, want a lease file":               {Files: []string{""}},
-		`files: "a" is listed twice`:                            {Files: []string{"a", "b", "a"}},
+		`files: "a" is given twice`:                             {Files: []string{"a", "b", "a"}},
 		"<nil>":                                                 DefaultConfig(),
 	} {
 		if got := fmt.Sprint(c.Validate()); got != want {

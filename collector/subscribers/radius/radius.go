@@ -154,7 +154,7 @@ func (s *Server) receive(now func() time.Time, queue chan<- *waiting) error {
 		source := client.Addr().Unmap().WithZone("")
 		if !slices.ContainsFunc(s.from, func(p config.Prefix) bool { return p.Contains(source) }) {
 			// The source is not logged: it may be a subscriber.
-			s.refuse(UnknownSource, 1, "err", "the sender is not listed in `from`")
+			s.refuse(UnknownSource, 1, "err", "the sender is not in `from`")
 			continue
 		}
 		r, response, err := s.decoder.request(datagram[:size], s.secret, source, now())

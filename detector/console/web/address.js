@@ -38,7 +38,7 @@ function listing(l) {
   const family = l.family ? `, ${l.family}` : "";
   const since = l.since ? ["since ", minute(l.since)] : "without a date";
   const doubt = l.set_aside ? `, set aside as ${l.set_aside}` : "";
-  return el("li", {}, "Listed by ", el("strong", {}, l.feed), " ", since, ": ", code(l.entry), `, ${port}${family}${doubt}`);
+  return el("li", {}, "Named by ", el("strong", {}, l.feed), " ", since, ": ", code(l.entry), `, ${port}${family}${doubt}`);
 }
 
 function clients(s) {
@@ -61,7 +61,7 @@ function wrongEntry(server) {
       ". The entry is probably wrong if the address belongs to a CDN or a well-known service, the entry is months old, or many clients exchange much data with it."),
     el("p", {}, "If so, do not block the server. Set the verdict ", el("strong", {}, "harmless: mistake"), ", which withdraws this finding from all customers of the case. ",
       "The verdict also covers new clients, but the case reopens if their number doubles. For a lasting fix, tell the feed's publisher, ",
-      "and ask your administrator to list the address as a shared server (a feed with ", el("code", {}, "role: shared"), ")."),
+      "and ask your administrator to enter the address as a shared server (a feed with ", el("code", {}, "role: shared"), ")."),
   ];
 }
 

@@ -13,7 +13,7 @@ export const isConfirmed = (c) => c.state === "botnet" || c.verdict?.is === "bot
 // part says what a member is in its campaign.
 export function part(m) {
   if (m.acts_as === "server") return "server";
-  return m.known_bot ? "known bot" : "quiet client";
+  return m.known_bot ? "known bot" : "other client";
 }
 
 // waits says that a confirmed case asks for a decision on a server.
@@ -38,13 +38,13 @@ const classes = {
 // reasons says what a server is, why it is left out, and what a listing would not do.
 export function reasons(s) {
   let what = classes[s.class];
-  if (s.successor) what = "took over the bots of a listed server";
+  if (s.successor) what = "took over the bots of a confirmed server";
   if (s.undecided) what = "the bots have left for it, but the flows cannot tell whether it is their C2 server";
   if (s.left_out) what = s.left_out;
   return [what, s.warning && !s.left_out ? el("strong", { class: "hot warning" }, ` ⚠ ${s.warning}`) : null];
 }
 
-const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Listed as C2", "wide"], ["Why", "wide"]];
+const columns = [["Server", "name wide"], ["Port", "wide"], ["Clients", "n wide"], ["Known bots", "n wide"], ["Confirmed as C2", "wide"], ["Why", "wide"]];
 
 function row(c, s) {
   const counts = s.clients ? [count(s.clients), count(s.known_bots)] : ["its bots have left", ""];
@@ -81,5 +81,5 @@ export function unreviewed(c) {
   if (!c.unreviewed_servers) return null;
   const news = c.state === "open" ? "The bots have moved, and the verdict does not cover their new server" : `${plural(c.unreviewed_servers, "server")} joined after the verdict`;
   return el("p", { class: "blind", id: "unreviewed" }, `⚠ ${news}. `,
-    "Only a listed server puts its clients on the infected list. Set the verdict ", el("strong", {}, "botnet"), " again, and tick the C2 servers.");
+    "Only a confirmed server puts its clients on the infected list. Set the verdict ", el("strong", {}, "botnet"), " again, and tick the C2 servers.");
 }

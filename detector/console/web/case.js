@@ -53,7 +53,7 @@ const size = (c) => [el("h2", {}, "Size"), c.sizes.some((s) => s.hosts !== c.hos
   ? curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts") : el("p", {}, `${plural(c.hosts, "host")}, unchanged since `, minute(c.since), ".")];
 
 const facts = (c) => [help("Trend", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
-  c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "listed host")), listed(c.feeds)] : ["no ", help("Listed hosts", "listed hosts")], linked(c) ? ` · ${services(c.ports)}` : null];
+  c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "host"), " in a feed"), listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")], linked(c) ? ` · ${services(c.ports)}` : null];
 
 // mergedInto points from a case that has merged to the one that goes on.
 function mergedInto(c) {

@@ -20,7 +20,7 @@ function option(c, ports) {
 // offer shows the servers of a case, or none.
 export function offer(c) {
   const byHost = Map.groupBy(c?.servers ?? [], (s) => s.pseudonym);
-  show(place, byHost.size ? [el("legend", {}, "List as C2 servers"), [...byHost.values()].map((ports) => option(c, ports))] : null);
+  show(place, byHost.size ? [el("legend", {}, "Confirm as C2 servers"), [...byHost.values()].map((ports) => option(c, ports))] : null);
 }
 
 // reveal shows the choice, if there is one and the verdict takes it.

@@ -19,7 +19,7 @@ function draw({ dismissals }) {
     el("p", { class: "muted" }, "A ", help("Dismissal", "dismissal"), " stops one kind of finding from counting against one customer. ",
       "To add one, open the customer and press Dismiss at the finding."),
     el("p", {}, el("a", { href: "customers", id: "customers" }, "Infected customers")),
-    dismissals.length ? table("The newest dismissal is listed first", shown, dismissals.map(row)) : null);
+    dismissals.length ? table("The newest dismissal comes first", shown, dismissals.map(row)) : null);
 }
 
 watch(() => get("api/v1/dismissals"), draw);

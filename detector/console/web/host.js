@@ -41,7 +41,7 @@ const membership = (h, c) => el("p", {}, h.victim ? "Victim in " : "Member of ",
 
 // why lists the evidence, and what the host's group looks like.
 function why(h) {
-  const evidence = h.suspect?.evidence ?? [`is a listed host${listed(h.feeds)}`];
+  const evidence = h.suspect?.evidence ?? [`is a feed match${listed(h.feeds)}`];
   const group = h.suspect?.cluster;
   return [el("ul", {}, evidence.map((text) => el("li", {}, text))), group?.signs?.length && !group.key ? signs(group) : null];
 }

@@ -113,8 +113,8 @@ const effects = {
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "The ticked servers are listed as C2 servers for 30 days, and so is any that takes over their bots. For several cases at once, the proposed ones are. From the next epoch, their clients count as infected, and those who are in the case now get notices.";
-const unlistingEffect = "Its servers are no longer listed, and their clients' notices are retracted. To leave out one server, choose botnet.";
+const listingEffect = "The ticked servers are confirmed as C2 servers for 30 days, and so is any that takes over their bots. For several cases at once, the proposed ones are. From the next analysis, their clients count as infected, and those who are in the case now get notices.";
+const unlistingEffect = "Its servers are no longer confirmed, and their clients' notices are retracted. To leave out one server, choose botnet.";
 
 function effectOf(is) {
   if (is === "botnet" && listsServers) return listingEffect;

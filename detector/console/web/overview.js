@@ -7,5 +7,5 @@ live(() => {
   const place = byId("trend");
   if (!place) return;
   const points = JSON.parse(place.dataset.points).map((p) => [p.time, p.infected]);
-  show(place, points.length > 1 ? curve(points, points.at(-1)[0], "infected") : el("p", { class: "note" }, "The trend appears after the next epoch."));
+  show(place, points.length > 1 ? curve(points, points.at(-1)[0], "infected") : el("p", { class: "note" }, "The trend appears after the next analysis."));
 });

@@ -34,7 +34,7 @@ function mark(h, [x, y], size, split) {
   const isKnown = h.seed || h.known_bot;
   const r = h.role ? 13 : isKnown ? size + 2 : size;
   const common = { class: [h.role && "centre", isKnown && "seed"].filter(Boolean).join(" ") || null, "data-host": h.pseudonym };
-  const title = svg("title", {}, [h.role === "caller" ? "client" : h.role, h.seed && "listed host", h.known_bot && "known bot", h.pseudonym].filter(Boolean).join(" "));
+  const title = svg("title", {}, [h.role === "caller" ? "client" : h.role, h.seed && "feed match", h.known_bot && "known bot", h.pseudonym].filter(Boolean).join(" "));
   return split && !h.customer
     ? svg("rect", { x: x - 0.9 * r, y: y - 0.9 * r, width: 1.8 * r, height: 1.8 * r, ...common }, title)
     : svg("circle", { cx: x, cy: y, r, ...common }, title);
@@ -46,7 +46,7 @@ const heading = (text, drawn, all) => el("span", {}, `${text}: ${drawn < all ? `
 // outlined explains the thick outlines, if there are any.
 function outlined(hosts) {
   if (hosts.some((h) => h.known_bot)) return " Known bots have a thick outline.";
-  return hosts.some((h) => h.seed) ? " Hosts listed in a threat feed have a thick outline." : "";
+  return hosts.some((h) => h.seed) ? " Hosts in a threat feed have a thick outline." : "";
 }
 
 // picture draws what /api/v1/cases/N/links tells of a case.

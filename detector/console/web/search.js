@@ -61,7 +61,7 @@ const lists = { infected: "infected", watch: "on the watch list" };
 function tenure(t) {
   if (!t) return null;
   const end = t.until ? [" until ", second(t.until), t.last_record ? " at the latest" : null] : " with no end so far";
-  return el("p", { class: "muted" }, `Holder ${t.attribution}`, t.session ? `, session ${t.session}` : null, ":",
+  return el("p", { class: "muted" }, `Had this address (${t.attribution})`, t.session ? `, session ${t.session}` : null, ":",
     t.from ? [" from ", second(t.from)] : null, end, t.last_record ? [", last record ", second(t.last_record)] : null);
 }
 

@@ -18,6 +18,6 @@ export const signs = (c) => c.signs.length
 // sure explains the numbers behind a case, for whoever asks.
 export const sure = (c, ...numbers) => el("details", { id: "sure" },
   el("summary", {}, "Confidence and significance"),
-  c.key ? el("p", {}, "Each host was flagged for its own traffic, so the case has no significance value.") : el("p", {}, "“Likely a botnet” requires two independent indicators or a listed host. The ", help("Significance", "significance"), ` is ${count(c.gain)}: the probability that such a group arises by chance is at most e^−${count(c.gain)}. `
+  c.key ? el("p", {}, "Each host was flagged for its own traffic, so the case has no significance value.") : el("p", {}, "“Likely a botnet” requires two independent indicators or a feed match. The ", help("Significance", "significance"), ` is ${count(c.gain)}: the probability that such a group arises by chance is at most e^−${count(c.gain)}. `
     + "A significant group is not necessarily malicious. File-sharing swarms are significant too."),
   ...numbers);

@@ -79,7 +79,7 @@ export const about = (c) => byId(`help-${c.kind}`)?.dataset ?? { is: "a kind of 
 export const kind = (c) => [help(c.kind, about(c).title), `: ${about(c).is}${c.period_seconds ? `, ${span(c.period_seconds)}` : ""}`];
 
 // listed says which lists have known bots.
-export const listed = (feeds) => feeds ? `, listed by ${feeds.join(", ")}` : "";
+export const listed = (feeds) => feeds ? `, named by ${feeds.join(", ")}` : "";
 
 export const host = (pseudonym, id = pseudonym) =>
   el("a", { href: `host?pseudonym=${encodeURIComponent(pseudonym)}`, class: "code", id }, pseudonym);

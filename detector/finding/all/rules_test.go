@@ -211,18 +211,18 @@ func TestC2(t *testing.T) {
 		}, want...)
 	}
 	c2, talks := wire.Seed{Role: wire.C2, Port: 447, Family: "trickbot"}, connected(3, 900)
-	f("listed port", c2, tcp, 447, talks, "c2: connected to a C2 server on TCP 447, listed by feodo for trickbot (3 flows)")
-	f("it is down", c2, tcp, 447, func(*flow.Contact) {}, "c2: tried to connect to a C2 server on TCP 447, listed by feodo for trickbot (1 flow)")
+	f("listed port", c2, tcp, 447, talks, "c2: connected to a C2 server on TCP 447, named by feodo for trickbot (3 flows)")
+	f("it is down", c2, tcp, 447, func(*flow.Contact) {}, "c2: tried to connect to a C2 server on TCP 447, named by feodo for trickbot (1 flow)")
 	f("another port", c2, tcp, 443, talks)
 	f("it calls", c2, tcp, 447, func(c *flow.Contact) { talks(c); replied(c); inbound(c) })
 	guessed := func(flags uint8) option { return func(c *flow.Contact) { c.Flags, c.Opened = flags, false } }
 	f("a SYN-ACK to its scan", c2, tcp, 447, guessed(syn|ack))
 	f("a reset", wire.Seed{Role: wire.C2}, tcp, 6667, guessed(flow.TCPRst))
-	f("who calls is a guess", wire.Seed{Role: wire.C2}, tcp, 20_000, guessed(ack), "hint c2: connected to a C2 server on TCP 20000, listed by feodo (1 flow)")
-	f("but not with IRC", wire.Seed{Role: wire.C2}, tcp, 6667, guessed(ack), "c2: connected to a C2 server on TCP 6667, listed by feodo (1 flow)")
+	f("who calls is a guess", wire.Seed{Role: wire.C2}, tcp, 20_000, guessed(ack), "hint c2: connected to a C2 server on TCP 20000, named by feodo (1 flow)")
+	f("but not with IRC", wire.Seed{Role: wire.C2}, tcp, 6667, guessed(ack), "c2: connected to a C2 server on TCP 6667, named by feodo (1 flow)")
 	f("a ping", wire.Seed{Role: wire.C2}, icmp, 0, replied)
-	f("a resolver", wire.Seed{Role: wire.C2}, udp, 53, replied, "hint c2: connected to a C2 server on UDP 53, listed by feodo (1 flow)")
-	f("no role", wire.Seed{}, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo (3 flows)")
+	f("a resolver", wire.Seed{Role: wire.C2}, udp, 53, replied, "hint c2: connected to a C2 server on UDP 53, named by feodo (1 flow)")
+	f("no role", wire.Seed{}, tcp, 447, talks, "hint c2: connected to a host on TCP 447, named by feodo (3 flows)")
 	f("an infected host", wire.Seed{Role: wire.Infected}, tcp, 447, talks)
 
 	expect(t, "page views before and after", func(n *network) {
@@ -232,15 +232,15 @@ func TestC2(t *testing.T) {
 			n.send(subject, server, tcp, port, talks, func(c *flow.Contact) { c.Listed = true })
 			n.slice++
 		}
-	}, "c2: connected to a C2 server on TCP 447, listed by feodo for trickbot (12 flows)")
+	}, "c2: connected to a C2 server on TCP 447, named by feodo for trickbot (12 flows)")
 
 	doubted := wire.Seed{Role: wire.C2, Port: 447, Since: 1_700_000_000}.Doubted(wire.Offline)
-	f("a doubt", doubted, tcp, 447, talks, "hint c2: connected to a host on TCP 447, listed by feodo since 2023-11-14, but marked as offline (3 flows)")
+	f("a doubt", doubted, tcp, 447, talks, "hint c2: connected to a host on TCP 447, named by feodo since 2023-11-14, but marked as offline (3 flows)")
 	f("a doubt, and another port", doubted, tcp, 443, talks)
 	expect(t, "listed itself, with a doubt", func(n *network) {
 		n.list(subject, wire.Seed{Role: wire.Infected, Doubt: wire.LowConfidence})
 		n.spread(1, tcp, 443, talks)
-	}, "hint listed: is listed by feodo, but with low confidence")
+	}, "hint listed: is named by feodo, but with low confidence")
 	expect(t, "listed itself", func(n *network) { n.list(subject, wire.Seed{Role: wire.Infected}); n.spread(1, tcp, 443, talks) }, "listed: is infected, listed by feodo")
 }
 

@@ -19,10 +19,10 @@ var Rule = finding.Rule{
 	Title: "C2 connection",
 	Advice: "Check the feed entry first: it may be wrong if the clients browse the server and do not beacon, or if it is months old. " +
 		"Reveal the server's address, and look it up at the feed and in WHOIS. Block the server only if the entry holds.",
-	Name: "c2", Is: "hosts that connect to a server which a threat feed lists as C2", Does: "connecting to",
+	Name: "c2", Is: "hosts that connect to a server which a threat feed names as C2", Does: "connecting to",
 	Level: finding.Likely, Target: finding.Server, Prepare: prepare, Needs: &finding.Needs{Listing: true, Sent: neededUses},
 	Aim: func(f *finding.Facts) string {
-		return f.NameCentre("C2 server") + f.On() + ", listed by " + f.Entry.Source()
+		return f.NameCentre("C2 server") + f.On() + ", named by " + f.Entry.Source()
 	},
 }
 
@@ -272,12 +272,12 @@ func say(l finding.Link, entry wire.Seed, flows uint64) string {
 	} else {
 		text += "host"
 	}
-	return text + " on " + l.Service().String() + ", " + listedBy(entry) + " (" + finding.Plural(int(flows), "flow") + ")"
+	return text + " on " + l.Service().String() + ", named " + listedBy(entry) + " (" + finding.Plural(int(flows), "flow") + ")"
 }
 
-// listedBy says who lists a host, for what and since when, and why the entry is doubted.
+// listedBy says which feed has a host, for what and since when, and why the entry is doubted.
 func listedBy(entry wire.Seed) string {
-	text := "listed by " + entry.Feed
+	text := "by " + entry.Feed
 	if entry.Family != "" {
 		text += " for " + entry.Family
 	}

@@ -39,7 +39,7 @@ func checkListed(w *finding.Window, x graph.Vertex) finding.Hit {
 		return listedHit(w, sure)
 	case doubted != nil:
 		entry, listing := describe(doubted)
-		return finding.Hit{Text: "is " + listedBy(entry), Count: 1, Weight: hintWeight, Listing: listing}
+		return finding.Hit{Text: "is named " + listedBy(entry), Count: 1, Weight: hintWeight, Listing: listing}
 	}
 	return finding.Hit{}
 }
@@ -47,9 +47,9 @@ func checkListed(w *finding.Window, x graph.Vertex) finding.Hit {
 // listedHit returns the hit of a host whose entries convict it.
 func listedHit(w *finding.Window, entries []wire.Seed) finding.Hit {
 	entry, listing := describe(entries)
-	hit := finding.Hit{Text: "is infected, " + listedBy(entry), Count: 1, Weight: listedWeight, Listing: listing}
+	hit := finding.Hit{Text: "is infected, listed " + listedBy(entry), Count: 1, Weight: listedWeight, Listing: listing}
 	if entry.Role == wire.C2 {
-		hit.Text = "is a C2 server, " + listedBy(entry)
+		hit.Text = "is a C2 server, named " + listedBy(entry)
 	}
 	if w.Customers() > 0 { // else the host may be outside, and is worth no alert
 		hit.Key = listedKey

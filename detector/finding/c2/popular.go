@@ -11,12 +11,12 @@ const popularName = "popular-server"
 // a hint instead of the finding of [Rule], and are one case: a person decides whether the feed is right.
 var Popular = finding.Rule{
 	Name: popularName, Exemption: "c2", Title: "Popular server in a threat feed",
-	Is:     "hosts that use a server which a threat feed lists as C2, but which looks legitimate",
+	Is:     "hosts that use a server which a threat feed names as C2, but which looks legitimate",
 	Does:   "using",
 	Advice: "Check the server. If it is legitimate, mark the case harmless and add the server to a feed with the role shared.",
 	Target: finding.Server, Prepare: preparePopular, Needs: Rule.Needs,
 	Aim: func(f *finding.Facts) string {
-		return f.NameCentre("popular server") + f.On() + ", listed by " + f.Entry.Source()
+		return f.NameCentre("popular server") + f.On() + ", named by " + f.Entry.Source()
 	},
 }
 

@@ -14,8 +14,8 @@ type Search struct{}
 func (Search) Kinds() []finding.Kind {
 	overlay := Kind(group.Overlay, "a P2P group, whose hosts have more links to each other than expected by chance")
 	overlay.More = "Both peer-to-peer botnets and file-sharing swarms form such groups."
-	seeded := Kind(group.Seeded, "hosts with more links to listed hosts and to each other than expected by chance")
-	seeded.Title = "Group around listed hosts"
+	seeded := Kind(group.Seeded, "hosts with more links to feed matches and to each other than expected by chance")
+	seeded.Title = "Group around feed matches"
 	return []finding.Kind{overlay, seeded}
 }
 

@@ -174,7 +174,7 @@ func (n *network) seedsOf(c *candidate, peers map[int32]bool) (seeds int, what s
 	const oneIn = 100 // groups has so many by chance
 	isBeyondChance := chance.Surprise(listedPeers, len(peers), n.listedShare) >= math.Log(oneIn)
 	if listedPeers >= severalSeeds && finding.Infected(listedPeers, len(peers)) && isBeyondChance {
-		return listedPeers, "peers listed in a threat feed"
+		return listedPeers, "peers in a threat feed"
 	}
 	return 0, ""
 }

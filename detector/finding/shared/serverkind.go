@@ -13,10 +13,10 @@ import (
 var serversKind = finding.Kind{
 	Name:   Servers,
 	Is:     "outside servers whose clients include more known bots than expected by chance",
-	More:   "They may be C2 servers that no feed lists. Their other clients are on the watch list until a verdict.",
+	More:   "They may be C2 servers that are in no feed. Their other clients are on the watch list until a verdict.",
 	Title:  "C2 servers, by known bots",
 	Advice: "Look up the owners of the servers. Rule out the cloud of the infected devices' vendor.",
-	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no listed server convicts anybody.",
+	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no confirmed server convicts anybody.",
 	Others: finding.Bot,
 	Report: finding.BotnetReport(finding.Transport, "client of a server that known bots use"),
 
@@ -81,7 +81,7 @@ var serverSigns = []finding.Indicator{
 		},
 	},
 	{
-		ID: "confirmed-servers", Topic: finding.AboutKnown, Points: 2, Always: "a verdict has listed the servers, or those that they took over from",
+		ID: "confirmed-servers", Topic: finding.AboutKnown, Points: 2, Always: "a verdict has confirmed the servers, or those that they took over from",
 		Holds: isFollowed,
 	},
 	{
@@ -106,14 +106,14 @@ var serverSigns = []finding.Indicator{
 
 func sayKnownBots(f *finding.Facts) string {
 	c := campaignOf(f)
-	return finding.English.Sprintf("%d of all %d customers that are %s use %s", c.Bots, c.AllBots, c.Source, theseServers(c))
+	return finding.English.Sprintf("%d of all %d customers that are %s use %s", c.Bots, c.AllBots, finding.SayKey(c.Source), theseServers(c))
 }
 
 // sayCloud names the rival explanation, with the figures that bear on it.
 func sayCloud(f *finding.Facts) string {
 	c := campaignOf(f)
 	quiet := c.Clients - c.Bots
-	text := finding.English.Sprintf("a vendor's cloud looks the same if malware infects the vendor's devices: %d of the %d clients (%s) are quiet",
+	text := finding.English.Sprintf("a vendor's cloud looks the same if malware infects the vendor's devices: %d of the %d clients (%s) are not known bots",
 		quiet, c.Clients, finding.Part(quiet, c.Clients))
 	var rival group.Server
 	for _, s := range c.Servers {
@@ -182,7 +182,7 @@ func sayServers(f *finding.Facts) (does, always string) {
 		return finding.Plural(c.Clients, "client") + " of " + servers, "hosts: confirmed C2 servers" + onPort(c) + ", and their clients"
 	}
 	does = finding.English.Sprintf("%d of the %d customers that use %s%s are %s; by chance, %s would be",
-		c.Bots, c.Clients, theseServers(c), onPort(c), c.Source, byChance(c.Expected))
+		c.Bots, c.Clients, theseServers(c), onPort(c), finding.SayKey(c.Source), byChance(c.Expected))
 	return does, "hosts: servers that known bots share" + onPort(c) + ", and their clients"
 }
 
@@ -192,12 +192,12 @@ func serverClientDoes(f *finding.Facts) string {
 	if n := countHosts(c.Main()); n > 1 {
 		what = "one of " + finding.Plural(n, serverNoun(c))
 	}
-	return finding.English.Sprintf("uses %s%s, of whose %d clients %d are %s", what, onPort(c), c.Clients, c.Bots, c.Source)
+	return finding.English.Sprintf("uses %s%s, of whose %d clients %d are %s", what, onPort(c), c.Clients, c.Bots, finding.SayKey(c.Source))
 }
 
 func serverEvidence(g *group.Group) []string {
 	c := g.Campaign
 	clients := finding.English.Sprintf("the clients of %s are %s and %s, against %s known bots expected by chance",
-		theseServers(c), finding.Plural(c.Bots, "known bot"), finding.Plural(c.Clients-c.Bots, "quiet customer"), finding.Short(c.Expected))
+		theseServers(c), finding.Plural(c.Bots, "known bot"), finding.Plural(c.Clients-c.Bots, "other customer"), finding.Short(c.Expected))
 	return []string{clients, finding.Odds(g.Gain)}
 }

@@ -87,7 +87,7 @@ func (s Store) load() (*state, []byte, error) {
 	}
 	st, err := parseState(text)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w; restore it, or move %s away to report all listed customers again", s.path(stateName), err, s)
+		return nil, nil, fmt.Errorf("%s: %w; restore it, or move %s away to report all infected customers again", s.path(stateName), err, s)
 	}
 	return st, text, nil
 }

@@ -46,7 +46,7 @@ func samples() (events []Event) {
 
 	// The C2 server of the evidence flow, over IPv4 and IPv6.
 	callsC2 := func(host, server string) {
-		f(notice.Infected, host, "c2", "connected to a C2 server on TCP 443, listed by feodo for qakbot (3 flows)", "", flow.Evidence{Proto: 6, SrcPort: 40003, DstPort: 443})
+		f(notice.Infected, host, "c2", "connected to a C2 server on TCP 443, named by feodo for qakbot (3 flows)", "", flow.Evidence{Proto: 6, SrcPort: 40003, DstPort: 443})
 		e := &events[len(events)-1]
 		e.Findings[0].Server = "p1.1.server"
 		e.Findings[0].FeedFamily = "qakbot"
