@@ -70,5 +70,6 @@ func (l *logins) usable(r *http.Request) (any, error) {
 	if whyNot == "" && roles.of(name) == api.NoRole && !slices.Contains(roles.Portal, name) {
 		whyNot = "it has no role: list it in http.roles, and reload"
 	}
-	return login.Usable{WhyNot: whyNot}, nil
+	role, reveal := roles.Grants(name)
+	return login.Usable{WhyNot: whyNot, Role: role, Reveal: reveal}, nil
 }

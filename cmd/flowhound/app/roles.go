@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/detector/api"
 )
 
@@ -63,4 +64,13 @@ func (c RolesConfig) of(name string) api.Role {
 		return api.Read
 	}
 	return api.NoRole
+}
+
+// Grants returns the role of a login (admin, triage, read, portal or none), and whether Reveal has it.
+func (c RolesConfig) Grants(name string) (role string, reveal bool) {
+	role = c.of(name).String()
+	if slices.Contains(c.Portal, name) {
+		role = login.PortalRole
+	}
+	return role, slices.Contains(c.Reveal, name)
 }

@@ -2,12 +2,12 @@ package admin
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -92,27 +92,16 @@ func newLoginListCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "list the logins",
-		Long:  "Lists the logins of the state directory, and whether they were added with --reveal.",
+		Long:  "Lists the logins of the state directory, with their roles and the right reveal.",
 		Args:  cobra.NoArgs,
 	}
 	open := addLoginFlags(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(*cobra.Command, []string) error {
 		store, err := open()
 		if err != nil {
 			return err
 		}
-		table, err := login.Read(store.dir)
-		if err != nil {
-			return err
-		}
-		list := cli.Listing{Columns: []string{"login", "reveal"}}
-		for _, name := range slices.Sorted(maps.Keys(table)) {
-			list.Rows = append(list.Rows, []any{name, table[name].Reveal})
-		}
-		if len(table) == 0 {
-			list.Outro = fmt.Sprintf("no logins in %s\n", store.dir)
-		}
-		return list.Print(cmd.OutOrStdout(), cli.Table)
+		return store.list()
 	}
 	return cmd
 }
@@ -122,6 +111,7 @@ type loginStore struct {
 	cmd     *cobra.Command
 	dir     string
 	keyFile string // which a detector lacks
+	roles   app.RolesConfig
 }
 
 // addLoginFlags returns what finds the state directory. It creates none: a login in the wrong
@@ -137,11 +127,12 @@ func addLoginFlags(cmd *cobra.Command) func() (loginStore, error) {
 		if _, err := os.ReadDir(dir); err != nil {
 			return loginStore{}, fmt.Errorf("state directory: %w; start FlowHound first, and run this as its user or as root, with -c if you set state_dir", err)
 		}
-		return loginStore{cmd, dir, cmp.Or(cfg.Collector.Keys.File, app.KeyFileIn(dir))}, nil
+		return loginStore{cmd, dir, cmp.Or(cfg.Collector.Keys.File, app.KeyFileIn(dir)), cfg.HTTP.Roles}, nil
 	}
 }
 
 func (s loginStore) add(name string, added login.Login) error {
+	usable := s.usable(name)
 	verb := "added"
 	err := login.Update(s.dir, func(table login.Table) error {
 		if _, exists := table[name]; exists {
@@ -153,15 +144,39 @@ func (s loginStore) add(name string, added login.Login) error {
 	if err != nil {
 		return err
 	}
-	right := "without"
-	if added.Reveal {
-		right = "with"
+	right := "without the right reveal"
+	if by := revealGrantedBy(added, usable); by != "" {
+		right = fmt.Sprintf("with the right reveal (granted by %s)", by)
 	}
-	s.announce(fmt.Sprintf("%s login %s, %s the right reveal", verb, name, right))
-	if err := s.checkUsable(name); err != nil {
-		fmt.Fprintln(s.cmd.ErrOrStderr(), "warning: the login is not in force:", err)
+	s.announce(fmt.Sprintf("%s login %s, %s; role: %s", verb, name, right, usable.Role))
+	if usable.WhyNot != "" {
+		fmt.Fprintln(s.cmd.ErrOrStderr(), "warning: the login is not in force:", usable.WhyNot)
 	}
 	return nil
+}
+
+func (s loginStore) list() error {
+	table, err := login.Read(s.dir)
+	if err != nil {
+		return err
+	}
+	list := cli.Listing{Columns: []string{"login", "reveal", "role", "reveal_by"}}
+	unusable := map[string][]string{} // names by reason
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		usable := s.usable(name)
+		by := revealGrantedBy(table[name], usable)
+		list.Rows = append(list.Rows, []any{name, by != "", usable.Role, by})
+		if usable.WhyNot != "" {
+			unusable[usable.WhyNot] = append(unusable[usable.WhyNot], name)
+		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(unusable)) {
+		fmt.Fprintf(s.cmd.ErrOrStderr(), "warning: not in force: %s: %s\n", strings.Join(unusable[why], ", "), why)
+	}
+	if len(table) == 0 {
+		list.Outro = fmt.Sprintf("no logins in %s\n", s.dir)
+	}
+	return list.Print(s.cmd.OutOrStdout(), cli.Table)
 }
 
 func (s loginStore) remove(name string) error {
@@ -196,18 +211,31 @@ func (s loginStore) announce(change string) {
 	}
 }
 
-// checkUsable asks the running appliance, whose configuration this command may not have been given.
-func (s loginStore) checkUsable(name string) error {
-	local, found := login.FindLocal(s.cmd.Context(), s.dir)
-	if !found {
-		return fmt.Errorf("no appliance is running in %s", s.dir)
-	}
+// usable asks the running appliance, whose configuration this command may not have been given.
+func (s loginStore) usable(name string) login.Usable {
 	var usable login.Usable
-	if err := query.NewClient(local.Address, "").Beside(s.dir).Get(s.cmd.Context(), login.UsablePath+name, &usable); err != nil {
-		return err
+	usable.Role, usable.Reveal = s.roles.Grants(name) // unless the appliance tells them
+	err := fmt.Errorf("no appliance is running in %s", s.dir)
+	if local, found := login.FindLocal(s.cmd.Context(), s.dir); found {
+		err = query.NewClient(local.Address, "").Beside(s.dir).Get(s.cmd.Context(), login.UsablePath+name, &usable)
 	}
-	if usable.WhyNot != "" {
-		return errors.New(usable.WhyNot)
+	if err != nil {
+		usable.WhyNot = fmt.Sprintf("%v; the rights shown follow this command's configuration (-c)", err)
 	}
-	return nil
+	return usable
+}
+
+// revealGrantedBy says what gives a login the right reveal, "" if it does not have it.
+func revealGrantedBy(stored login.Login, usable login.Usable) string {
+	if usable.Role == login.PortalRole {
+		return ""
+	}
+	var grants []string
+	if stored.Reveal {
+		grants = append(grants, "--reveal")
+	}
+	if usable.Reveal {
+		grants = append(grants, "http.roles.reveal")
+	}
+	return strings.Join(grants, " and ")
 }

@@ -22,7 +22,13 @@ const UsablePath = "/local/logins/"
 // Usable says whether a running appliance admits a login of its state directory.
 type Usable struct {
 	WhyNot string `json:"why_not"` // "" if it does
+	// Role and Reveal are what http.roles gives the login. Before release 0.7.0, Role is "".
+	Role   string `json:"role"`
+	Reveal bool   `json:"reveal"`
 }
+
+// PortalRole is the Role of a login in http.roles.portal, which sees nothing.
+const PortalRole = "portal"
 
 // Local is how commands reach the API of the appliance on their machine, whatever logins and TLS
 // its HTTP port has. Only those who can read the state directory learn the token.
