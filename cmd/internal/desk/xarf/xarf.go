@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -85,6 +86,9 @@ func New(in Incident) (Report, error) {
 		Version: version, ID: in.ID, Reporter: in.Reporter, Sender: in.Reporter, Time: sent, FirstSeen: sent, LastSeen: sent,
 		Source: Name(in.Host), SourcePort: lead.Flow.SrcPort, Protocol: protocols[lead.Flow.Proto], DestinationPort: lead.Flow.DstPort,
 		EvidenceSource: "flow_analysis",
+	}
+	if lead.Kind == c2.Listed.Name { // a feed or an abuse report says so, not the flows
+		r.EvidenceSource = "threat_intelligence"
 	}
 	if lead.Public.IsValid() {
 		r.Source = lead.Public.String()

@@ -51,7 +51,8 @@ func TestReports(t *testing.T) {
 	f(incident(host, found("brute-force", 6, 51234, 22)), `"type":"login_attack"`)
 	f(incident(host, found("flood", 17, 51234, 80)), `"type":"ddos","protocol":"udp"`)
 	f(incident(host, found("spam", 6, 51234, 25)), `"category":"messaging","type":"spam","protocol":"other","destination_port":25`)
-	f(incident(host, found("c2", 6, 51234, 443)), `"type":"botnet"`, `"c2_protocol":"tcp"`)
+	f(incident(host, found("c2", 6, 51234, 443)), `"type":"botnet"`, `"c2_protocol":"tcp"`, `"evidence_source":"flow_analysis"`)
+	f(incident(host, found("listed", 6, 51234, 80)), `"type":"botnet"`, `"evidence_source":"threat_intelligence"`)
 	f(incident(host, found("scan", 1, 0, 0)), `"192.0.2.1","category":"infrastructure","type":"botnet","protocol":"icmp"`)
 	f(incident("2001:db8:1:2::/64", found("overlay", 17, 600, 700)), `"source_identifier":"2001:db8:1:2::/64"`, `"c2_protocol":"p2p"`)
 
