@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"math"
 	"net/netip"
 
@@ -65,6 +66,15 @@ const (
 	fieldTimeFlowEnd   = 112
 )
 
+// The times of goflow, and of goflow2 before version 2. Only goflow2 has those in milliseconds.
+const (
+	fieldV1Received = 2
+	fieldV1End      = 5
+	fieldV1Start    = 38 // version 2 has the IP flags here
+	fieldV1StartMS  = 63
+	fieldV1EndMS    = 64
+)
+
 // versions are those of flow.Record by FlowMessage.FlowType.
 var versions = [...]uint8{0, flow.VersionSFlow, 5, 9, 10}
 
@@ -88,6 +98,9 @@ func Read(b []byte) (Message, Fault) {
 		p.Record.SetICMP(uint16(p.icmpType)<<8 | uint16(p.icmpCode))
 	}
 	p.ReceivedMS = milliseconds(p.receivedNS)
+	if isVersion1 := p.v1.received != 0 || p.v1.end != 0; isVersion1 {
+		p.useV1Times()
+	}
 	// goflow2 has no times where an exporter reports none, as sFlow does.
 	if p.Record.EndMS == 0 {
 		p.Record.EndMS, p.Record.Untimed = p.ReceivedMS, p.Record.Version != flow.VersionSFlow // which is sent at once
@@ -109,6 +122,20 @@ type parser struct {
 	receivedNS         uint64
 	icmpType, icmpCode uint8
 	wide               bool // a number did not fit
+	v1                 v1Times
+}
+
+// v1Times are Unix times, in seconds unless they are named otherwise.
+type v1Times struct{ received, start, end, startMS, endMS int64 }
+
+// Times of version 1 end in 2106, so that no calculation with them overflows.
+const maxSeconds, maxMS = math.MaxUint32, 1000 * math.MaxUint32
+
+// useV1Times fills in the times that the fields of version 2 have not given.
+func (p *parser) useV1Times() {
+	p.ReceivedMS = cmp.Or(p.ReceivedMS, 1000*p.v1.received)
+	p.Record.StartMS = cmp.Or(p.Record.StartMS, p.v1.startMS, 1000*p.v1.start)
+	p.Record.EndMS = cmp.Or(p.Record.EndMS, p.v1.endMS, 1000*p.v1.end)
 }
 
 // fields reads all fields and reports whether b is a protobuf message.
@@ -179,6 +206,16 @@ func (p *parser) number(field protowire.Number, v uint64) {
 		r.StartMS = milliseconds(v)
 	case fieldTimeFlowEnd:
 		r.EndMS = milliseconds(v)
+	case fieldV1Received:
+		p.v1.received = int64(min(v, maxSeconds))
+	case fieldV1Start:
+		p.v1.start = int64(min(v, maxSeconds))
+	case fieldV1End:
+		p.v1.end = int64(min(v, maxSeconds))
+	case fieldV1StartMS:
+		p.v1.startMS = int64(min(v, maxMS))
+	case fieldV1EndMS:
+		p.v1.endMS = int64(min(v, maxMS))
 	}
 }
 

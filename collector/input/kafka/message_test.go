@@ -8,6 +8,7 @@ import (
 
 	flowpb "github.com/netsampler/goflow2/v2/pb"
 	"google.golang.org/protobuf/encoding/protodelim"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -105,6 +106,7 @@ func FuzzRead(f *testing.F) {
 	b := delimited(f, full())
 	f.Add(b)
 	f.Add([]byte{0})
+	f.Add(withTimes(f, numbers{2: 1_700_000_009, 38: 1_700_000_001, 5: 1 << 63, 64: 1_700_000_002_345}))
 	icmp := full()
 	icmp.Proto, icmp.IcmpType = 1, 3
 	f.Add(delimited(f, icmp))
@@ -167,4 +169,37 @@ func TestICMPType(t *testing.T) {
 	f("ICMPv6", 58, 128, 0, 0, 0x8000)
 	f("in the port", 1, 0, 0, 0x0800, 0x0800)
 	f("UDP", 17, 3, 3, 53, 53)
+}
+
+type numbers map[protowire.Number]uint64
+
+// withTimes returns a message that has some fields in place of the times of version 2.
+func withTimes(t testing.TB, fields numbers) []byte {
+	var b []byte
+	for field, v := range fields {
+		b = protowire.AppendTag(b, field, protowire.VarintType)
+		b = protowire.AppendVarint(b, v)
+	}
+	pb := full()
+	pb.TimeReceivedNs, pb.TimeFlowStartNs, pb.TimeFlowEndNs = 0, 0, 0
+	pb.ProtoReflect().SetUnknown(b)
+	return delimited(t, pb)
+}
+
+// The field numbers are those of pb/flow.proto in goflow2 1.3.7.
+func TestVersion1Times(t *testing.T) {
+	f := func(name string, fields numbers, want [3]int64, wantUntimed bool) {
+		t.Run(name, func(t *testing.T) {
+			m, fault := Read(withTimes(t, fields))
+			got := [3]int64{m.Record.StartMS, m.Record.EndMS, m.ReceivedMS}
+			if fault != Fine || got != want || m.Record.Untimed != wantUntimed {
+				t.Errorf("got %v, untimed %t, %v, want %v, %t", got, m.Record.Untimed, fault, want, wantUntimed)
+			}
+		})
+	}
+	const s, ms = 1_700_000_000, 1_700_000_000_000
+	f("seconds", numbers{38: s, 5: s + 2, 2: s + 9}, [3]int64{ms, ms + 2000, ms + 9000}, false)
+	f("milliseconds", numbers{38: s, 5: s + 2, 2: s + 9, 63: ms + 234, 64: ms + 2345}, [3]int64{ms + 234, ms + 2345, ms + 9000}, false)
+	f("only received", numbers{2: s}, [3]int64{ms, ms, ms}, true)
+	f("IP flags of version 2", numbers{38: 2, 110: s * 1e9}, [3]int64{ms, ms, ms}, true)
 }
