@@ -49,6 +49,7 @@ func (f *File) exchangeOf(v *values, r *flow.Record, from netip.Addr) exchange {
 		if x.flags[0] = tcpFlags(v[flags]); x.flags[0] != 0 && !isSet(v[protocol]) {
 			r.Proto = packet.TCP
 		}
+		x.flags[1] = tcpFlags(v[answerFlags])
 	}
 	f.countBoth(v, &x, r.Proto)
 	if biflow && !x.told || !biflow && x.packets == [2]uint64{} && x.bytes == [2]uint64{} {

@@ -210,6 +210,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`{"ts":1.5,"tags":["}",[1]],"id.orig_h":"10.0.0.1","id.resp_h":"10.0.0.2","resp_ip_bytes":40}`))
 	f.Add([]byte("ts,te,sa,da,pr,obyt\n2018-01-12 15:37:30,2018-01-12 15:37:31,10.0.0.1,10.0.0.2,TCP,7\nSummary\n1,2\n"))
 	f.Add([]byte("\xd4\xc3\xb2\xa1\x02\x00\x04\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01\x00\x00\x00"))
+	f.Add([]byte(ipfixcolOthers + ipfixcolFlow + ipfixcolBiflow))
 	for _, s := range samples {
 		f.Add([]byte(s.content))
 	}

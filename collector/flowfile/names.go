@@ -46,6 +46,7 @@ const (
 	microseconds // the duration
 	sentHex      // TCP flags of the source, hexadecimal
 	answerHex    // those of the destination
+	answerFlags  // the same, written as flags is
 	metering     // whether the exporter saw the packets at ingress or at egress
 	nanoseconds  // of logged
 	uptime       // of the exporter at logged, in milliseconds
@@ -71,7 +72,7 @@ type names map[column]string
 
 // programs is the table of column names. A file is of the program that knows most of its
 // names, the first of equals. It may use the names of all the others too.
-var programs = []*program{anyTable, argus, zeek, nfdump, suricata, goflow2, pmacct, silk, akvorado, aws, cicFlowMeter, flowTools, ecs}
+var programs = []*program{anyTable, argus, zeek, nfdump, suricata, goflow2, pmacct, silk, akvorado, aws, cicFlowMeter, flowTools, ecs, ipfixcol2}
 
 var (
 	// What people call the columns of a database, and IANA's names of IPFIX elements.
@@ -205,6 +206,35 @@ var (
 		natDestination:     "destination.nat.ip,netflow.post_nat_destination_ipv4_address,netflow.post_nat_destination_ipv6_address",
 		natSourcePort:      "source.nat.port,netflow.post_napt_source_transport_port",
 		natDestinationPort: "destination.nat.port,netflow.post_napt_destination_transport_port",
+	}}
+	// The JSON output, with the reverse elements of a biflow (RFC 5103).
+	ipfixcol2 = &program{name: "ipfixcol2", names: names{
+		source:             "iana:sourceIPv4Address,iana:sourceIPv6Address",
+		destination:        "iana:destinationIPv4Address,iana:destinationIPv6Address",
+		sourcePort:         "iana:sourceTransportPort",
+		destinationPort:    "iana:destinationTransportPort",
+		protocol:           "iana:protocolIdentifier",
+		begin:              "iana:flowStartMilliseconds,iana:flowStartMicroseconds,iana:flowStartNanoseconds,iana:flowStartSeconds",
+		end:                "iana:flowEndMilliseconds,iana:flowEndMicroseconds,iana:flowEndNanoseconds,iana:flowEndSeconds",
+		logged:             "iana:observationTimeMilliseconds,ipfix:exportTime",
+		sentBytes:          "iana:octetDeltaCount,iana:octetTotalCount",
+		answerBytes:        "iana@reverse:octetDeltaCount@reverse,iana@reverse:octetTotalCount@reverse",
+		sentPackets:        "iana:packetDeltaCount,iana:packetTotalCount",
+		answerPackets:      "iana@reverse:packetDeltaCount@reverse,iana@reverse:packetTotalCount@reverse",
+		flags:              "iana:tcpControlBits",
+		answerFlags:        "iana@reverse:tcpControlBits@reverse",
+		icmpTypeCode:       "iana:icmpTypeCodeIPv4,iana:icmpTypeCodeIPv6",
+		rate:               "iana:samplingInterval,iana:samplerRandomInterval",
+		event:              "iana:natEvent,iana:firewallEvent",
+		kind:               "@type",
+		exporter:           "ipfix:srcAddr",
+		input:              "iana:ingressInterface",
+		output:             "iana:egressInterface",
+		metering:           "iana:flowDirection",
+		natSource:          "iana:postNATSourceIPv4Address,iana:postNATSourceIPv6Address",
+		natDestination:     "iana:postNATDestinationIPv4Address,iana:postNATDestinationIPv6Address",
+		natSourcePort:      "iana:postNAPTSourceTransportPort",
+		natDestinationPort: "iana:postNAPTDestinationTransportPort",
 	}}
 )
 

@@ -85,6 +85,9 @@ func (f *File) isConnection(v *values) bool {
 		return false
 	case f.program == ecs && string(k) == "false": // Packetbeat's final report has the same packets
 		return false
+	case f.program == ipfixcol2 && string(k) != "ipfix.entry": // options describe the exporter
+		f.fault(noConnection, k)
+		return false
 	case f.program == suricata:
 		if f.events == "" && (string(k) == "flow" || string(k) == "netflow") {
 			f.events = string(k) // where both are logged, each has all connections

@@ -44,7 +44,7 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
   Argus            ra -c, and binetflow as in CTU-13
   Suricata         the flow events of eve.json
   others           goflow2, pmacct, SiLK's rwcut, flow-export -f2 of flow-tools, Akvorado,
-                   AWS VPC logs, CICFlowMeter
+                   ipfixcol2, AWS VPC logs, CICFlowMeter
   any CSV or JSON  with field names such as timestamp, src_ip, dst_ip, src_port, dst_port,
                    protocol, packets, bytes, tcp_flags
   edge list        "src dst" on each line, numbers or addresses; must be the only file
