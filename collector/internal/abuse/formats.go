@@ -53,14 +53,21 @@ func cowrie(r Record, _ string) Event {
 	return e
 }
 
-// crowdSecBans are the decisions of CrowdSec's API. As a threat feed, they have a reader of their own.
+// crowdSecBans are the decisions of CrowdSec's API or cscli's CSV. As a threat feed, they have a reader of their own.
 var crowdSecBans = Format{isCrowdSecBan, crowdSecBan}
 
-func isCrowdSecBan(r Record) bool { return r.has("scope") && r.has("value") && r.has("scenario") }
+func isCrowdSecBan(r Record) bool {
+	isJSON := r.has("scope") && r.has("value") && r.has("scenario")
+	isCSV := r.has("ip") && r.has("action") && r.has("expiration") && r.has("alertid")
+	return isJSON || isCSV
+}
 
 func crowdSecBan(r Record, _ string) Event {
 	e := Event{Claim: Attacks, Address: r.get("value"), Reporter: "crowdsec", Type: "attacker"}
-	hasExpired := strings.HasPrefix(r.get("duration"), "-")
+	if address, isScoped := strings.CutPrefix(r.get("ip"), "Ip:"); isScoped {
+		e.Address = address
+	}
+	hasExpired := strings.HasPrefix(r.get("duration", "expiration"), "-")
 	isDeleted := r.get("role") == notUnderstood // a stream has them in a member of their own, see [inherited]
 	e.IsDoubted = hasExpired || isDeleted || IsSet(r.get("simulated"))
 	return e

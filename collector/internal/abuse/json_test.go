@@ -46,6 +46,12 @@ func TestCrowdSec(t *testing.T) {
 	wantRows(t, `{"new": [`+ban+`]}`, "!attacker 192.0.2.10 by crowdsec")
 	wantRows(t, `{"deleted": [`+ban+`]}`, "attacker 192.0.2.10 by crowdsec")
 	wantRows(t, strings.Replace(ban, "3h", "-3h", 1), "attacker 192.0.2.10 by crowdsec")
+
+	const csv = "id,source,ip,reason,action,country,as,events_count,expiration,simulated,alert_id\n" +
+		"1,crowdsec,Ip:192.0.2.10,crowdsecurity/ssh-bf,ban,,,6,3h,false,7\n"
+	wantRows(t, csv, "!attacker 192.0.2.10 by crowdsec")
+	wantRows(t, strings.Replace(csv, "3h", "-3h", 1), "attacker 192.0.2.10 by crowdsec")
+	wantRows(t, strings.Replace(csv, "false", "true", 1), "attacker 192.0.2.10 by crowdsec")
 }
 
 func TestBadLineCostsOnlyItself(t *testing.T) {

@@ -205,6 +205,7 @@ func FuzzRead(f *testing.F) {
 		"10.0.0.1\n# c\n2001:db8::1 # bot\n", "10.0.0.0/8\n\x00", "10.0.0.0 255.255.0.0\n10.1.0.0\t10.1.0.255\t24\n10.2.0.1-9\nhxxp://10[.]0.0.1:81/a",
 		"a,b\n10.0.0.1,\"x\n10.0.0.2\"\n", `{"10.0.0.1":{"a":["10.0.0.2"]},"b":{"c":"10.0.0.3"}}`,
 		intelMQEvents, mispEvent, mispCSV, sinkholeReport, threatFoxCSV, stixBundle, rules, routerOSExport, maltrailFile, maltrailCSV, crowdSecCSV,
+		crowdSecTable, "Ip:10.0.0.1\nRange:10.1.0.0/24\n",
 		"ip,ports,confidence,last_seen,sensor\n10.0.0.1,\"80,8000-8003\",0.4,31/12/25,10.0.0.2\n",
 	} {
 		f.Add(text)

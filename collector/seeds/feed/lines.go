@@ -98,10 +98,14 @@ func (t *text) splitLines(data []byte, atEOF bool) (advance int, line []byte, er
 }
 
 func (t *text) take(raw string) error {
+	if strings.HasPrefix(raw, "│") { // cscli's table, as on a terminal
+		raw = strings.ReplaceAll(raw, "│", "|")
+	}
 	hadHeader := t.table.sure
 	line := strings.TrimSpace(strings.TrimPrefix(raw, "\ufeff")) // files may have been joined
 	switch {
 	case strings.Trim(line, ",;|\t \"") == "" || strings.HasPrefix(line, "```"):
+	case tableFrame.MatchString(line):
 	case t.isComment(line):
 		t.comments++
 		t.trails = t.trails || isTrailComment(line)
@@ -162,6 +166,11 @@ func (t *text) join(line *string, n int, between string) bool {
 // count if it has nothing else; otherwise only one does.
 func (t *text) free(line string) {
 	line = cutComment(line)
+	if cell := strings.Trim(line, `",;`); isScoped(cell) {
+		entries, why := crowdSec(record{{key: "ip", value: cell}})
+		t.sure.put(t.line, entries, why)
+		return
+	}
 	if entries, why := value(line); why == fine && len(entries) == 1 {
 		t.noteNumber(line, entries[0])
 		t.sure.put(t.line, entries, fine)

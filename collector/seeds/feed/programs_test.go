@@ -58,3 +58,26 @@ func TestCrowdSec(t *testing.T) {
 		attacker, "1 an address outside")
 	want(t, ":global CrowdSecAddIP;\n$CrowdSecAddIP 192.0.2.10 \"ssh-bf\" \"3h\"\n", attacker)
 }
+
+const crowdSecTable = `╭────┬──────────┬─────────────────────┬────────┬────────────┬────────────────────┬────────────╮
+│ ID │  Source  │     Scope:Value     │ Reason │   Action   │         AS         │ expiration │
+├────┼──────────┼─────────────────────┼────────┼────────────┼────────────────────┼────────────┤
+│ 1  │ crowdsec │ Ip:192.0.2.10       │ ssh-bf │ ban        │ 64496 Example, Inc │ 3h58m      │
+│ 2  │ crowdsec │ Ip:198.51.100.7     │ ssh-bf │ (simul)ban │                    │ 3h         │
+│ 3  │ cscli    │ Range:2001:db8::/64 │ manual │ ban        │                    │ -3m        │
+╰────┴──────────┴─────────────────────┴────────┴────────────┴────────────────────┴────────────╯
+2 duplicated entries skipped
+`
+
+// cscli decisions list prints a table by default, and people cut columns out of its CSV.
+func TestCrowdSecScopes(t *testing.T) {
+	const decisions = "192.0.2.10@attacker 198.51.100.7@attacker?low-confidence 2001:db8::/64@attacker?outdated"
+	want(t, crowdSecTable, decisions)
+	ascii := strings.NewReplacer("│", "|", "─", "-", "╭", "+", "┬", "+", "╮", "+", "├", "+", "┼", "+", "┤", "+", "╰", "+", "┴", "+", "╯", "+")
+	want(t, ascii.Replace(crowdSecTable), decisions)
+
+	const both = "198.51.100.7@attacker 2001:db8::/64@attacker"
+	want(t, "Ip:198.51.100.7\nRange:2001:db8::/64\n", both)
+	want(t, "ip\n\"Ip:198.51.100.7\"\nRange:2001:db8::/64 # manual\n", both)
+	want(t, "ip,reason\nIp:198.51.100.7,ssh-bf\nRange:2001:db8::/64,203.0.113.1\n", both)
+}

@@ -38,6 +38,9 @@ func header(line string) (t table, ok bool) {
 		if key != "" && unicode.IsDigit(rune(key[0])) || strings.Contains(c.Text, "://") || strings.ContainsAny(c.Text, "<>{}") {
 			return t, false
 		}
+		if isScoped(c.Text) {
+			return t, false
+		}
 		if key != "" {
 			named++
 		} else {
