@@ -1305,7 +1305,7 @@ components:
           type: integer
           format: int64
         full:
-          description: Always true. Kept for clients of release 0.1.0.
+          description: Always true, for clients of release 0.1.0. It does not mean that the ranks are new. In a large graph, the customers' ranks are kept until the next search, and `searched` tells their age.
           type: boolean
         without:
           description: The collectors that the epoch did not wait for.
