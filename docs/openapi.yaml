@@ -14,6 +14,10 @@ info:
     By default the API listens on loopback and needs no login. `flowhound login add` enables HTTP
     basic authentication. `http.web_config` enables TLS, client certificates, or passwords of its own.
 
+    After 10 wrong passwords from an address, each further one delays that address by up to a second.
+    A request that has waited for 20 seconds gets status 429. A client that returns the cookie
+    `flowhound_device` with its password does not wait.
+
     `http.roles` assigns each login the role `read`, `triage` or `admin`. Each role includes the
     previous one. If `http.roles` is empty, every login has the role `admin`. `x-role` gives the
     minimum role for each operation. An operation with `x-role: none` accepts any valid login.

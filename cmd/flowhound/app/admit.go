@@ -33,6 +33,7 @@ type logins struct {
 	roles    atomic.Pointer[RolesConfig]
 	right    sync.Map   // by name, a digest of the hash and the password that fitted last
 	hashing  sync.Mutex // leaves wrong passwords one core
+	throttle *throttle
 }
 
 // accounts are the passwords that are in force.
@@ -59,6 +60,9 @@ func (l *logins) admit(next http.Handler) http.Handler {
 			w.Header().Set("WWW-Authenticate", `Basic realm="FlowHound", charset="UTF-8"`)
 			http.Error(w, err.Error(), http.StatusUnauthorized)
 			return
+		}
+		if known.table != nil {
+			l.throttle.setCookie(w, r)
 		}
 		who := api.Login{Name: name, Role: l.roles.Load().of(name)}
 		if slices.Contains(l.roles.Load().Portal, name) {
@@ -117,15 +121,17 @@ func (l *logins) accounts() (accounts, error) {
 	return accounts{table: table}, nil
 }
 
+// has reports whether a name is that of a login with a password.
+func (l *logins) has(name string) bool {
+	known, err := l.accounts()
+	return err == nil && known.table[name].Hash != ""
+}
+
 // authenticate returns the name that a password proves, else that of the client's certificate, else "".
 func (l *logins) authenticate(r *http.Request, table login.Table) (string, error) {
 	if table != nil {
 		name, password, isGiven := r.BasicAuth()
-		account, isKnown := table[name]
-		if !isGiven || !l.fits(name, cmp.Or(account.Hash, decoyHash), password) {
-			return "", errPassword
-		}
-		if !isKnown || account.Hash == "" {
+		if !isGiven || !l.fits(name, table[name].Hash, password) {
 			return "", errPassword
 		}
 		return name, nil
@@ -140,14 +146,16 @@ func (l *logins) authenticate(r *http.Request, table login.Table) (string, error
 }
 
 // fits reports whether a password has a hash. bcrypt is slow on purpose, so it is asked once.
+// No password has the hash "", which is that of an unknown name.
 func (l *logins) fits(name, hash, password string) bool {
 	digest := sha256.Sum256([]byte(hash + password))
-	if known, _ := l.right.Load(name); known == digest {
+	if known, _ := l.right.Load(name); known == digest && hash != "" {
 		return true
 	}
 	l.hashing.Lock()
 	defer l.hashing.Unlock()
-	if bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) != nil {
+	err := bcrypt.CompareHashAndPassword([]byte(cmp.Or(hash, decoyHash)), []byte(password))
+	if err != nil || hash == "" {
 		return false
 	}
 	l.right.Store(name, digest)

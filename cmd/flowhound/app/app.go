@@ -103,6 +103,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	a.screenDecisions()
 	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.routes, deps.Logger)
 	a.http.logins.keyFile = a.revealKeyFile()
+	a.registry.MustRegister(a.http.logins.throttle.wrong)
 	return a, nil
 }
 
