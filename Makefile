@@ -142,7 +142,7 @@ PANELS := $(CURDIR)/bin/_panels
 dashboards: deps ## draw every panel with Grafana's own code, into bin/_panels/*.png (500 MB from npm)
 	@if ! npm ping >/dev/null 2>&1; then echo "skipped: there is no npm, or it does not reach its registry"; else \
 	  $(MAKE) $(PANELS)/panels.js && \
-	  FLOWHOUND_PANELS=$(PANELS) $(GO) test -count=1 -v -run '^TestQueriesReturnData$$' ./grafana; fi
+	  FLOWHOUND_PANELS=$(PANELS) $(GO) test -count=1 -v -run '^Test(QueriesReturnData|ScoreboardPanels)$$' ./grafana; fi
 
 $(PANELS)/panels.js: grafana/testdata/panels.tsx $(PANELS)/node_modules
 	NODE_PATH=$(PANELS)/node_modules $(PANELS)/node_modules/.bin/esbuild $< --outfile=$@ --bundle --minify --format=esm \

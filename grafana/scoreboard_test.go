@@ -49,4 +49,7 @@ func TestScoreboardPanels(t *testing.T) {
 	s.want(queries[`infected.json: panel "Rows of outside reports" query A`], 2, `feed="cert",outcome="no_holder"`)
 	s.want(queries[`infected.json: panel "Rows of outside reports" query B`], 0, `feed="cert"`)
 	s.check()
+	if panels := os.Getenv("FLOWHOUND_PANELS"); panels != "" {
+		drawScoreboard(t, startPrometheus(t, a.http), panels)
+	}
 }

@@ -5,9 +5,10 @@
 import { createRoot } from "react-dom/client";
 import {
   applyFieldOverrides, createTheme, dateTime, EventBusSrv, FieldType, getDisplayValueAlignmentFactors, getFieldDisplayValues,
-  standardFieldConfigEditorRegistry, toDataFrame, VizOrientation,
+  formattedValueToString, getFieldDisplayName, standardFieldConfigEditorRegistry, standardTransformers, toDataFrame, VizOrientation,
 } from "@grafana/data";
 import { BarGauge, BigValue, PanelChrome, PanelContextProvider, ThemeContext, TimeSeries, VizRepeater } from "@grafana/ui";
+import { lastValueFrom, of } from "rxjs";
 import "uplot/dist/uPlot.min.css";
 
 // Grafana looks at these of a panel's settings only.
@@ -19,7 +20,29 @@ const to = Number(ask.get("to")), seconds = 60, from = to - seconds;
 const timeRange = { from: dateTime(from * 1000), to: dateTime(to * 1000), raw: { from: "", to: "" } };
 const theme = createTheme({ colors: { mode: "light" } });
 
-// query returns a frame for each series that Prometheus answers.
+// tableOf returns an instant vector as Grafana's data source does for the format "table",
+// in a panel with several queries: a row for each series, and a column for each label.
+function tableOf(refId, series) {
+  const labels = [...new Set(series.flatMap((s) => Object.keys(s.metric)))].sort();
+  return toDataFrame({ refId, fields: [
+    { name: "Time", type: FieldType.time, values: series.map((s) => s.value[0] * 1000) },
+    ...labels.map((name) => ({ name, type: FieldType.string, values: series.map((s) => s.metric[name] ?? "") })),
+    { name: `Value #${refId}`, type: FieldType.number, values: series.map((s) => Number(s.value[1])) },
+  ] });
+}
+
+// transform applies a panel's transformations. An unknown one is an error.
+async function transform(frames, transformations = []) {
+  for (const { id, options } of transformations) {
+    const transformer = Object.values(standardTransformers).find((t) => t.id === id);
+    if (!transformer) throw new Error(`unknown transformation ${id}`);
+    const operator = transformer.operator({ ...transformer.defaultOptions, ...options }, { interpolate: (s) => s });
+    frames = await lastValueFrom(of(frames).pipe(operator));
+  }
+  return frames;
+}
+
+// query returns a frame for each series that Prometheus answers, or one table of them.
 async function query(target) {
   const variables = { $instance: ".*", $__rate_interval: "4s", $__range: `${seconds}s` };
   const query = Object.entries(variables).reduce((e, [name, value]) => e.replaceAll(name, value), target.expr);
@@ -27,6 +50,7 @@ async function query(target) {
   const answer = await fetch(`/api/v1/${kind}?` + new URLSearchParams({ query, start: from, end: to, time: to, step: "1" }));
   const { status, error, data } = await answer.json();
   if (status !== "success") throw new Error(error);
+  if (target.format === "table" && data.result.length > 0) return [tableOf(target.refId, data.result)];
   return data.result.map(({ metric, values, value }) => {
     const name = target.legendFormat?.replace(/{{(\w+)}}/g, (_, label) => metric[label] ?? "");
     const points = values ?? [value];
@@ -41,10 +65,20 @@ async function query(target) {
 const line = { drawStyle: "line", lineWidth: 1, showPoints: "never", axisPlacement: "auto", scaleDistribution: { type: "linear" } };
 const list = { showLegend: true, displayMode: "list", placement: "bottom", calcs: [] };
 
+// table draws a frame in plain HTML, since the Table of @grafana/ui does not render in this bundle.
+function table(frame) {
+  const cell = (field, i) => <td key={field.name}>{formattedValueToString(field.display(field.values[i]))}</td>;
+  return <table style={{ width: "100%", textAlign: "left" }}>
+    <thead><tr>{frame.fields.map((field) => <th key={field.name}>{getFieldDisplayName(field, frame)}</th>)}</tr></thead>
+    <tbody>{Array.from({ length: frame.length }, (_, i) => <tr key={i}>{frame.fields.map((field) => cell(field, i))}</tr>)}</tbody>
+  </table>;
+}
+
 function content(panel, data, width, height) {
   if (panel.type === "timeseries") {
     return <TimeSeries frames={data} timeRange={timeRange} timeZone="utc" width={width} height={height} legend={panel.options?.legend ?? list} />;
   }
+  if (panel.type === "table") return table(data[0]);
   const { options = {} } = panel, bars = panel.type === "bargauge";
   const values = () => getFieldDisplayValues({
     data, theme, fieldConfig: panel.fieldConfig, reduceOptions: { calcs: ["lastNotNull"], values: false },
@@ -63,7 +97,10 @@ async function draw(panel) {
   let data = [], state = "ok", says = "";
   try {
     data = (await Promise.all(panel.targets.map(query))).flat();
-    if (!data.some((f) => f.fields[1].values.some(Number.isFinite))) state = "empty";
+    data = await transform(data, panel.transformations);
+    if (panel.type === "table" && data.length > 1) throw new Error(`${data.length} frames, and a table shows only one`);
+    const hasNumbers = (field) => field.type === FieldType.number && field.values.some(Number.isFinite);
+    if (!data.some((f) => f.fields.some(hasNumbers))) state = "empty";
   } catch (e) {
     state = "error", says = String(e);
   }
