@@ -106,6 +106,7 @@ pure:
     - "**/collector/visit/*.go"
     - "**/federation/wire/*.go"
     - "**/internal/bitset/*.go"
+    - "**/internal/cidr/*.go"
     - "**/internal/cover/*.go"
     - "**/internal/flow/*.go"
     - "**/internal/packed/*.go"
@@ -137,6 +138,7 @@ pure:
     github.com/flowhound/flowhound/collector/transition$,
     github.com/flowhound/flowhound/federation/wire$,
     github.com/flowhound/flowhound/internal/bitset$,
+    github.com/flowhound/flowhound/internal/cidr$,
     github.com/flowhound/flowhound/internal/cover$,
     github.com/flowhound/flowhound/internal/flow$,
     github.com/flowhound/flowhound/internal/packed$,
@@ -162,6 +164,9 @@ pure:
 goflow2:
   files: ["!**/collector/template/*.go"]
   deny: {github.com/netsampler/goflow2: see .depguard.yaml}
+bart:
+  files: ["!**/internal/cidr/*.go"]
+  deny: {github.com/gaissmai/bart: see .depguard.yaml}
 nats:
   files: ["!**/federation/log/*.go", "!**/federation/former/*.go"]
   deny: {github.com/nats-io: see .depguard.yaml}

@@ -4,8 +4,7 @@ import (
 	"encoding/binary"
 	"net/netip"
 
-	"github.com/gaissmai/bart"
-
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -19,7 +18,7 @@ type NAT interface {
 
 // Customers tells the operator's customers from outside hosts. It is safe for concurrent use.
 type Customers struct {
-	prefixes bart.Lite
+	prefixes cidr.Set
 	blocks   [1 << 16]coverage // by the first 16 bits of an IPv4 address: spares most a search
 	nat      NAT               // may be nil
 }

@@ -10,11 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -31,7 +30,7 @@ type allowlist struct {
 	mu        sync.Mutex // guards all below
 	rules     Harmless   // with only those exempt prefixes that are named whole
 	permuters []*pseudonym.Permuter
-	watched   *bart.Table[[]string] // the other exempt prefixes, with their kinds; never changed, only replaced
+	watched   *cidr.Table[[]string] // the other exempt prefixes, with their kinds; never changed, only replaced
 	room      int                   // for hosts of these, one for each kind
 	seen      map[netip.Addr]uint64 // these hosts, with the last flush that had them
 	flushes   uint64
@@ -40,12 +39,12 @@ type allowlist struct {
 
 	shared []wire.Host // see [wire.Rules]; never changed, only replaced
 
-	ruled   *bart.Table[[]string] // all prefixes of the rules, if there are subscribers; never changed, only replaced
+	ruled   *cidr.Table[[]string] // all prefixes of the rules, if there are subscribers; never changed, only replaced
 	tenants map[tenant]time.Time  // with when they last had traffic
 }
 
 func newAllowlist(log publish.Log, collector string) *allowlist {
-	return &allowlist{log: log, collector: collector, watched: new(bart.Table[[]string]), seen: map[netip.Addr]uint64{}, ruled: new(bart.Table[[]string])}
+	return &allowlist{log: log, collector: collector, watched: new(cidr.Table[[]string]), seen: map[netip.Addr]uint64{}, ruled: new(cidr.Table[[]string])}
 }
 
 // use puts rules into force. The first permuter is the one in use, and the others are former ones.
@@ -54,7 +53,7 @@ func (a *allowlist) use(ctx context.Context, h Harmless, permuters []*pseudonym.
 	if err != nil {
 		return err
 	}
-	ruled := new(bart.Table[[]string])
+	ruled := new(cidr.Table[[]string])
 	if a.subscribers.Table != nil {
 		ruled = h.ruledPrefixes(permuters[0].IPv6Prefix())
 	}
@@ -115,14 +114,14 @@ func (a *allowlist) useShared(shared []wire.Host) {
 }
 
 // prefixes returns the exempt prefixes whose hosts must be noted.
-func (a *allowlist) prefixes() *bart.Table[[]string] {
+func (a *allowlist) prefixes() *cidr.Table[[]string] {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.watched
 }
 
 // ruledPrefixes returns the prefixes whose tenants must be noted.
-func (a *allowlist) ruledPrefixes() *bart.Table[[]string] {
+func (a *allowlist) ruledPrefixes() *cidr.Table[[]string] {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.ruled
@@ -169,7 +168,7 @@ func (a *allowlist) forgetOldest() {
 func (a *allowlist) kindsOf(host netip.Addr) []string { return kindsOver(a.watched, alone(host)) }
 
 // kindsOver returns the kinds of all prefixes that contain p, each once.
-func kindsOver(prefixes *bart.Table[[]string], p netip.Prefix) (kinds []string) {
+func kindsOver(prefixes *cidr.Table[[]string], p netip.Prefix) (kinds []string) {
 	for _, more := range prefixes.Supernets(p) {
 		kinds = append(kinds, more...)
 	}

@@ -4,24 +4,23 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // confirmed are the C2 servers that verdicts list. The detectors have their entries already, so the collector
 // only treats their traffic as that of listed hosts. They do not change.
 type confirmed struct {
-	hosts   *bart.Lite
+	hosts   *cidr.Set
 	servers *Servers
 }
 
 // UseConfirmed replaces the C2 servers that verdicts list, or may list soon. It leaves out those that neither p nor one
 // of the former permuters named. The next [Known.Tell] tells which ones are shared.
 func (k *Known) UseConfirmed(servers []wire.Seed, p *pseudonym.Permuter, former ...*pseudonym.Permuter) {
-	hosts := new(bart.Lite)
+	hosts := new(cidr.Set)
 	var entries []Entry
 	var shared []wire.Host
 	for _, s := range servers {

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 )
 
 // A feed says what is true now. If it stops saying so because time has passed, it takes nothing back: the
@@ -96,7 +95,7 @@ const (
 // statements are the entries of a revision, by the hosts that they list.
 type statements struct {
 	ipv6Prefix int
-	table      bart.Table[[]*Entry]
+	table      cidr.Table[[]*Entry]
 }
 
 // revokedDoubt marks a revoked entry among the statements.

@@ -8,11 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -103,7 +102,7 @@ func (e Exempt) add(kind string, p netip.Prefix) { e[kind] = append(e[kind], con
 // how many hosts of those the log has room for. If not all prefixes fit, the smallest ones get up to
 // half of the room, and so they do if subscribers need room. Hosts are told apart by so many bits of an
 // IPv6 address. A named subscriber becomes a whole prefix of one host.
-func (e Exempt) split(ipv6Prefix int, s Subscribers) (whole Exempt, watched *bart.Table[[]string], room int) {
+func (e Exempt) split(ipv6Prefix int, s Subscribers) (whole Exempt, watched *cidr.Table[[]string], room int) {
 	type exemption struct {
 		kind   string
 		prefix netip.Prefix
@@ -111,7 +110,7 @@ func (e Exempt) split(ipv6Prefix int, s Subscribers) (whole Exempt, watched *bar
 	}
 	var all []exemption
 	needed := 0
-	whole, watched, room = Exempt{}, new(bart.Table[[]string]), maxExempt
+	whole, watched, room = Exempt{}, new(cidr.Table[[]string]), maxExempt
 	for _, kind := range slices.Sorted(maps.Keys(e)) {
 		for _, subscriber := range e.Subscribers(kind, s.Namer) {
 			whole.add(kind, alone(subscriber.NetIP()))

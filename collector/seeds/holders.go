@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -45,7 +44,7 @@ func (s soleHolders) note(addresses netip.Prefix, subscriber flow.Addr) {
 }
 
 // of returns the only holder of some addresses, among the listed leases and those from before.
-func (s soleHolders) of(addresses netip.Prefix, listed *bart.Table[[]subscribers.Lease]) (subscriber flow.Addr, ok bool) {
+func (s soleHolders) of(addresses netip.Prefix, listed *cidr.Table[[]subscribers.Lease]) (subscriber flow.Addr, ok bool) {
 	for _, leases := range overlapping(listed, addresses) {
 		for _, l := range leases {
 			s.note(addresses, l.Subscriber)
@@ -59,7 +58,7 @@ func (x *Index) holders(table *subscribers.Table, sole soleHolders, now time.Tim
 	if !x.listsHolders {
 		return nil
 	}
-	var listed bart.Table[[]subscribers.Lease]
+	var listed cidr.Table[[]subscribers.Lease]
 	for l := range table.Leases() {
 		if x.table.OverlapsPrefix(l.Prefix) {
 			network := Cut(l.Prefix, x.ipv6Prefix)
@@ -95,7 +94,7 @@ func (x *Index) holders(table *subscribers.Table, sole soleHolders, now time.Tim
 }
 
 // holderAt returns the subscriber that alone can have held some addresses at the time of an entry.
-func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscribers.Lease], table *subscribers.Table, now time.Time) (subscriber flow.Addr, ok bool) {
+func holderAt(at time.Time, addresses netip.Prefix, listed *cidr.Table[[]subscribers.Lease], table *subscribers.Table, now time.Time) (subscriber flow.Addr, ok bool) {
 	entry := subscribers.Sighting{Addr: addresses.Addr(), Time: at, IsReport: true}
 	if isDate := at.Truncate(24 * time.Hour).Equal(at); isDate {
 		entry.Precision = wire.ToTheDay
@@ -117,7 +116,7 @@ func holderAt(at time.Time, addresses netip.Prefix, listed *bart.Table[[]subscri
 }
 
 // overlapping returns the prefixes of a table that share an address with p.
-func overlapping[V any](table *bart.Table[V], p netip.Prefix) iter.Seq2[netip.Prefix, V] {
+func overlapping[V any](table *cidr.Table[V], p netip.Prefix) iter.Seq2[netip.Prefix, V] {
 	return func(yield func(netip.Prefix, V) bool) {
 		for wider, v := range table.Supernets(p) {
 			if !yield(wider, v) {

@@ -5,11 +5,10 @@ import (
 	"maps"
 	"os"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 )
 
 // The rows of the feeds with the role infected.
@@ -133,7 +132,7 @@ func (l Loader) ofFolder(folder *inbox.Folder, err error) (revision, wire.Feed, 
 
 // ofReports returns an entry for each address that some reports accuse.
 func (l Loader) ofReports(folder *inbox.Folder) (revision, wire.Feed) {
-	var customers bart.Lite
+	var customers cidr.Set
 	for _, p := range l.Customers {
 		customers.Insert(p)
 	}

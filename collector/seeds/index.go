@@ -5,16 +5,15 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Index finds the entries of feeds that list an address. It is safe for concurrent use.
 type Index struct {
 	ipv6Prefix int
-	table      bart.Table[[]*listing]
+	table      cidr.Table[[]*listing]
 	alone      map[listing][]*listing // shared by all networks that have no other listing
 	// listsHolders says that some entry is no report.
 	listsHolders bool

@@ -11,12 +11,11 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -28,7 +27,7 @@ type Known struct {
 	collector   string
 	servers     atomic.Pointer[Servers]
 	confirmed   atomic.Pointer[confirmed] // nil for none
-	shared      atomic.Pointer[bart.Lite] // the networks of the feeds with that role; nil for none
+	shared      atomic.Pointer[cidr.Set]  // the networks of the feeds with that role; nil for none
 	allowlist   *allowlist
 	subscribers *subscribers.Table // nil for none
 
@@ -41,7 +40,7 @@ type Known struct {
 	mu         sync.Mutex // guards all below
 	used       bool       // lists are in use
 	generation flow.Generation
-	all        *bart.Lite  // every listed address and network
+	all        *cidr.Set   // every listed address and network
 	listed     []wire.Seed // hosts that need not be seen, in canonical order
 	watched    *Index      // the other entries
 	seen       map[flow.Host]sighting
@@ -61,7 +60,7 @@ type Known struct {
 
 // NewKnown returns no bots, for which nothing is written.
 func NewKnown(log publish.Log, collector string) *Known {
-	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(bart.Lite), watched: new(Index), whole: new(Index), sole: soleHolders{}, seen: map[flow.Host]sighting{}}
+	return &Known{log: log, collector: collector, allowlist: newAllowlist(log, collector), all: new(cidr.Set), watched: new(Index), whole: new(Index), sole: soleHolders{}, seen: map[flow.Host]sighting{}}
 }
 
 // UseFeeds makes what the feeds have the seeds of the collector, named by p. Hosts that were seen
@@ -143,7 +142,7 @@ func (k *Known) use(lists Lists, before map[wire.Seed]flow.Addr, p *pseudonym.Pe
 	// A million entries take a second, for which flushes must not wait.
 	var listed []wire.Seed
 	bits := p.IPv6Prefix()
-	all, watched, whole := new(bart.Lite), NewIndex(nil, bits), toldWhole(lists, bits)
+	all, watched, whole := new(cidr.Set), NewIndex(nil, bits), toldWhole(lists, bits)
 	ofListed := NewIndex(nil, bits)
 	for name, list := range lists {
 		for _, e := range list {
@@ -267,19 +266,19 @@ func (k *Known) note(w *Watch) {
 // Watch names hosts, and notes those that become seeds when they are seen.
 type Watch struct {
 	*pseudonym.Permuter
-	all     *bart.Lite
+	all     *cidr.Set
 	watched *Index
 	some    bool
 	seen    map[flow.Host]flow.Addr
 
 	confirmed *confirmed // nil for none
 
-	exempt     *bart.Table[[]string] // nil if all exempt hosts are in the log
+	exempt     *cidr.Table[[]string] // nil if all exempt hosts are in the log
 	exemptSeen map[netip.Addr]bool
 
 	holders  map[flow.Addr]bool    // the subscribers that feeds list
 	reported map[flow.Addr]bool    // likewise, by reports
-	ruled    *bart.Table[[]string] // nil if no subscriber can be a tenant
+	ruled    *cidr.Table[[]string] // nil if no subscriber can be a tenant
 	tenants  map[tenant]bool
 	replaced []netip.Addr // the addresses of these, if there are large exempt prefixes
 }

@@ -11,11 +11,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/internal/inbox"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 )
 
 // Lists are the entries of feeds, by their names.
@@ -231,7 +230,7 @@ func modified(path string, now time.Time) time.Time {
 // checkOwnNetworks warns of C2 servers within the customer prefixes. One address may well be a
 // customer's server. A whole network is a mistake that would accuse all its subscribers, and is doubted.
 func (l Loader) checkOwnNetworks(path string, entries []Entry) {
-	var own bart.Lite
+	var own cidr.Set
 	for _, p := range l.Customers {
 		own.Insert(p)
 	}
@@ -282,8 +281,8 @@ func (l Loaded) kept(name string, role wire.Role) (entries []Entry, state wire.F
 	return entries, state
 }
 
-func tableOf(lists Lists) *bart.Lite {
-	table := new(bart.Lite)
+func tableOf(lists Lists) *cidr.Set {
+	table := new(cidr.Set)
 	for _, list := range lists {
 		for _, e := range list {
 			table.Insert(e.Prefix)
@@ -293,7 +292,7 @@ func tableOf(lists Lists) *bart.Lite {
 }
 
 // doubtShared doubts the entries in a shared network, built in or of a feed.
-func doubtShared(entries []Entry, shared *bart.Lite) {
+func doubtShared(entries []Entry, shared *cidr.Set) {
 	for i := range entries {
 		e := &entries[i]
 		// A network of infected hosts accuses nobody of using a shared server within it.

@@ -5,10 +5,9 @@ import (
 	"net/netip"
 	"sync"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/seeds/feed"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 )
 
 // Entry is a host or a network of a feed, with the fields of its [wire.Seed].
@@ -124,8 +123,8 @@ func objection(p netip.Prefix) (why int, ok bool) {
 }
 
 func overlaps(networks ...string) func(netip.Prefix) bool {
-	table := sync.OnceValue(func() *bart.Lite {
-		t := new(bart.Lite)
+	table := sync.OnceValue(func() *cidr.Set {
+		t := new(cidr.Set)
 		for _, text := range networks {
 			t.Insert(netip.MustParsePrefix(text))
 		}

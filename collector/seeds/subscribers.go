@@ -31,7 +31,7 @@ func (w *Watch) Holds(subscriber, address *flow.Addr) {
 	if w.ruled == nil || !w.ruled.Contains(address.NetIP()) {
 		return
 	}
-	prefix, _, _ := w.ruled.LookupPrefixLPM(alone(address.NetIP()))
+	prefix := w.ruled.LongestMatch(address.NetIP())
 	w.tenants[tenant{*subscriber, prefix}] = true
 	if w.exempt != nil {
 		w.replaced = append(w.replaced, w.Cut(*address).NetIP())

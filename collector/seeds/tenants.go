@@ -8,9 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -32,8 +31,8 @@ type tenant struct {
 }
 
 // ruledPrefixes returns the prefixes of the rules, each with its kinds.
-func (h Harmless) ruledPrefixes(ipv6Prefix int) *bart.Table[[]string] {
-	ruled := new(bart.Table[[]string])
+func (h Harmless) ruledPrefixes(ipv6Prefix int) *cidr.Table[[]string] {
+	ruled := new(cidr.Table[[]string])
 	add := func(kind string, prefixes []config.Prefix) {
 		for _, p := range prefixes {
 			network := Cut(p.Prefix, ipv6Prefix)
@@ -50,7 +49,7 @@ func (h Harmless) ruledPrefixes(ipv6Prefix int) *bart.Table[[]string] {
 
 // tenantsOf returns who held an address of the prefixes within the window, and until when. It is asked
 // at a start and a reload, when the traffic that the window has will not be seen again.
-func (s Subscribers) tenantsOf(ruled *bart.Table[[]string]) map[tenant]time.Time {
+func (s Subscribers) tenantsOf(ruled *cidr.Table[[]string]) map[tenant]time.Time {
 	tenants := map[tenant]time.Time{}
 	if s.Table == nil || ruled.Size() == 0 {
 		return tenants

@@ -9,17 +9,16 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/gaissmai/bart"
-
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Rules are those of one network. The nil value knows what needs no configuration. They
 // are safe for concurrent use.
 type Rules struct {
-	nat64  bart.Table[int] // the length of each prefix, in bytes
+	nat64  cidr.Table[int] // the length of each prefix, in bytes
 	relays []flow.Addr
-	maps   bart.Table[*Mapping] // by IPv4 prefix
+	maps   cidr.Table[*Mapping] // by IPv4 prefix
 }
 
 // New returns the rules of a valid configuration.

@@ -1,12 +1,11 @@
 package replay
 
 import (
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -36,7 +35,7 @@ func listed(v *graph.View, hosts plain) map[string][]wire.Seed {
 
 // Within returns a test for the hosts in some prefixes, and for the subscribers with traffic there.
 func (h *Holders) Within(prefixes []config.Prefix) func(flow.Addr) bool {
-	var table bart.Lite
+	var table cidr.Set
 	for _, p := range prefixes {
 		table.Insert(seeds.Cut(p.Prefix, HostBits))
 	}

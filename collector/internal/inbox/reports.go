@@ -7,10 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gaissmai/bart"
-
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/cidr"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -41,8 +40,8 @@ type Feed struct {
 type Reports struct {
 	table             *subscribers.Table
 	names             Names
-	customers, exempt bart.Lite
-	ignored           bart.Lite
+	customers, exempt cidr.Set
+	ignored           cidr.Set
 	anyAge            bool
 	feeds             []*feedRows
 }
