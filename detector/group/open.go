@@ -7,6 +7,9 @@ import (
 	"github.com/flowhound/flowhound/internal/huge"
 )
 
+// peersWorthCollecting is the size of a network from which a search leaves enough garbage for a collection of its own.
+const peersWorthCollecting = 1 << 17
+
 // scanOpen looks for groups among the hosts that are in none, in the cores that links of peers
 // alone make. What everybody asks the same servers for ties bots to all others, so that no other
 // core holds them alone: at the edge of a network, where they share peers outside but have no link
@@ -16,7 +19,9 @@ func (s *scanner) scanOpen() []Group {
 		return nil // scan has seen all of it
 	}
 	// The search until now left much behind, and this network may be as large as the whole one.
-	runtime.GC()
+	if len(s.Peers) >= peersWorthCollecting {
+		runtime.GC()
+	}
 	open, hosts := s.open()
 	islands := s.islands(&open, hosts)
 	var groups []Group

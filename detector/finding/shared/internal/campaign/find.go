@@ -69,8 +69,8 @@ type finder struct {
 
 	// Of the search for one campaign:
 	source     *Source
-	known      []int32 // the bots that are not explained
-	isProposed map[int32]bool
+	known      []int32        // the bots that are not explained
+	isProposed []bool         // by server
 	usable     map[int32]bool // a cache
 }
 
@@ -140,7 +140,7 @@ func (f *finder) begin(source *Source, bots []int32) {
 	f.reset()
 	f.source = source
 	f.known = bots
-	f.isProposed = map[int32]bool{}
+	f.isProposed = make([]bool, len(f.with))
 	f.usable = map[int32]bool{}
 	clear(f.isBot)
 	for _, c := range bots {

@@ -103,12 +103,17 @@ func (s *set) peel(leastShare float64) {
 
 // guess returns the server outside the set that most likely belongs with it. If each bot uses two of forty
 // servers, hardly any two servers share enough clients to prove it, while a dozen together do.
-func (s *set) guess(isUsable func(server int32) bool, isProposed map[int32]bool) (best int32, ok bool) {
+func (s *set) guess(isUsable func(server int32) bool, isProposed []bool) (best int32, ok bool) {
 	const withKnownBot = 3 // log odds that a server is of the campaign
 	coverage := s.coverage(s.size())
 	most, mostForEach := 0., -math.Log(coverage)
 	for _, server := range s.touched {
 		if mayWin := float64(s.shared[server])*mostForEach+withKnownBot >= most; !mayWin {
+			continue
+		}
+		// With no more shared clients among more clients, a server needs a known bot that the best one lacks.
+		isLooser := ok && s.shared[server] <= s.shared[best] && s.clients(server) > s.clients(best)
+		if isLooser && (isProposed[best] || !isProposed[server]) {
 			continue
 		}
 		// Bots choose evenly from their list, so a far larger server is more likely their vendor's.
