@@ -24,6 +24,7 @@ import (
 type keyring struct {
 	*pseudonym.Keys
 	permuters map[flow.Generation]*pseudonym.Permuter
+	revealed  map[string]netip.Addr // by pseudonym; one poll asks for each many times
 	// err is about the first pseudonym that this file cannot have made.
 	err error
 	// reportFile returns the collector's, and is nil if that is not at hand.
@@ -39,7 +40,7 @@ func openKeyring(path string) (*keyring, error) {
 }
 
 func newKeyring(keys *pseudonym.Keys) (k *keyring, err error) {
-	k = &keyring{Keys: keys, permuters: map[flow.Generation]*pseudonym.Permuter{}}
+	k = &keyring{Keys: keys, permuters: map[flow.Generation]*pseudonym.Permuter{}, revealed: map[string]netip.Addr{}}
 	for _, g := range keys.Generations() {
 		if k.permuters[g], err = keys.Permuter(g); err != nil {
 			return nil, err
@@ -57,7 +58,11 @@ func (k *keyring) useReportFile(subscribersFile string) {
 }
 
 // address returns the zero Addr for a pseudonym of an erased generation, and for one that sets k.err.
-func (k *keyring) address(name string) (a netip.Addr) {
+func (k *keyring) address(name string) netip.Addr {
+	a, isRevealed := k.revealed[name]
+	if isRevealed {
+		return a
+	}
 	p, g, err := flow.ParsePseudonym(name)
 	switch {
 	case err != nil:
@@ -68,6 +73,9 @@ func (k *keyring) address(name string) (a netip.Addr) {
 	}
 	if err != nil && k.err == nil {
 		k.err = fmt.Errorf("pseudonym %.40q: %w; is this the key file that the collectors use?", name, err)
+	}
+	if err == nil {
+		k.revealed[name] = a
 	}
 	return a
 }
