@@ -43,7 +43,6 @@ func measureCampaigns(ctx context.Context, s Setup) (result, error) {
 		head = append(head, c.Name)
 	}
 	table := grid{append(head, "others convicted; clean customers watched; false alerts; false leads")}
-	found, convicted, falseAlerts := 0, 0, 0
 	for _, row := range campaigns.Rows {
 		sum, err := measureCampaignRow(ctx, row)
 		if err != nil {
@@ -52,17 +51,11 @@ func measureCampaigns(ctx context.Context, s Setup) (result, error) {
 		cells := []string{row.View.String()}
 		for _, n := range sum.found {
 			cells = append(cells, outOf(n, campaignSeeds))
-			found += n
 		}
 		table.add(append(cells, fmt.Sprintf("%d; %d; %d; %d", sum.convicted, sum.watched, sum.falseAlerts, sum.falseLeads))...)
-		convicted += sum.convicted
-		falseAlerts += sum.falseAlerts
 	}
-	networks := len(campaigns.Rows) * campaignSeeds
 	chance := fmt.Sprintf("With known bots drawn at random in the real ISP, LAN and campus, %d times each, **%d cases** became critical or alerted for a C2 server.", randomDraws, byChance)
-	headline := fmt.Sprintf("%s botnets found with their servers and quiet bots, also at 1:1000. %d false alerts in %d networks, and %d quiet or clean customers reported without a verdict.",
-		outOf(found, networks*len(campaigns.Standard)), falseAlerts, networks, convicted)
-	return result{blocks: []string{table.String(), captured, needed, chance}, headline: headline}, nil
+	return result{blocks: []string{table.String(), captured, needed, chance}}, nil
 }
 
 func measureCampaignRow(ctx context.Context, row campaigns.Row) (campaignRow, error) {
@@ -95,7 +88,7 @@ func measureRealCampaigns(s Setup) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	table := grid{{"real campaign", "known bots", "C2 server found", "quiet bots found", "benign customers", "other servers that are no candidate"}}
+	table := grid{{"real campaign", "known bots", "C2 server found", "hidden bots found", "benign customers", "other servers that are no candidate"}}
 	for _, c := range []struct{ name, file string }{{"Mirai", "mirai-lab-2"}, {"NetSupport RAT", "netsupport"}, {"Hancitor", "hancitor"}} {
 		allAttack := c.name == "Mirai"
 		r, err := campus.WithCampaign(dir, c.file, allAttack)

@@ -38,18 +38,14 @@ func measureMoves(ctx context.Context, s Setup) (result, error) {
 	}
 	table := grid{{"flows", "networks with a first verdict", "bot-days with an open ticket", "innocents notified",
 		"further decisions in a network: mean", "highest"}}
-	var headlines []string
-	for _, view := range []struct{ test, name, headline string }{{"full", "unsampled", "Unsampled"}, {"sampled", "1:1000", "At 1:1000"}} {
+	for _, view := range []struct{ test, name string }{{"full", "unsampled"}, {"sampled", "1:1000"}} {
 		runs, err := tellAllMoves(ctx, program, view.test)
 		if err != nil {
 			return result{}, err
 		}
 		table.add(movesRow(view.name, runs)...)
-		total := sumOfMoves(runs)
-		headlines = append(headlines, fmt.Sprintf("%s, %s of the bot-days with an open ticket, %d innocents notified and %d further decisions.",
-			view.headline, percent(total.share()), total.innocents, total.furtherDecisions))
 	}
-	return result{blocks: []string{table.String()}, headline: strings.Join(headlines, " ")}, nil
+	return result{blocks: []string{table.String()}}, nil
 }
 
 // tellAllMoves tells the networks of one subtest, as many at a time as there are cores.

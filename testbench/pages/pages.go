@@ -35,16 +35,16 @@ type Table struct {
 
 // Tables lists all tables, in the order of their pages.
 var Tables = []Table{
-	{Name: "campaigns", Page: Accuracy, hasHeadline: true, measure: measureCampaigns},
-	{Name: "week", Page: Accuracy, measure: measureWeek},
-	{Name: "moves", Page: Accuracy, hasHeadline: true, measure: measureMoves},
+	{Name: "campaigns", Page: Accuracy, measure: measureCampaigns},
+	{Name: "week", Page: Accuracy, hasHeadline: true, measure: measureWeek},
+	{Name: "moves", Page: Accuracy, measure: measureMoves},
 	{Name: "hosts", Page: Accuracy, hasHeadline: true, measure: measureHosts},
-	{Name: "networks", Page: Accuracy, hasHeadline: true, measure: measureNetworks},
-	{Name: "exports", Page: Accuracy, hasHeadline: true, measure: measureExports},
-	{Name: "situations", Page: Accuracy, hasHeadline: true, measure: measureSituations},
-	{Name: "bots", Page: Accuracy, hasHeadline: true, measure: measureBots},
+	{Name: "networks", Page: Accuracy, measure: measureNetworks},
+	{Name: "exports", Page: Accuracy, measure: measureExports},
+	{Name: "situations", Page: Accuracy, measure: measureSituations},
+	{Name: "bots", Page: Accuracy, measure: measureBots},
 	{Name: "floods", Page: Accuracy, measure: measureFloods},
-	{Name: "sampled", Page: Accuracy, hasHeadline: true, measure: measureSampled},
+	{Name: "sampled", Page: Accuracy, measure: measureSampled},
 	{Name: "unsampled", Page: Accuracy, measure: measureUnsampled},
 	{Name: "botcloud", Page: Accuracy, measure: measureBotCloud},
 	{Name: "beacons", Page: Accuracy, measure: measureBeacons},
@@ -57,7 +57,7 @@ var Tables = []Table{
 	{Name: "million", Page: Performance, isLong: true, measure: measureMillion},
 	{Name: "ring", Page: Performance, measure: measureRing},
 	{Name: "detect", Page: Performance, measure: measureDetect},
-	{Name: "trial", Page: Performance, hasHeadline: true, isLong: true, measure: measureTrial},
+	{Name: "trial", Page: Performance, isLong: true, measure: measureTrial},
 }
 
 // Setup says where the pages and the inputs are.
@@ -71,7 +71,7 @@ type Setup struct {
 // result is what a measurement writes, in Markdown.
 type result struct {
 	blocks   []string // tables and paragraphs
-	headline string   // one cell of the table in README.md, or a sentence there
+	headline string   // one cell of the table in README.md
 }
 
 // Select returns the tables that have one of the names or are on a page of that name. No names select all.

@@ -107,7 +107,7 @@ func measureEdge(ctx context.Context, _ Setup) (result, error) {
 	table.add("contact log", megabytes(day.LogBytes))
 	table.add("P2P bots in a case of bots", outOf(day.Found, day.Infected))
 	table.add("benign customers in cases not rated `probably harmless`", number(day.Benign))
-	headline := fmt.Sprintf("%s subscribers need %s of memory, %s of disk for the contact log, and %s of CPU time per epoch.",
+	headline := fmt.Sprintf("%s subscribers need %s of memory, %s of disk for the contact log, and %s of CPU time per analysis.",
 		number(c.Subscribers), megabytes(day.PeakBytes), megabytes(day.LogBytes), seconds(day.EpochSeconds))
 	return result{blocks: []string{table.String()}, headline: headline}, nil
 }
@@ -151,7 +151,5 @@ func measureTrial(ctx context.Context, s Setup) (result, error) {
 	flows := float64(trial.Flows)
 	table := grid{{"flows", "subscribers", "CPU time", "elapsed", "peak memory"}}
 	table.add(millions(flows), number(trial.Subscribers), seconds(run.CPUSeconds), seconds(run.Seconds), megabytes(run.PeakBytes))
-	headline := fmt.Sprintf("%.0f million sampled flows take %.1f minutes of CPU time and %.1f GB of memory.",
-		flows/1e6, run.CPUSeconds/60, float64(run.PeakBytes)/1e9)
-	return result{blocks: []string{table.String()}, headline: headline}, nil
+	return result{blocks: []string{table.String()}}, nil
 }

@@ -83,7 +83,6 @@ func measureHosts(ctx context.Context, s Setup) (result, error) {
 
 func measureNetworks(_ context.Context, s Setup) (result, error) {
 	table := grid{{"network", "bots on the infected list", "benign hosts on the infected list", "watch list", "alerts"}}
-	var allBots, allFound, allAccused int
 	for _, n := range []network{realISP, realLAN} {
 		flows, err := n.read(s)
 		if err != nil {
@@ -98,12 +97,8 @@ func measureNetworks(_ context.Context, s Setup) (result, error) {
 		}
 		accused := len(said.Infected) - found
 		table.add(n.name, outOf(found, len(n.bots)), number(accused), number(said.Watch), number(said.Alerts))
-		allBots += len(n.bots)
-		allFound += found
-		allAccused += accused
 	}
-	headline := fmt.Sprintf("%s known bots and %d benign hosts reported as infected.", outOf(allFound, allBots), allAccused)
-	return result{blocks: []string{table.String()}, headline: headline}, nil
+	return result{blocks: []string{table.String()}}, nil
 }
 
 // botColumns are the columns of the table about exports: a network, by its place among those of
@@ -153,7 +148,6 @@ func measureExports(ctx context.Context, s Setup) (result, error) {
 		head = append(head, fmt.Sprintf("%d %s", bots.Hosts, column.title))
 	}
 	table := grid{append(head, "benign added")}
-	allAccused := 0
 	for _, cells := range measured {
 		row := []string{cells[0].Export}
 		for _, column := range botColumns {
@@ -164,9 +158,6 @@ func measureExports(ctx context.Context, s Setup) (result, error) {
 			accused += len(cell.Accused)
 		}
 		table.add(append(row, number(accused))...)
-		allAccused += accused
 	}
-	poor := len(measured) - 1 // one export is perfect
-	headline := fmt.Sprintf("%d additional benign hosts reported as infected in %d poor exports. Many of these exports lose bots.", allAccused, poor)
-	return result{blocks: []string{table.String()}, headline: headline}, nil
+	return result{blocks: []string{table.String()}}, nil
 }

@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/flowhound/flowhound/testbench/sampled"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
-// sampledRows are the rows of the table about P2P botnets in sampled flows. README.md sums up the first two.
+// sampledRows are the rows of the table about P2P botnets in sampled flows.
 var sampledRows = []sampled.Config{
 	{Cell: sampled.Cell{Sampling: 1000, Days: 1, Outbound: true}},
 	{Cell: sampled.Cell{Sampling: 1000, Days: 1, Outbound: true}, Known: 5, WrongSeeds: 5},
@@ -37,13 +36,11 @@ func measureSampled(ctx context.Context, _ Setup) (result, error) {
 		head = append(head, code(p.Name))
 	}
 	table := grid{append(head, "benign: infected list; alerts")}
-	var rows []worst
 	for _, c := range sampledRows {
 		w, err := measureWorst(ctx, c)
 		if err != nil {
 			return result{}, err
 		}
-		rows = append(rows, w)
 		view := subscriber.View{Sampling: uint32(c.Sampling), Outbound: c.Outbound}
 		cells := []string{view.String(), number(c.Days), number(c.Known)}
 		for i := range sampled.Botnets {
@@ -51,9 +48,7 @@ func measureSampled(ctx context.Context, _ Setup) (result, error) {
 		}
 		table.add(append(cells, fmt.Sprintf("%d; %d", w.accused, w.alerts))...)
 	}
-	headline := fmt.Sprintf("At least %d %% of the bots grouped into a case for review. With %d of them in a threat feed, at least %d %% reported as infected.",
-		leastOfBusy(rows[0].found), sampledRows[1].Known, leastOfBusy(rows[1].infected))
-	return result{blocks: []string{table.String()}, headline: headline}, nil
+	return result{blocks: []string{table.String()}}, nil
 }
 
 // measureWorst measures all runs of a row.
@@ -79,6 +74,3 @@ func measureWorst(ctx context.Context, c sampled.Config) (w worst, err error) {
 	}
 	return w, nil
 }
-
-// leastOfBusy returns the lowest percentage among the busy botnets on high ports.
-func leastOfBusy(shares []float64) int { return wholePercent(slices.Min(shares[:sampled.Busy])) }

@@ -33,7 +33,7 @@ func measureSituations(ctx context.Context, _ Setup) (result, error) {
 	for _, k := range measured.Kinds {
 		table.add(code(k.Kind), number(k.Bots), number(k.Convicted), number(k.Hinted))
 	}
-	return result{blocks: []string{summary, table.String()}, headline: right + " judged right."}, nil
+	return result{blocks: []string{summary, table.String()}}, nil
 }
 
 var viewsOfBots = []subscriber.View{unsampled, {Sampling: 1, Outbound: true}, oneIn1000, {Sampling: 1000, Outbound: true}}
@@ -50,14 +50,7 @@ func measureBots(ctx context.Context, _ Setup) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	found := sumOfView(bots, oneIn1000)
-	var accused lists.Count
-	for _, v := range viewsOfBots {
-		accused = sum(accused, sumOfView(benign, v))
-	}
-	headline := fmt.Sprintf("At 1:1000, %s bots reported as infected; brute force is mostly missed. %d look-alikes reported in %s subscriber-days.",
-		outOf(found.Infected, found.Hosts), accused.Infected, number(accused.Hosts))
-	return result{blocks: []string{botTable(bots).String(), lookAlikeTable(benign).String()}, headline: headline}, nil
+	return result{blocks: []string{botTable(bots).String(), lookAlikeTable(benign).String()}}, nil
 }
 
 // sumOfView adds up all kinds of subscribers in one view.

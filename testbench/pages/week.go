@@ -25,7 +25,16 @@ func measureWeek(ctx context.Context, s Setup) (result, error) {
 		return result{}, err
 	}
 	table, err := truthOf(string(story))
-	return result{blocks: []string{table.String()}}, err
+	return result{blocks: []string{table.String()}, headline: headlineOfWeek(table)}, err
+}
+
+func headlineOfWeek(truth grid) string {
+	value := map[string]string{}
+	for _, row := range truth {
+		value[row[0]] = row[1]
+	}
+	return fmt.Sprintf("%s infected customers and %s innocents notified, with %s decisions of the operator. %s closed tickets were still infected.",
+		value["bots notified"], value["innocents notified"], value["the operator's decisions"], value["tickets closed while infected"])
 }
 
 // truthOf returns the results of a story's step truth.

@@ -17,4 +17,7 @@ func TestPageHasTheTruthOfTheWeek(t *testing.T) {
 	if err != nil || !strings.Contains(string(page), table.String()) {
 		t.Errorf("docs/accuracy.md lacks\n%s\nerror: %v; run make figures ARGS=week", table, err)
 	}
+	if headline := headlineOfWeek(table); !strings.Contains(read(t, root, readme), headline) {
+		t.Errorf("README.md lacks %q; run make figures ARGS=week", headline)
+	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/flowhound/flowhound/collector/seeds"
 )
 
-// The README's first step gives a configuration, and names the two files that it needs.
+// The README's first step gives a configuration, and names the files that it needs.
 func TestConfigurationOfTheREADME(t *testing.T) {
 	readme, err := os.ReadFile("../../../README.md")
 	if err != nil {
@@ -18,7 +18,7 @@ func TestConfigurationOfTheREADME(t *testing.T) {
 	_, rest, _ := strings.Cut(string(readme), "```yaml\n")
 	example, _, _ := strings.Cut(rest, "```")
 	t.Chdir(t.TempDir())
-	for name, text := range map[string]string{"flowhound.yaml": example, "radius.secret": "a shared secret for the test\n"} {
+	for name, text := range map[string]string{"flowhound.yaml": example, "radius.secret": "a shared secret for the test\n", "lines.csv": "203.0.113.7,made-up-line\n"} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
