@@ -9,7 +9,7 @@ import (
 )
 
 // axeFinds runs axe-core in the page, and says what it finds.
-const axeFinds = `axe.run().then((r) => {
+const axeFinds = `axe.run({resultTypes: ["violations"]}).then((r) => {
 	if (!r.passes.length) throw new Error("axe has checked nothing");
 	return r.violations.map((v) => v.help + ": " + v.nodes.map((n) => n.html.slice(0, 200))).join("\n");
 })`
@@ -25,7 +25,9 @@ func (b *Browser) Axe() string {
 	if *b.axe == "" {
 		return ""
 	}
-	b.Eval(*b.axe)
+	if isLoaded := b.Eval("'axe' in window") == true; !isLoaded {
+		b.Eval(*b.axe)
+	}
 	return b.Eval(axeFinds).(string)
 }
 
@@ -33,7 +35,7 @@ func (b *Browser) fetchAxe() string {
 	dir := b.t.TempDir()
 	ctx, cancel := context.WithTimeout(b.t.Context(), time.Minute)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, "npm", "install", "--prefix", dir, "--ignore-scripts", "axe-core@4.14.1").CombinedOutput()
+	out, err := exec.CommandContext(ctx, "npm", "install", "--prefix", dir, "--ignore-scripts", "--no-audit", "--prefer-offline", "axe-core@4.14.1").CombinedOutput()
 	if err != nil {
 		b.t.Logf("without axe-core, which npm did not get: %v\n%s", err, out)
 		return ""

@@ -34,7 +34,7 @@ const patience = time.Minute
 // Browse starts a Chromium that ends with the test.
 func Browse(t testing.TB) *Browser {
 	t.Helper()
-	program := Need(t, "chromium")
+	program := findChromium(t)
 	theirIn, in, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -45,6 +45,7 @@ func Browse(t testing.TB) *Browser {
 	}
 	cmd := exec.Command(program, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
 		"--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-extensions",
+		"--enable-bfcache", // Back restores a page as a user's browser does
 		"--remote-debugging-pipe", "--user-data-dir="+t.TempDir())
 	cmd.ExtraFiles = []*os.File{theirIn, theirOut} // 3 and 4, where Chromium expects them
 	if err := cmd.Start(); err != nil {
@@ -68,6 +69,16 @@ func Browse(t testing.TB) *Browser {
 		b.Call(domain+".enable", nil, nil)
 	}
 	return b
+}
+
+// findChromium prefers the build without a user interface, which needs far less CPU time.
+func findChromium(t testing.TB) string {
+	t.Helper()
+	const shell = "chromium-headless-shell"
+	if _, err := exec.LookPath(shell); err == nil {
+		return Need(t, shell)
+	}
+	return Need(t, "chromium")
 }
 
 // message is an answer or an event.
