@@ -35,13 +35,16 @@ ANALYZE := GOGC=300
 # detector, where the log's own timeouts leave less margin.
 SLOW    := ./cmd/flowhound ./grafana ./federation/log ./league ./detector
 CROWDED := -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
-TEST     = $(GO) test $(COMPILE) $(UNCACHED) -exec '"$(CURDIR)/.ci/exec"' -vet=off -timeout 45m
+TIMEOUT := 45m
+TEST     = $(GO) test $(COMPILE) $(UNCACHED) -exec '"$(CURDIR)/.ci/exec"' -vet=off -timeout $(TIMEOUT)
 
-# At full size, the testbench's rings and browsers start early too, and four appliances run side by side.
-FULL     = $(TEST) $(CROWDED) -parallel 4 $(SLOW) ./testbench/ring ./testbench ./systemd
+# At full size, the testbench's lists, rings and browsers start early too, and four appliances run side by side.
+FULL     = $(TEST) $(CROWDED) -parallel 4 $(SLOW) ./testbench/lists ./testbench/ring ./testbench ./systemd
 
-# What lists the packages for the race detector.
-RACED   := .ci/concurrent
+# The components whose goroutines share state. A release runs the race detector on all packages.
+RACED   := ./federation/log ./cmd/flowhound ./detector ./cmd/flowhound/app ./cmd/internal/desk/report \
+	./collector ./collector/input/... ./collector/subscribers ./collector/subscribers/radius \
+	./detector/api ./federation/exchange ./internal/lifecycle
 
 ifeq ($(CI),true)
 export FLOWHOUND_REQUIRE_TOOLS := 1
@@ -70,14 +73,14 @@ test-changed: ## the short tests of what changed since BASE (the upstream, or ma
 	if [ -z "$$packages" ]; then echo "no package is affected"; else $(TEST) $(CROWDED) -short $(ARGS) $$packages; fi
 
 test-long: deps ## at full size, the packages whose tests make test shrinks or leaves out
-	packages=$$(.ci/long); $(FULL) $$packages
+	packages=$$(.ci/long); $(FULL) $$packages -skip '^TestStories$$'
 
 test-all: deps ## every test at full size, with faults and real peers, which it installs
 	$(FULL) ./...
 
 # By default, each process with the race detector sleeps for a second when it exits.
 race: ## the short tests and the fault tests under the race detector, where goroutines share state
-	packages=$$($(RACED)); CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short $$packages
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short $(RACED)
 
 vet: ## go vet
 	$(GO) vet $(COMPILE) ./...
@@ -177,8 +180,9 @@ kernel-test: kernel ## load these programs, and compare what they say with /proc
 check: test-all race vet lint api cost ## everything before a change lands
 
 check-release: export FLOWHOUND_REQUIRE_TOOLS := 1
-check-release: export FLOWHOUND_WEEK := 1
-check-release: RACED := echo ./...
+check-release: export FLOWHOUND_RELEASE := 1
+check-release: TIMEOUT := 90m
+check-release: RACED := ./...
 check-release: kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
 
 packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages

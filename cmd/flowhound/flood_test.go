@@ -41,6 +41,7 @@ func forged(n int) iter.Seq[flow.Record] {
 // Whoever forges flows cannot fill the memory that the process has, neither while
 // they come nor when the log that holds them is replayed.
 func TestForgedFlood(t *testing.T) {
+	useDefaultGC(t)
 	t.Setenv("GOMEMLIMIT", fmt.Sprint(floodMemory))
 	dir := t.TempDir()
 	a := startAppliance(t, dir)
@@ -75,6 +76,12 @@ func TestForgedFlood(t *testing.T) {
 	a = startAppliance(t, dir)
 	check("after the restart")
 	a.stop()
+}
+
+// useDefaultGC lets a test's appliances manage their memory as in production, without the settings of .ci/exec.
+func useDefaultGC(t *testing.T) {
+	t.Setenv("GOGC", "")
+	t.Setenv("GODEBUG", "")
 }
 
 // peakBytes returns the most memory that the appliance had resident.

@@ -28,6 +28,7 @@ const hostilePackets = 60_000
 // socket: memory stays flat, every datagram is accounted for, and the good
 // exporter beside them loses nothing.
 func TestHostilePackets(t *testing.T) {
+	useDefaultGC(t)
 	count := hostilePackets
 	if text := os.Getenv("FLOWHOUND_HOSTILE"); text != "" {
 		var err error

@@ -136,10 +136,10 @@ func (r *leagueRound) end(t *testing.T, mayFail ...int) {
 // sees alone, and it is a case like any other. Then one of them is killed, one is cut off, and one
 // invents links: the others find what they can, and accuse nobody wrongly.
 func TestLeague(t *testing.T) {
+	peer.OnlyForRelease(t, "takes four rounds of seven processes")
 	if !namespace.Inside(t) {
 		return
 	}
-	t.Setenv("GOGC", "400") // saves seven processes CPU time; no check here is about memory
 	c, err := traffic.Background("isp", 100_000)
 	if err != nil {
 		t.Fatal(err)

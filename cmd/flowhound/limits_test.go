@@ -50,6 +50,7 @@ func packed(t *testing.T, begin, filling string, n int, end string) []byte {
 
 // Each input beyond a limit of docs/manual/limits.md is refused in one line, under a memory cap.
 func TestInputLimits(t *testing.T) {
+	useDefaultGC(t)
 	if testing.Short() {
 		t.Skip("starts processes")
 	}
@@ -120,6 +121,7 @@ func TestInputLimits(t *testing.T) {
 
 // A raw file is decoded whole, though it is larger than the memory.
 func TestDecodeStreams(t *testing.T) {
+	useDefaultGC(t)
 	if testing.Short() {
 		t.Skip("starts a process")
 	}

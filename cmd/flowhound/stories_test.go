@@ -9,14 +9,15 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/story"
 	"github.com/flowhound/flowhound/cmd/internal/story/moves"
+	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The stories run collector, detector and report on a virtual clock. docs/stories.md says how to write one.
 func TestStories(t *testing.T) { tellStories(t, "testdata/stories") }
 
-// These stories last for days.
+// These stories last for days, or have many lines. Only a release tells them under the race detector.
 func TestLongStories(t *testing.T) {
-	if testing.Short() {
+	if testing.Short() && !peer.IsRelease() {
 		t.Skip("takes minutes; make test-all runs this")
 	}
 	tellStories(t, "testdata/stories/long")
@@ -24,9 +25,7 @@ func TestLongStories(t *testing.T) {
 
 // An ISP's week gives the table "week" of docs/accuracy.md.
 func TestWeek(t *testing.T) {
-	if os.Getenv("FLOWHOUND_WEEK") == "" {
-		t.Skip("takes twenty minutes; make figures and make check-release run this")
-	}
+	peer.OnlyForRelease(t, "takes a quarter of an hour")
 	tellStories(t, "testdata/stories/isp")
 }
 

@@ -16,7 +16,7 @@ const weekStory = "cmd/flowhound/testdata/stories/isp/week.txt"
 func measureWeek(ctx context.Context, s Setup) (result, error) {
 	test := exec.CommandContext(ctx, "go", "test", "-count=1", "-vet=off", "-timeout=1h", "-run=^TestWeek$", "./cmd/flowhound", "-update")
 	test.Dir = s.Root
-	test.Env = append(os.Environ(), "FLOWHOUND_WEEK=1")
+	test.Env = append(os.Environ(), "FLOWHOUND_RELEASE=1")
 	if said, err := test.CombinedOutput(); err != nil {
 		return result{}, fmt.Errorf("%s: %w\n%s", weekStory, err, said)
 	}

@@ -86,7 +86,11 @@ func (c *chain) views(lines []string) map[string][]string {
 // Records are lost, late, doubled or skewed. Once all have come or are overdue, the infected list, a look-up by name,
 // the cases and the open tickets name the same subscribers, and no ticket confirms an innocent one.
 func TestOneAnswer(t *testing.T) {
-	for first := uint64(0); first < uint64(peer.Size(1000, worldsTogether)); first += worldsTogether {
+	seeds := 200
+	if peer.IsRelease() {
+		seeds = 1000
+	}
+	for first := uint64(0); first < uint64(peer.Size(seeds, worldsTogether)); first += worldsTogether {
 		t.Run(fmt.Sprint("seeds from ", first), func(t *testing.T) {
 			t.Parallel()
 			p := &pool{random: rand.New(rand.NewPCG(first, 73)), byAddress: map[netip.Addr][]tenure{}}
