@@ -34,7 +34,7 @@ const (
 type throttle struct {
 	queues    [numQueues]passwordQueue
 	seed      maphash.Seed
-	cookieKey []byte
+	cookieKey func() string // drawn at its first use
 
 	wrong   prometheus.Counter
 	logger  *slog.Logger
@@ -50,7 +50,7 @@ type passwordQueue struct {
 func newThrottle(logger *slog.Logger, isLogin func(string) bool) *throttle {
 	t := &throttle{
 		seed:      maphash.MakeSeed(),
-		cookieKey: []byte(rand.Text()),
+		cookieKey: sync.OnceValue(rand.Text),
 		wrong: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "flowhound_http_wrong_passwords_total",
 			Help: "Requests that were refused for a wrong user name or password.",
@@ -152,7 +152,7 @@ func (t *throttle) hasCookie(r *http.Request) bool {
 
 // cookieValue depends on name and password, so that a login cannot use its cookie to guess others.
 func (t *throttle) cookieValue(r *http.Request) string {
-	mac := hmac.New(sha256.New, t.cookieKey)
+	mac := hmac.New(sha256.New, []byte(t.cookieKey()))
 	mac.Write([]byte(r.Header.Get("Authorization")))
 	return hex.EncodeToString(mac.Sum(nil))
 }
