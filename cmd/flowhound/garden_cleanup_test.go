@@ -133,7 +133,7 @@ func (x *gardenISP) awaitLive(what string, done func() bool) {
 		interim.Elapsed = interim.Time.Sub(x.line.Time)
 		x.account(interim)
 		s := &situations{rng: x.rng, begin: time.Now().Add(-request.took)}
-		s.flow(subscriber.Address(1), outsider(24, 1), s.ephemeral(), 443, 0, request)
+		s.fetchMail(subscriber.Address(1))
 		x.hand(s.records)
 		return done()
 	})

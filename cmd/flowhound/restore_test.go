@@ -74,7 +74,7 @@ func (r *reporting) events(n int) (events []string) {
 	return events
 }
 
-// keepExporting lets a router export, until stop, a household that surfs and some customers that scan.
+// keepExporting lets a router export, until stop, a household that fetches mail and some customers that scan.
 func (a *appliance) keepExporting(router string, scanners ...netip.Addr) (stop func()) {
 	ctx, cancel := context.WithCancel(a.t.Context())
 	var running sync.WaitGroup
@@ -82,7 +82,7 @@ func (a *appliance) keepExporting(router string, scanners ...netip.Addr) (stop f
 		s := &situations{rng: rand.New(rand.NewPCG(peer.Seed(a.t), uint64(len(scanners))))}
 		for ctx.Err() == nil {
 			s.begin, s.records = time.Now().Add(-time.Second), nil
-			s.flow(households[0], outsider(23, 1), s.ephemeral(), 443, 0, request)
+			s.fetchMail(households[0])
 			for _, host := range scanners {
 				for range 40 {
 					s.flow(host, outsider(byte(60+s.rng.IntN(30)), s.rng.IntN(1<<24)), s.ephemeral(), 23, 0, unanswered)

@@ -86,6 +86,13 @@ type situations struct {
 	records []flow.Record
 }
 
+// fetchMail adds a connection that shows flowhound report that flows still arrive. A web visit would not do,
+// because the collector may fold all but the first.
+func (s *situations) fetchMail(host netip.Addr) {
+	const imaps = 993
+	s.flow(host, outsider(24, 1), s.ephemeral(), imaps, 0, request)
+}
+
 // situationsIn returns the records of a round of all situations, which began at a time.
 func situationsIn(round int, begin time.Time) []flow.Record {
 	s := &situations{rng: rand.New(rand.NewPCG(30, uint64(round))), round: round, begin: begin.Add(time.Duration(round) * ispRound)}
