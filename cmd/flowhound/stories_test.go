@@ -25,7 +25,7 @@ func TestLongStories(t *testing.T) {
 
 // An ISP's week gives the table "week" of docs/accuracy.md.
 func TestWeek(t *testing.T) {
-	peer.OnlyForRelease(t, "takes a quarter of an hour")
+	peer.OnlyForRelease(t, "takes about 20 minutes")
 	tellStories(t, "testdata/stories/isp")
 }
 

@@ -23,7 +23,7 @@ func newFiguresCommand() *cobra.Command {
 		Short: "measure the figures of the README and the docs, and write them into these pages",
 		Long: `Measures the tables of docs/accuracy.md and docs/performance.md, and their rows in README.md.
 Each table is written between its markers as soon as it is measured. Without arguments it measures
-all tables but "regional", "million" and "trial", which takes about an hour on two cores. Each of
+all tables but "regional", "million" and "trial", which takes over an hour on two cores. Each of
 those three takes up to half an hour more, and is measured only if it is named. Each needs 8 GiB
 of memory. Run it in the root of a checkout.
 
