@@ -133,14 +133,15 @@ func (a *Appliance) pseudonym(addr netip.Addr) string {
 	return a.permuter.Host(a.hostAt(flow.AddrFrom(addr))).Pseudonym.Text(a.permuter.Generation())
 }
 
-// AwaitEpoch waits for an epoch that covers all flow records that were received.
+// AwaitEpoch waits for an epoch that covers all flow records that were received, also in its search for
+// groups. In a large graph, that search can be several epochs away.
 func (a *Appliance) AwaitEpoch(ctx context.Context) error {
 	// Records that arrived after their slice had ended count into the one that
 	// was open then, which is not later than now's.
 	want := flow.SliceOf(time.Now().UnixMilli(), a.slice.Milliseconds())
 	return again.Until(ctx, 50*time.Millisecond, 50*time.Millisecond, func() bool {
 		e, _ := a.Detector().Epoch()
-		return e != nil && e.Slice >= want
+		return e != nil && e.SearchedAt >= want
 	})
 }
 

@@ -37,7 +37,7 @@ The traffic hides a C2 server that is in no feed: 30 customers use it, and 8 of 
 It also hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan, two
 send spam, and three connect to known C2 servers. At the end, a second, small appliance
 gets the verdict on such a server, and follows its bots to a new one. Background scanning and web traffic are
-reduced so that the demo takes under a minute. For the volume of a real day, use
+reduced so that the demo takes about a minute. For the volume of a real day, use
 --probes 6600 --web 2000.
 
 The exit status is 0 if the Kademlia botnet was found. That requires at least 90 % of its
