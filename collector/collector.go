@@ -84,6 +84,7 @@ type Collector struct {
 	repeater   *repeat.Repeater // nil without
 	sessions   *tcp.Server      // nil without
 	kafka      *kafka.Consumer  // nil without
+	kafkaRead  *kafka.Position  // behind the last batch; its worker owns it until the stop
 	templates  *templateKeeper
 	heard      *heardFile
 	holders    *holders

@@ -27,6 +27,7 @@ func (c *Collector) openKafka() error {
 			c.waitForLog(ctx)
 			w.adopt(b.Messages)
 			w.tables.OnWritten(settle(consumer, b.Position))
+			c.kafkaRead = b.Position
 		})
 	}
 	return nil
@@ -69,8 +70,15 @@ func (w *worker) adopt(messages []kafka.Message) {
 	w.finish(len(messages), refused, nowMS)
 }
 
+// closeKafka leaves the consumer group, after the worker and the publisher have ended. It commits the
+// last position itself, because an empty last flush is not written and so commits nothing.
 func (c *Collector) closeKafka() {
-	if c.kafka != nil {
-		c.kafka.Close()
+	if c.kafka == nil {
+		return
 	}
+	isQueueWritten := c.writeErr == nil
+	if isQueueWritten && c.kafkaRead != nil {
+		c.kafka.Commit(c.kafkaRead) // ignored if a dropped flush has caused a rewind since
+	}
+	c.kafka.Close()
 }

@@ -182,6 +182,18 @@ func TestKafkaCountsAtLeastOnce(t *testing.T) {
 	r.conserved()
 }
 
+// The last flush is not written if it is empty: its messages had no record, or the flush before
+// took the records ahead of their position. A stop must commit that position all the same.
+func TestKafkaCommitsAtAStopWithAnEmptyFlush(t *testing.T) {
+	cluster := fakeKafka(t, [][]byte{[]byte("no flow")})
+	r := startRig(t, setup{config: fromKafka(cluster, nil)})
+	r.eventually("the message", func() bool { return r.kafka.Stats().Messages == 1 })
+	r.stop()
+	if got := committed(t, cluster, r.cfg.Kafka.Group); got != 1 {
+		t.Errorf("the group's offsets add up to %d, want 1", got)
+	}
+}
+
 // A flush that is dropped takes Kafka's records with it: they are read again,
 // until the log has every one.
 func TestKafkaReadsDroppedFlushesAgain(t *testing.T) {
