@@ -4,7 +4,7 @@
 openapi: 3.0.3
 info:
   title: FlowHound API
-  version: 0.7.0
+  version: 0.8.0
   description: |
     FlowHound analyses NetFlow, IPFIX and sFlow to find an ISP's infected customers.
     This document describes the HTTP API of one node. `docs/manual/api.md` has examples.

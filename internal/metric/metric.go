@@ -16,7 +16,7 @@ const Prefix = "flowhound_"
 
 // version is the release that this source is, and the first numbered section of CHANGELOG.md.
 // The Makefile reads it here, and adds the commit through the linker's -X.
-var version = "0.7.0"
+var version = "0.8.0"
 
 // Build says what this binary was built from.
 type Build struct {
