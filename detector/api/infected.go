@@ -35,12 +35,14 @@ type Infected struct {
 	// Issues has, for each feed with the role infected, when its newest reports about bots begin. The list is no older.
 	Issues map[string][]time.Time `json:"issues,omitempty"`
 	// Ended says why findings no longer convict, and HarmlessCases has the numbers of the cases that convict nobody.
-	// Cleanups and LaterTraffic bear on the end of tickets too. All four are left out unless they were asked for.
-	Ended         []Ending       `json:"ended,omitempty"`
-	HarmlessCases []uint32       `json:"harmless_cases,omitempty"`
-	Cleanups      []Cleanup      `json:"cleanups,omitempty"`
-	LaterTraffic  []LaterTraffic `json:"later_traffic,omitempty"`
-	Hosts         []ListedHost   `json:"hosts"` // the highest score first, unless another order was asked for
+	// Cleanups, UndoneCleanups and LaterTraffic bear on the end of tickets too. All five are left out unless they
+	// were asked for.
+	Ended          []Ending       `json:"ended,omitempty"`
+	HarmlessCases  []uint32       `json:"harmless_cases,omitempty"`
+	Cleanups       []Cleanup      `json:"cleanups,omitempty"`
+	UndoneCleanups []Cleanup      `json:"undone_cleanups,omitempty"`
+	LaterTraffic   []LaterTraffic `json:"later_traffic,omitempty"`
+	Hosts          []ListedHost   `json:"hosts"` // the highest score first, unless another order was asked for
 }
 
 // ListedHost is a host on one of the lists.

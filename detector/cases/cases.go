@@ -60,6 +60,8 @@ type state struct {
 	// never changed, only replaced.
 	Cleanups  []Cleanup `json:",omitempty"`
 	CleanedAt uint64    `json:",omitempty"`
+	// Stays are ascending by host. They are never changed, only replaced.
+	Stays packed.Rows[Stay] `json:",omitempty"`
 }
 
 // PastFinding is a kind of finding as it last convicted a customer.
