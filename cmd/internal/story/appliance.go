@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -29,6 +30,7 @@ const (
 	configFile  = "flowhound.yaml"
 	stateFolder = "state"
 	eventsFile  = "events.jsonl"
+	gardenFile  = "garden.jsonl"
 	secretFile  = "radius.secret"
 )
 
@@ -44,7 +46,7 @@ const operator = "operator"
 
 // appliance is flowhound run and flowhound report, and what outlasts their restarts.
 type appliance struct {
-	dir      string
+	outputs  map[string]output.Config
 	contacts *memlog.Log
 	said     peer.Said // the program logs of both
 	random   random
@@ -55,13 +57,16 @@ type appliance struct {
 	flows, accounting *socket
 }
 
-func newAppliance(dir string) *appliance { return &appliance{dir: dir, contacts: memlog.New()} }
+func newAppliance(dir string) *appliance {
+	desk := output.Config{Format: "flowhound", File: filepath.Join(dir, eventsFile)}
+	return &appliance{outputs: map[string]output.Config{"story": desk}, contacts: memlog.New()}
+}
 
-// load reads the story's configuration, and adds the output from which the story reads the events.
+// load reads the story's configuration, and adds the outputs from which the story reads the events.
 func (a *appliance) load() (app.Config, error) {
 	return app.LoadConfig(configFile, func(c *app.Config) {
 		c.Report.Listen = ""
-		c.Report.Outputs = map[string]output.Config{"story": {Format: "flowhound", File: filepath.Join(a.dir, eventsFile)}}
+		c.Report.Outputs = maps.Clone(a.outputs)
 	})
 }
 

@@ -9,17 +9,21 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 )
 
+// updateTime is how long after a true claim the malware may go on: the customer must first fetch the update.
+const updateTime = time.Hour
+
 // claim is a customer's word that it has cleaned up.
 type claim struct {
 	line       *line
 	at         time.Time
 	verified   time.Time // when its ticket first said so, or zero
-	isTrue     bool      // no malware was active then
 	hadScanned bool
 }
 
 // claim records the cleanup of customers, as the desk or a portal does, whether or not they have cleaned up.
+// It prints refusals.
 func (w *world) claim(c *call) error {
+	by := c.text("by", "pseudonym")
 	words, err := c.rest("WHO")
 	if err != nil {
 		return err
@@ -30,14 +34,89 @@ func (w *world) claim(c *call) error {
 	}
 	infections := w.infections()
 	for _, l := range lines {
-		asked := api.CleanupRequest{Pseudonym: w.withPseudonyms("<" + l.name + ">")}
+		asked, err := w.cleanupOf(l, by)
+		if err != nil {
+			return err
+		}
 		if err := client().Post(w.ctx, "/api/v1/cleanups", asked, new(api.Cleanup)); err != nil {
-			return fmt.Errorf("record the cleanup: %w", err)
+			w.printf("%s: %v", l.name, err)
+			continue
 		}
 		hadScanned := slices.ContainsFunc(infections[l], func(a *activity) bool { return a.verb == "scan" })
-		w.claims = append(w.claims, &claim{line: l, at: time.Now(), isTrue: !infections[l].has(time.Now()), hadScanned: hadScanned})
+		w.claims = append(w.claims, &claim{line: l, at: time.Now(), hadScanned: hadScanned})
 	}
 	return nil
+}
+
+// cleanupOf returns a request that names a line as the console does, or as a portal does.
+func (w *world) cleanupOf(l *line, by string) (asked api.CleanupRequest, err error) {
+	switch by {
+	case "pseudonym":
+		asked.Pseudonym = w.pseudonymOf(l)
+	case "name":
+		asked.Customer = l.login()
+	case "address":
+		asked.Customer, err = l.currentAddress()
+	default:
+		err = fmt.Errorf("by: %q: want pseudonym, name or address", by)
+	}
+	return asked, err
+}
+
+func (w *world) pseudonymOf(l *line) string { return w.withPseudonyms("<" + l.login() + ">") }
+
+// currentAddress returns the address from which a line reaches a portal.
+func (l *line) currentAddress() (string, error) {
+	if l.address.IsValid() {
+		return l.address.String(), nil
+	}
+	s := l.sessionAt(time.Now())
+	if s == nil {
+		return "", fmt.Errorf("%s has no session", l.name)
+	}
+	return s.inside(0).Addr().String(), nil
+}
+
+// unclaim undoes the latest cleanup of customers.
+func (w *world) unclaim(c *call) error {
+	words, err := c.rest("WHO")
+	if err != nil {
+		return err
+	}
+	lines, err := w.network.find(words[0])
+	if err != nil {
+		return err
+	}
+	for _, l := range lines {
+		if err := client().Delete(w.ctx, "/api/v1/cleanups/"+w.pseudonymOf(l), new(any)); err != nil {
+			w.printf("%s: %v", l.name, err)
+			continue
+		}
+		undone := w.latestClaim(l, thisMinute())
+		w.claims = slices.DeleteFunc(w.claims, func(c *claim) bool { return c == undone })
+	}
+	return nil
+}
+
+// latestClaim returns a line's last claim up to and in a minute, nil if it has none.
+func (w *world) latestClaim(l *line, minute time.Time) *claim {
+	for _, c := range slices.Backward(w.claims) {
+		if c.line == l && c.at.Before(minute.Add(time.Minute)) {
+			return c
+		}
+	}
+	return nil
+}
+
+// updateAfter returns from when the line of a true claim was clean. Of several claims before one update,
+// only the last is true.
+func (w *world) updateAfter(c *claim, in infection) (updated time.Time, isTrue bool) {
+	for at := c.at.Truncate(time.Minute); at.Sub(c.at) <= updateTime; at = at.Add(time.Minute) {
+		if !in.has(at) {
+			return at, w.latestClaim(c.line, at) == c
+		}
+	}
+	return time.Time{}, false
 }
 
 // followClaims notes whose pages say by now that the scan has stopped since the cleanup. It looks every ten minutes, for a day.
@@ -47,7 +126,7 @@ func (w *world) followClaims(now time.Time) {
 		if !isDue || !c.hadScanned || !c.verified.IsZero() {
 			continue
 		}
-		t, _ := w.ticketOf(c.line.name) // the appliance may be down
+		t, _ := w.ticketOf(c.line.login()) // the appliance may be down
 		hasStopped := func(a api.Activity) bool { return a.Kind == "scan" && a.State == api.ActivityStopped }
 		if slices.ContainsFunc(t.Activities, hasStopped) && t.Cleaned.Equal(c.at.Truncate(time.Second)) {
 			c.verified = now
@@ -90,18 +169,19 @@ func (w *world) ticket(c *call) error {
 }
 
 // printClaims prints how soon the tickets told the true claims of scanners from the false ones.
-func (w *world) printClaims() {
+func (w *world) printClaims(infections map[*line]infection) {
 	var verified, returned delays
 	falseVerified := 0
 	for _, c := range w.claims {
+		updated, isTrue := w.updateAfter(c, infections[c.line])
 		switch {
 		case !c.hadScanned:
-		case c.isTrue:
-			verified.add(c.at, c.verified)
+		case isTrue:
+			verified.add(updated, c.verified)
 		default:
 			returned.add(c.at, w.returnAfter(c))
 		}
-		if !c.isTrue && !c.verified.IsZero() {
+		if !isTrue && !c.verified.IsZero() {
 			falseVerified++
 		}
 	}

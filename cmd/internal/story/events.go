@@ -27,39 +27,51 @@ type event struct {
 	Time        time.Time // of the evidence flow
 	Address     string
 	Subscriber  string
+	Session     string
 	Attribution string
 	Server      string // the C2 server, if a finding has one
 	Findings    []score.Part
 
-	fields map[string]any // all of them, by their names
+	fields    map[string]any // all of them, by their names
+	delivered time.Time      // later than Created after an outage
 }
 
-// eventFile follows the output of flowhound report.
+// eventFile follows an output of flowhound report.
 type eventFile struct {
-	path   string
-	offset int64 // of the first event that is not in all
-	all    []event
+	path    string
+	offset  int64 // of the first event that is not in all
+	all     []event
+	printed int // how many of all
+
+	isDown    bool
+	recovered time.Time // when the last outage ended
 }
 
-// readNew returns the events that were sent since the last call.
-func (f *eventFile) readNew() ([]event, error) {
+// read adds the events that were sent since the last call.
+func (f *eventFile) read() error {
+	if f.isDown {
+		return nil
+	}
 	text, err := readFrom(f.path, f.offset)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return nil
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	known := len(f.all)
 	for line := range bytes.Lines(text) {
 		var e event
 		if err := cmp.Or(json.Unmarshal(line, &e), json.Unmarshal(line, &e.fields)); err != nil {
-			return nil, fmt.Errorf("event %d: %w", len(f.all)+1, err)
+			return fmt.Errorf("event %d: %w", len(f.all)+1, err)
+		}
+		e.delivered = e.Created
+		if e.Created.Before(f.recovered) {
+			e.delivered = f.recovered
 		}
 		f.all = append(f.all, e)
 	}
 	f.offset += int64(len(text))
-	return f.all[known:], nil
+	return nil
 }
 
 // readFrom returns a file from an offset on.
@@ -93,7 +105,15 @@ func (e *event) says() string {
 
 // printNewEvents prints one line for the events of a poll that say the same.
 func (w *world) printNewEvents() error {
-	events, err := w.events.readNew()
+	var events []event
+	for _, f := range []*eventFile{&w.events, &w.garden.events} {
+		if err := f.read(); err != nil {
+			return err
+		}
+		events = append(events, f.all[f.printed:]...)
+		f.printed = len(f.all)
+	}
+	slices.SortStableFunc(events, func(a, b event) int { return a.Created.Compare(b.Created) })
 	for len(events) > 0 {
 		poll, customers := events[0].Created, grouping{}
 		for len(events) > 0 && events[0].Created.Equal(poll) {
@@ -102,7 +122,7 @@ func (w *world) printNewEvents() error {
 		}
 		w.printLines(customers.lines())
 	}
-	return err
+	return nil
 }
 
 // allEvents prints some fields of each event so far. Those of one poll are sorted by customer.
@@ -110,7 +130,7 @@ func (w *world) allEvents(c *call) error {
 	if len(c.words) == 0 {
 		return errors.New("want events FIELD..., such as events type address subscriber")
 	}
-	events := slices.Clone(w.events.all)
+	events := slices.Concat(w.events.all, w.garden.events.all)
 	slices.SortStableFunc(events, func(a, b event) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.customer(), b.customer()))
 	})

@@ -23,6 +23,7 @@ type line struct {
 	name     string
 	address  netip.Addr // of a bare address
 	sessions []*session // oldest first
+	stays    []*stay    // in the garden, oldest first
 }
 
 // session is the time in which a subscriber has an address, a port block of a NAT, or both.
@@ -55,6 +56,14 @@ func (l *line) sessionAt(t time.Time) *session {
 	return nil
 }
 
+// login returns the name by which the appliance knows a line.
+func (l *line) login() string {
+	if len(l.sessions) == 0 {
+		return l.name
+	}
+	return cmp.Or(l.sessions[len(l.sessions)-1].login, l.name)
+}
+
 // inside returns the address and port that a router sees of a line's own port.
 func (s *session) inside(port uint16) netip.AddrPort {
 	switch {
@@ -77,6 +86,7 @@ func (s *session) outside(port uint16) netip.AddrPort {
 // network is the lines, and the BNG that accounts for them.
 type network struct {
 	lines  map[string]*line
+	shared map[string]*line // those with a login of another name, by the ids of their sessions
 	pools  map[string]*pool
 	due    map[int64][]appointment // by Unix time
 	unsent []subscribers.Update
@@ -90,7 +100,7 @@ type appointment struct {
 }
 
 func newNetwork() network {
-	return network{lines: map[string]*line{}, pools: map[string]*pool{}, due: map[int64][]appointment{}}
+	return network{lines: map[string]*line{}, shared: map[string]*line{}, pools: map[string]*pool{}, due: map[int64][]appointment{}}
 }
 
 // find returns the lines of a list. An address needs no session.
@@ -200,6 +210,9 @@ func (n *network) open(l *line, a access, now time.Time, lasted time.Duration, r
 		return fmt.Errorf("session of %s: %w", l.name, err)
 	}
 	l.sessions = append(l.sessions, s)
+	if s.login != "" {
+		n.shared[s.id] = l
+	}
 	if lasted > 0 {
 		n.account(l, s, subscribers.Interim, now)
 	} else {

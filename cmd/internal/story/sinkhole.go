@@ -11,7 +11,7 @@ import (
 const sinkholeColumns = "timestamp,protocol,src_ip,src_port,src_asn,src_geo,src_naics,dst_ip,dst_port,public_source,infection,family,tag\n"
 
 // sinkhole writes a report with a row for each line, as the Internet saw that at the time of the row. It
-// leaves out a line that was not connected then, or whose malware was not there.
+// leaves out a line that was not connected then, or whose malware was not there or was blocked.
 func (w *world) sinkhole(c *call) error {
 	ago := option(c, "ago", time.Hour, parseDuration)
 	within := option(c, "within", time.Second, parseDuration)
@@ -32,7 +32,7 @@ func (w *world) sinkhole(c *call) error {
 		at := time.Now().Add(-ago - earlier)
 		source := l.outsideAt(at, uint16(32768+w.rng.IntN(28000)))
 		isClean := infections[l] != nil && !infections[l].has(at)
-		if !source.IsValid() || isClean {
+		if !source.IsValid() || isClean || !l.reachesC2(at) {
 			continue
 		}
 		fmt.Fprintf(&text, "%s,tcp,%s,%d,64496,ZZ,,192.0.2.80,80,,%[4]s,%[4]s,%[4]s\n", at.UTC().Format(time.DateTime), source.Addr(), source.Port(), family)

@@ -24,6 +24,7 @@ var verbs = map[string]func(*world, *call) error{
 	"restart":  (*world).restart,
 	"crash":    (*world).crash,
 	"reload":   (*world).reload,
+	"output":   (*world).output,
 
 	"session":    (*world).session,
 	"update":     (*world).update,
@@ -42,12 +43,16 @@ var verbs = map[string]func(*world, *call) error{
 
 	"sinkhole": (*world).sinkhole,
 
+	"garden": (*world).addGarden,
+	"walled": (*world).walled,
+
 	"flowhound": (*world).flowhound,
 	"get":       (*world).get,
 	"post":      (*world).post,
 	"confirm":   (*world).confirm,
 	"triage":    (*world).triage,
 	"claim":     (*world).claim,
+	"unclaim":   (*world).unclaim,
 
 	"infected":  (*world).infected,
 	"watched":   (*world).watched,
@@ -100,6 +105,9 @@ func (w *world) finishMinute() error {
 		return err
 	}
 	if err := w.network.advance(now, w.rng); err != nil {
+		return err
+	}
+	if err := w.enforceGarden(now); err != nil {
 		return err
 	}
 	w.followClaims(now)

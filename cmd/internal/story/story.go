@@ -103,6 +103,7 @@ type world struct {
 	network   network
 	traffic   traffic
 	events    eventFile
+	garden    garden
 	claims    []*claim
 	decisions int // of the operator
 }
@@ -113,6 +114,7 @@ func newWorld(t *testing.T, dir string, cfg Config) *world {
 	w.network = newNetwork()
 	w.traffic = newTraffic()
 	w.events.path = filepath.Join(dir, eventsFile)
+	w.garden.events.path = filepath.Join(dir, gardenFile)
 	return w
 }
 

@@ -99,8 +99,11 @@ func (t *traffic) export(now time.Time, send func(from netip.Addr, datagram []by
 		for i := range records {
 			r := &records[i]
 			hasHappened := r.isCut || r.of.isOn(minute)
-			if r.of.router == router && hasHappened && r.giveAddress(minute) {
-				router.unsent = append(router.unsent, r.Record)
+			if r.of.router != router || !hasHappened {
+				continue
+			}
+			if seen, ok := r.pastGarden(); ok && seen.giveAddress(minute) {
+				router.unsent = append(router.unsent, seen.Record)
 			}
 		}
 		if err := router.export(now, send); err != nil {

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -24,6 +25,10 @@ func (in infection) familyAt(t time.Time) string {
 
 func (in infection) has(t time.Time) bool { return in.familyAt(t) != "" }
 
+func (in infection) beganBefore(t time.Time) bool {
+	return slices.ContainsFunc(in, func(a *activity) bool { return a.from.Before(t) })
+}
+
 // infections has the lines that have ever been infected.
 func (w *world) infections() map[*line]infection {
 	all := map[*line]infection{}
@@ -39,6 +44,7 @@ func (w *world) infections() map[*line]infection {
 type ticket struct {
 	line           *line // nil if its notice names nobody who is known
 	opened, closed time.Time
+	delivered      time.Time // its first notice
 	isMerged       bool
 	isClaimed      bool // the customer has ended it
 }
@@ -47,9 +53,27 @@ func (t *ticket) isOpen(at time.Time) bool {
 	return !at.Before(t.opened) && (t.closed.IsZero() || at.Before(t.closed))
 }
 
+// openAt returns the first of some tickets that is open at a time, nil if none is.
+func openAt(tickets []*ticket, at time.Time) *ticket {
+	for _, t := range tickets {
+		if t.isOpen(at) {
+			return t
+		}
+	}
+	return nil
+}
+
+func byLine(tickets []*ticket) map[*line][]*ticket {
+	lines := map[*line][]*ticket{}
+	for _, t := range tickets {
+		lines[t.line] = append(lines[t.line], t)
+	}
+	return lines
+}
+
 // lineOf returns who gets the notice of an event. For one without a name, the desk looks its address up.
 func (n *network) lineOf(e *event) *line {
-	if l := n.lines[e.customer()]; l != nil {
+	if l := cmp.Or(n.shared[e.Session], n.lines[e.customer()]); l != nil {
 		return l
 	}
 	address, _ := netip.ParseAddr(e.Address)
@@ -68,7 +92,7 @@ func (n *network) ticketsOf(events []event) (tickets []*ticket) {
 		e := &events[i]
 		t := incidents[e.Incident]
 		if t == nil {
-			t = &ticket{line: n.lineOf(e), opened: e.Created}
+			t = &ticket{line: n.lineOf(e), opened: e.Created, delivered: e.delivered}
 			incidents[e.Incident] = t
 			tickets = append(tickets, t)
 		}
@@ -104,24 +128,28 @@ func (w *world) truth(c *call) error {
 
 	w.printf("bots notified: %d of %d", sum.botsNotified, sum.bots)
 	w.printf("bot-days with an open ticket: %.0f of %.0f (%.0f %%)",
-		sum.withTicket.Hours()/24, sum.botTime.Hours()/24, 100*sum.withTicket.Hours()/max(sum.botTime, time.Minute).Hours())
+		sum.withTicket.Hours()/24, sum.botTime.Hours()/24, percent(sum.withTicket, sum.botTime))
 	w.printf("innocents notified: %d", sum.innocents)
 	w.printf("tickets closed while infected: %d of %d", sum.closedWhileInfected, sum.closed)
 	w.printf("the operator's decisions: %d", w.decisions)
 	if len(w.claims) > 0 {
-		w.printClaims()
+		w.printClaims(infections)
+	}
+	if w.garden.exists() {
+		w.printGarden(infections, tickets, from)
 	}
 	return nil
 }
 
+func percent(part, whole time.Duration) float64 {
+	return 100 * part.Hours() / max(whole, time.Minute).Hours()
+}
+
 func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, from, now time.Time) {
-	byLine := map[*line][]*ticket{}
-	for _, t := range tickets {
-		byLine[t.line] = append(byLine[t.line], t)
-	}
+	ticketsOf := byLine(tickets)
 	for l, in := range infections {
 		sum.bots++
-		if len(byLine[l]) > 0 {
+		if len(ticketsOf[l]) > 0 {
 			sum.botsNotified++
 		}
 		for at := from; at.Before(now); at = at.Add(time.Minute) {
@@ -129,7 +157,7 @@ func (sum *tally) countBots(infections map[*line]infection, tickets []*ticket, f
 				continue
 			}
 			sum.botTime += time.Minute
-			if slices.ContainsFunc(byLine[l], func(t *ticket) bool { return t.isOpen(at) }) {
+			if openAt(ticketsOf[l], at) != nil {
 				sum.withTicket += time.Minute
 			}
 		}
