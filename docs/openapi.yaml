@@ -1916,6 +1916,10 @@ components:
           description: When the customer cleaned up, within the last 30 days. The default is now.
           type: string
           format: date-time
+        note:
+          description: What was done. It may be personal, and only `/api/v1/reveal` returns it. Requires a node with a collector and a detector.
+          type: string
+          maxLength: 1000
 
     Cleanup:
       description: The word of a customer that it has cleaned its devices.

@@ -28,6 +28,18 @@ type CleanupRequest struct {
 	// detector refuses it.
 	Customer string    `json:"customer,omitempty"`
 	Time     time.Time `json:"time,omitzero"` // zero for now
+	// Note may be personal. The key holder keeps it, and a detector refuses it.
+	Note string `json:"note,omitempty"`
+}
+
+// TimeAt returns the time that is recorded for a request which arrives now, or why its time is refused.
+func (c CleanupRequest) TimeAt(now time.Time) (time.Time, error) {
+	at := cmp.Or(c.Time, now)
+	isFuture := at.After(now.Add(time.Minute)) // the asker's clock may be a little ahead
+	if isFuture || now.Sub(at) > cases.CleanupDays*24*time.Hour {
+		return time.Time{}, fmt.Errorf("time: want one of the last %d days", cases.CleanupDays)
+	}
+	return min(roster.At(at), roster.At(now)).UTC(), nil
 }
 
 // LaterTraffic is a [score.Traffic].
@@ -106,15 +118,17 @@ func readCleanup(r *http.Request, now time.Time) (c wire.Cleanup, err error) {
 	if asked.Customer != "" {
 		return c, &apiError{http.StatusBadRequest, "customer: this node has no key: ask a node that runs a collector and a detector, or give the pseudonym"}
 	}
+	if asked.Note != "" {
+		return c, &apiError{http.StatusBadRequest, "note: this node has no key: ask a node that runs a collector and a detector, or leave the note out"}
+	}
 	if c.Host.UnmarshalText([]byte(asked.Pseudonym)) != nil {
 		return c, &apiError{http.StatusBadRequest, "pseudonym: want one such as p1.1.abcdefghijklmnopqrstuvwxya"}
 	}
-	at := cmp.Or(asked.Time, now)
-	isFuture := at.After(now.Add(time.Minute)) // the asker's clock may be a little ahead
-	if isFuture || now.Sub(at) > cases.CleanupDays*24*time.Hour {
-		return c, &apiError{http.StatusBadRequest, fmt.Sprintf("time: want one of the last %d days", cases.CleanupDays)}
+	at, err := asked.TimeAt(now)
+	if err != nil {
+		return c, &apiError{http.StatusBadRequest, err.Error()}
 	}
-	c.Time = uint32(min(roster.At(at), roster.At(now)))
+	c.Time = uint32(roster.At(at))
 	c.By = LoginOf(r).Name
 	if err := c.Validate(); err != nil {
 		return c, &apiError{http.StatusBadRequest, err.Error()}
