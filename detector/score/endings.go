@@ -107,7 +107,7 @@ func (s *scorer) explain(e *Ending, past cases.PastFinding, l *Lists) {
 		e.Holder, _ = l.SubscriberOf(e.Customer.Pseudonym, e.Kind)
 	case inWindow && past.Confirmed && x != nil && x.Verdict.Is != cases.Botnet:
 		e.By = ByVerdict
-	case slices.ContainsFunc(l.beforeCleanup[e.Customer.Pseudonym], func(p Part) bool { return p.Kind == e.Kind && p.Convicts() }):
+	case s.isEndedByCleanup(past, e.Kind, l):
 		e.By = ByCleanup
 	case inWindow && s.lostEntries(past, x, e.Seen):
 		e.By = ByFeed
@@ -116,6 +116,20 @@ func (s *scorer) explain(e *Ending, past cases.PastFinding, l *Lists) {
 	default:
 		e.By = Expired
 	}
+}
+
+// isEndedByCleanup reports whether a past finding would still convict without its customer's cleanup. A finding from
+// after the cleanup has ended for another reason, even if the cleanup hides an older one of its kind.
+func (s *scorer) isEndedByCleanup(past cases.PastFinding, kind string, l *Lists) bool {
+	customer := past.Customer.Pseudonym
+	isEarlier := s.isCleanedSince(customer, past.Time.UTC())
+	return slices.ContainsFunc(l.beforeCleanup[customer], func(p Part) bool {
+		if p.Kind != kind || !p.Convicts() {
+			return false
+		}
+		isAsNew := roster.At(p.Time) >= past.Time // a cleanup also hides what is dated too roughly
+		return isEarlier || isAsNew
+	})
 }
 
 // lastHint returns the newest time at which a customer's parts have the traffic of a past finding as a hint.
