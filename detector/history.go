@@ -12,7 +12,6 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
-	"github.com/flowhound/flowhound/detector/ingest"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -43,14 +42,6 @@ type history struct {
 	stored     *cases.Cases  // the newest that the store is known to have had, or nil
 	copy       string        // the file with those, "" for none
 	recoveries atomic.Uint64 // how often the store had lost them; safe for concurrent use
-}
-
-// decisions are what people have told the log for the cases, up to some place.
-type decisions struct {
-	verdicts   []ingest.Verdict
-	dismissals []wire.LoggedDismissal
-	cleanups   []wire.LoggedCleanup
-	renamed    map[wire.Name]wire.Name // the hosts' new names
 }
 
 // newHistory returns a history without cases. A day is the number of slices in 24 hours.
@@ -94,15 +85,7 @@ func (h *history) take(b []byte, seq uint64, err error) error {
 func (h *history) advance(ctx context.Context, e *epoch.Epoch, told decisions) error {
 	h.attribute(e)
 	for e.Slice > h.Cases.At {
-		next := h.Cases.Copy()
-		for _, v := range told.verdicts {
-			if err := next.Judge(v.At, v.Verdict); err != nil {
-				h.logger.Warn("verdict ignored", "err", err, "seq", v.At)
-			}
-		}
-		next.Rename(told.renamed)
-		next.Dismiss(told.dismissals)
-		next.Clean(told.cleanups)
+		next := told.appliedTo(h.Cases, h.noteIgnored)
 		next.UseShared(e.Rules)
 		next.Advance(&e.Result)
 		h.remember(e, next)
@@ -144,14 +127,6 @@ func (h *history) remember(e *epoch.Epoch, known *cases.Cases) {
 	known.Findings = lists.Remembered()
 }
 
-// judged returns the cases as they are with the decisions that the next epoch gives them.
-func (h *history) judged(told decisions) *cases.Cases {
-	c := h.Cases.Copy()
-	for _, v := range told.verdicts {
-		_ = c.Judge(v.At, v.Verdict) // advance logs one without effect
-	}
-	c.Rename(told.renamed)
-	c.Dismiss(told.dismissals)
-	c.Clean(told.cleanups)
-	return c
+func (h *history) noteIgnored(at uint64, why error) {
+	h.logger.Warn("verdict ignored", "err", why, "seq", at)
 }

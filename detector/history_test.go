@@ -50,7 +50,7 @@ func loadedHistory(t *testing.T, store Log) *history {
 
 func advance(t *testing.T, h *history, e *epoch.Epoch, verdicts ...ingest.Verdict) {
 	t.Helper()
-	if err := h.advance(t.Context(), e, decisions{verdicts: verdicts}); err != nil {
+	if err := h.advance(t.Context(), e, decisionsOf(&ingest.Told{Verdicts: verdicts})); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
-	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/ingest"
@@ -37,12 +36,11 @@ type status struct {
 	Seeds            map[string][]wire.Seed   // by source
 	Feeds            map[string][]wire.Feed   // by collector
 	Reports          map[string]wire.Reported // by collector
-	Verdicts         []ingest.Verdict
-	Dismissals       []wire.LoggedDismissal
-	Cleanups         []wire.LoggedCleanup
+	Told             ingest.Told              // for its decisions: the machine goes on changing its seeds and answers
 	Rules            map[string]wire.Rules
 	Renamed          map[wire.Name]wire.Name
-	Said             uint64 // changes with the five
+	Said             uint64 // changes with the three
+	Revision         uint64 // likewise, but not with a decision about single customers
 	WindowIncomplete bool
 	WindowLimited    bool
 	WindowHeld       time.Duration
@@ -62,9 +60,7 @@ func (d *Detector) refresh() {
 		Ingest: m.Stats(), Graph: d.state.Graph.Stats(), WindowIncomplete: d.state.Incomplete(),
 		WindowLimited: d.state.Limited(), WindowHeld: time.Duration(d.state.Held()) * d.cfg.Slice,
 		WindowVisits: time.Duration(d.state.Held()) * d.cfg.Slice,
-		Verdicts:     m.Verdicts,
-		Dismissals:   m.Dismissals,
-		Cleanups:     m.Cleanups,
+		Told:         m.Told,
 		Seeds:        maps.Clone(m.Seeds),
 		Feeds:        m.Feeds,
 		Reports:      m.Reports,
@@ -89,7 +85,12 @@ func (d *Detector) refresh() {
 			s.WrongClocks = append(s.WrongClocks, name)
 		}
 	}
-	old := d.status.Swap(s)
+	old := d.status.Load()
+	s.Revision = old.Revision
+	if concernsAll(&old.Told, &s.Told) {
+		s.Revision++
+	}
+	d.status.Store(s)
 	if len(old.Rules)+len(s.Rules) > 0 && !reflect.DeepEqual(old.Rules, s.Rules) { // quick: the same map unless some came
 		d.noteRules()
 	}
@@ -205,26 +206,14 @@ func (d *Detector) Epoch() (*epoch.Epoch, []epoch.Summary) {
 }
 
 // Version implements [api.Detector]: an epoch, and what people said since.
-func (d *Detector) Version() string {
-	epoch := uint64(0)
-	if e := d.newest.Load(); e != nil {
-		epoch = e.number
-	}
-	return fmt.Sprint(epoch, ".", d.status.Load().Said)
-}
+func (d *Detector) Version() string { return fmt.Sprint(d.epochNumber(), ".", d.status.Load().Said) }
 
-// Cases implements [api.Detector]. Verdicts, dismissals, cleanups and rules act at once on what is
-// shown; the next epoch gives the first three to the cases that last.
-func (d *Detector) Cases() *cases.Cases {
-	shown, s := d.cases.Load().Copy(), d.status.Load()
-	shown.Rename(s.Renamed)
-	for _, v := range s.Verdicts {
-		_ = shown.Judge(v.At, v.Verdict) // the epoch tells if it has no effect
+// epochNumber returns that of the newest epoch, 0 before the first.
+func (d *Detector) epochNumber() uint64 {
+	if e := d.newest.Load(); e != nil {
+		return e.number
 	}
-	shown.Dismiss(s.Dismissals)
-	shown.Clean(s.Cleanups)
-	shown.Rule(s.Rules)
-	return shown
+	return 0
 }
 
 // Seeds implements [api.Detector].

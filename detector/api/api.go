@@ -80,7 +80,8 @@ type API struct {
 	changeSeeds sync.Mutex    // one change of the API's seeds at a time
 
 	changeDismissals sync.Mutex // likewise, for all dismissals have one key in the log
-	addCleanup       sync.Mutex // likewise
+	changeCleanups   sync.Mutex // likewise
+	changeGarden     sync.Mutex // likewise
 }
 
 // New returns the API of a detector.
@@ -96,6 +97,8 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Triage, "POST /api/v1/dismissals", a.postDismissal)
 	a.handle(Triage, "DELETE /api/v1/dismissals/{pseudonym}/{kind}", a.deleteDismissal)
 	a.handle(Triage, "POST /api/v1/cleanups", a.postCleanup)
+	a.handle(Triage, "DELETE /api/v1/cleanups/{pseudonym}", a.deleteCleanup)
+	a.handle(Triage, "PUT /api/v1/garden", a.putGarden)
 	a.handle(Read, "GET /api/v1/withdrawn", a.shared(a.getWithdrawn))
 	a.handle(Read, "GET /api/v1/login", getLogin)
 	a.handle(Read, "GET /api/v1/names", a.getNames)
@@ -116,7 +119,7 @@ func New(d Detector, log Log, logger *slog.Logger) *API {
 	a.handle(Read, "GET /api/v1/seeds", a.getSeeds)
 	a.handle(Admin, "POST /api/v1/seeds", a.postSeeds)
 	a.handle(Admin, "DELETE /api/v1/seeds", a.deleteSeeds)
-	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "dismissals", "dismissals/{pseudonym}/{kind}", "cleanups", "withdrawn", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "scoreboard", "seeds"} {
+	for _, path := range []string{"status", "epochs", "cases", "cases/{number}", "cases/{number}/links", "cases/{number}/verdict", "dismissals", "dismissals/{pseudonym}/{kind}", "cleanups", "cleanups/{pseudonym}", "garden", "withdrawn", "login", "names", "league", "overview", "infected", "suspects", "hosts/{pseudonym}", "scores", "links", "members", "members/{name}/drain", "feeds", "scoreboard", "seeds"} {
 		a.handle(Read, "/api/v1/"+path, func(http.ResponseWriter, *http.Request) error {
 			return &apiError{http.StatusMethodNotAllowed, "method not allowed"}
 		})
@@ -152,6 +155,9 @@ func (a *API) handle(role Role, pattern string, f func(w http.ResponseWriter, r 
 
 // errNoEpoch is the answer before the first epoch.
 var errNoEpoch = &apiError{http.StatusServiceUnavailable, "no slice has been analysed yet"}
+
+// errNoPseudonym does not quote the text in a pseudonym's place, which may be a name or an address.
+var errNoPseudonym = &apiError{http.StatusBadRequest, "pseudonym: want one such as p1.1.abcdefghijklmnopqrstuvwxya"}
 
 // apiError is an error with its HTTP status code.
 type apiError struct {

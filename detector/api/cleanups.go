@@ -60,6 +60,15 @@ func (c customers) cleanups() (list []Cleanup) {
 	return list
 }
 
+func (c customers) undoneCleanups() (list []Cleanup) {
+	for _, past := range c.known.PastCleanups {
+		if past.Undone {
+			list = append(list, newCleanup(past.Cleanup))
+		}
+	}
+	return list
+}
+
 // isCleanedSince reports whether a host has cleaned up, and a flow, which may be nil, is no newer.
 func (c customers) isCleanedSince(p flow.Pseudonym, f *flow.Evidence) bool {
 	cleanup, isCleaned := c.known.CleanupOf(p)
@@ -83,7 +92,7 @@ func (a *API) postCleanup(w http.ResponseWriter, r *http.Request) error {
 	if e, _ := a.detector.Epoch(); e == nil {
 		return errNoEpoch
 	}
-	all := a.customers()
+	all := a.decided()
 	if subscriber, kinds := all.lists.ListedAs(c.Host.Pseudonym); kinds != nil {
 		c.Host = subscriber
 	}
@@ -98,8 +107,8 @@ func (a *API) postCleanup(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) appendCleanup(ctx context.Context, c wire.Cleanup) error {
-	a.addCleanup.Lock()
-	defer a.addCleanup.Unlock()
+	a.changeCleanups.Lock()
+	defer a.changeCleanups.Unlock()
 	last, err := a.log.Last(ctx, wire.CleanupKey)
 	if err != nil {
 		return err
@@ -122,7 +131,7 @@ func readCleanup(r *http.Request, now time.Time) (c wire.Cleanup, err error) {
 		return c, &apiError{http.StatusBadRequest, "note: this node has no key: ask a node that runs a collector and a detector, or leave the note out"}
 	}
 	if c.Host.UnmarshalText([]byte(asked.Pseudonym)) != nil {
-		return c, &apiError{http.StatusBadRequest, "pseudonym: want one such as p1.1.abcdefghijklmnopqrstuvwxya"}
+		return c, errNoPseudonym
 	}
 	at, err := asked.TimeAt(now)
 	if err != nil {
@@ -134,4 +143,44 @@ func readCleanup(r *http.Request, now time.Time) (c wire.Cleanup, err error) {
 		return c, &apiError{http.StatusBadRequest, err.Error()}
 	}
 	return c, nil
+}
+
+// deleteCleanup writes the undo of a customer's latest cleanup into the log, and answers with that cleanup.
+func (a *API) deleteCleanup(w http.ResponseWriter, r *http.Request) error {
+	var host wire.Name
+	if host.UnmarshalText([]byte(r.PathValue("pseudonym"))) != nil {
+		return errNoPseudonym
+	}
+	if e, _ := a.detector.Epoch(); e == nil {
+		return errNoEpoch
+	}
+	a.changeCleanups.Lock()
+	defer a.changeCleanups.Unlock()
+	if _, err := a.catchUp(r.Context(), wire.CleanupKey); err != nil {
+		return err
+	}
+	last, err := a.catchUp(r.Context(), wire.CleanupUndoKey)
+	if err != nil {
+		return err
+	}
+	c, isCleaned := a.decided().cleanupToUndo(host.Pseudonym)
+	if !isCleaned {
+		return &apiError{http.StatusNotFound, "this host has no cleanup to undo"}
+	}
+	undo := wire.CleanupUndo{Host: c.Host, Time: c.Time, By: LoginOf(r).Name}
+	if err := a.append(r.Context(), last, undo, "another cleanup was undone at the same time; try again"); err != nil {
+		return err
+	}
+	return writeJSON(w, newCleanup(c))
+}
+
+// cleanupToUndo returns the cleanup of a host or of the subscriber that it is listed as, whichever was recorded last.
+func (c customers) cleanupToUndo(p flow.Pseudonym) (cases.Cleanup, bool) {
+	own, hasOwn := c.known.CleanupOf(p)
+	if subscriber, kinds := c.lists.ListedAs(p); kinds != nil {
+		if theirs, _ := c.known.CleanupOf(subscriber.Pseudonym); theirs.At > own.At {
+			return theirs, true
+		}
+	}
+	return own, hasOwn
 }

@@ -41,6 +41,17 @@ func (a *API) awaitRead(seq uint64) {
 	}
 }
 
+// catchUp returns the newest message under a key, and waits for the detector to read it: another node may have
+// written it.
+func (a *API) catchUp(ctx context.Context, key string) (uint64, error) {
+	last, err := a.log.Last(ctx, key)
+	if err != nil {
+		return 0, err
+	}
+	a.awaitRead(last.Seq)
+	return last.Seq, nil
+}
+
 // appendBody appends the body of a request as the message under a key. want describes a valid one.
 func (a *API) appendBody(r *http.Request, key, want string) (wire.Control, error) {
 	body, err := io.ReadAll(r.Body)

@@ -52,6 +52,20 @@ type customers struct {
 
 func (a *API) customers() customers { return newCustomers(a.detector.Scores(), a.detector.Cases()) }
 
+// decider is a [Detector] that need not score all customers again between two decisions about single ones.
+type decider interface {
+	Decided() (*score.Lists, *cases.Cases)
+}
+
+// decided returns the customers for a decision about one of them. Its cases have all earlier decisions. Its lists
+// say whose a finding is, but not whether it still counts.
+func (a *API) decided() customers {
+	if d, ok := a.detector.(decider); ok {
+		return newCustomers(d.Decided())
+	}
+	return a.customers()
+}
+
 func newCustomers(lists *score.Lists, known *cases.Cases) customers {
 	return customers{lists, known, sync.OnceValue(func() map[exemption]bool { return exemptions(known) })}
 }

@@ -105,20 +105,21 @@ func (a *API) changeDismissal(w http.ResponseWriter, r *http.Request, pseudonym 
 	}
 	a.changeDismissals.Lock()
 	defer a.changeDismissals.Unlock()
-	last, err := a.log.Last(r.Context(), wire.DismissalKey)
+	last, err := a.catchUp(r.Context(), wire.DismissalKey)
 	if err != nil {
 		return err
 	}
-	a.awaitRead(last.Seq) // another node may have written it
-	all := a.customers()
+	all := a.decided()
 	d.Host = all.dismissee(d)
-	if err := all.checkDismissal(d); err != nil {
+	if all.checkDismissal(d) != nil { // an undo may have brought the finding back since the lists were computed
+		if err := a.customers().checkDismissal(d); err != nil {
+			return err
+		}
+	}
+	if err := a.append(r.Context(), last, d, "another dismissal was changed at the same time; try again"); err != nil {
 		return err
 	}
-	if err := a.append(r.Context(), last.Seq, d, "another dismissal was changed at the same time; try again"); err != nil {
-		return err
-	}
-	known := a.detector.Cases()
+	known := a.decided().known
 	return writeJSON(w, Dismissals{newDismissals(e, known, known.DismissalsOf(d.Host.Pseudonym))})
 }
 
@@ -181,7 +182,7 @@ func lacksKind(what, kind string, has []string) error {
 func (c customers) kindsAgainst(p flow.Pseudonym) []string {
 	kinds := c.known.KindsAgainst(p)
 	h := c.of(p)
-	for _, part := range h.Parts {
+	for _, part := range slices.Concat(h.Parts, c.lists.BeforeCleanup(h.Host.Pseudonym)) {
 		if part.Kind != score.Rank {
 			kinds = append(kinds, part.Kind)
 		}

@@ -85,6 +85,7 @@ func (a *API) renderInfected(w http.ResponseWriter, s selection) error {
 	if s.withEnded {
 		answer.Ended, answer.HarmlessCases = all.endings(), all.harmlessCases()
 		answer.Cleanups = all.cleanups()
+		answer.UndoneCleanups = all.undoneCleanups()
 		answer.LaterTraffic = all.laterTraffic()
 	}
 	answer.Epoch = recent[0]

@@ -9,7 +9,7 @@ import (
 )
 
 // Names is the answer of GET /api/v1/names: the pseudonyms of all hosts that need new
-// ones when the keys rotate. They are or were listed or in a case, are dismissed or cleaned, are known bots that the API set
+// ones when the keys rotate. They are or were listed or in a case, are dismissed, cleaned or walled, are known bots that the API set
 // or the graph has, or servers that many called on a clock in the first week.
 type Names struct {
 	Hosts []string `json:"hosts"`
@@ -47,6 +47,12 @@ func (a *API) getNames(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, c := range known.Cleanups {
 		answer.Hosts = append(answer.Hosts, c.Host.Pseudonym.Text(c.Host.Generation))
+	}
+	for _, c := range known.PastCleanups {
+		answer.Hosts = append(answer.Hosts, c.Host.Pseudonym.Text(c.Host.Generation))
+	}
+	for _, s := range known.Stays {
+		answer.Hosts = append(answer.Hosts, s.Host.Pseudonym.Text(s.Host.Generation))
 	}
 	scores := a.detector.Scores()
 	for _, h := range slices.Concat(scores.Infected, scores.Watch) {

@@ -60,8 +60,11 @@ type state struct {
 	// never changed, only replaced.
 	Cleanups  []Cleanup `json:",omitempty"`
 	CleanedAt uint64    `json:",omitempty"`
-	// Stays are ascending by host. They are never changed, only replaced.
-	Stays packed.Rows[Stay] `json:",omitempty"`
+	// PastCleanups are in the order of Cleanups, Stays are ascending by host, and WalledAt is DismissedAt for the
+	// garden. They are never changed, only replaced.
+	PastCleanups []PastCleanup     `json:",omitempty"`
+	Stays        packed.Rows[Stay] `json:",omitempty"`
+	WalledAt     uint64            `json:",omitempty"`
 }
 
 // PastFinding is a kind of finding as it last convicted a customer.
@@ -201,6 +204,7 @@ func (c *Cases) step(s flow.Slice, groups []Group, seeds []flow.Host, convicted 
 	c.At = s
 	c.expireDismissals()
 	c.forgetCleanups()
+	c.forgetStays()
 	groups = c.admit(groups)
 	bots := make(map[flow.Host]bool, len(seeds))
 	for _, h := range seeds {

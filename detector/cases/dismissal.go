@@ -3,7 +3,6 @@ package cases
 import (
 	"bytes"
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
@@ -32,31 +31,20 @@ func comparePseudonyms(d Dismissal, p flow.Pseudonym) int {
 	return bytes.Compare(d.Host.Pseudonym[:], p[:])
 }
 
-// Dismiss takes the dismissals of the log, the oldest first. It comes after [Cases.Rename]. Those that
-// were taken before are ignored, and so are new ones beyond [MaxDismissals].
-func (c *Cases) Dismiss(logged []Dismissal) {
-	first := slices.IndexFunc(logged, func(d Dismissal) bool { return d.At > c.DismissedAt })
-	if first < 0 {
-		return
+// dismiss enters a dismissal or its undo. A new one beyond [MaxDismissals] is ignored.
+func (l *ledger) dismiss(d Dismissal) {
+	d.Host = l.cases.names.newest(d.Host)
+	inForce := l.dismissals.of(d.Host.Pseudonym)
+	i, replaces := slices.BinarySearchFunc(inForce, d, compareDismissals)
+	if replaces {
+		inForce = slices.Delete(inForce, i, i+1)
 	}
-	type key struct {
-		host flow.Pseudonym
-		kind string
+	counts := !d.Undo && !l.cases.hasExpired(d)
+	hasRoom := replaces || l.dismissals.size < MaxDismissals
+	if counts && hasRoom {
+		inForce = slices.Insert(inForce, i, d)
 	}
-	inForce := make(map[key]Dismissal, len(c.Dismissals))
-	for _, d := range c.Dismissals {
-		inForce[key{d.Host.Pseudonym, d.Kind}] = d
-	}
-	for _, d := range logged[first:] {
-		c.DismissedAt = d.At
-		d.Host = c.names.newest(d.Host)
-		k := key{d.Host.Pseudonym, d.Kind}
-		delete(inForce, k)
-		if !d.Undo && !c.hasExpired(d) && len(inForce) < MaxDismissals {
-			inForce[k] = d
-		}
-	}
-	c.Dismissals = slices.SortedFunc(maps.Values(inForce), compareDismissals)
+	l.dismissals.set(d.Host.Pseudonym, inForce...)
 }
 
 // Expiry returns the first slice in whose epoch a dismissal has no effect.
@@ -81,11 +69,7 @@ func (c *Cases) renameDismissals() {
 // DismissalsOf returns the dismissals of a host, by any of its names. The caller must not change them.
 func (c *Cases) DismissalsOf(p flow.Pseudonym) []Dismissal {
 	p = c.names.newest(wire.Name{Pseudonym: p}).Pseudonym
-	first, _ := slices.BinarySearchFunc(c.Dismissals, p, comparePseudonyms)
-	end := first
-	for end < len(c.Dismissals) && c.Dismissals[end].Host.Pseudonym == p {
-		end++
-	}
+	first, end := rowsOf(c.Dismissals, p, comparePseudonyms)
 	return c.Dismissals[first:end]
 }
 

@@ -51,7 +51,8 @@ func (c *Cases) Rename(now map[wire.Name]wire.Name) {
 	}
 	c.Servers = c.names.all(c.Servers)
 	c.renameDismissals()
-	c.setCleanups(slices.Clone(c.Cleanups))
+	c.renameCleanups()
+	c.renameStays()
 	c.Roster = c.Roster.Rename(func(r roster.Record) roster.Record {
 		if n, former := c.names[r.Pseudonym]; former {
 			r.Pseudonym, r.Generation = n.Pseudonym, n.Generation

@@ -60,8 +60,11 @@ func (c *Cases) Restore(b []byte) error {
 	if !slices.IsSortedFunc(s.Dismissals, compareDismissals) {
 		return errors.New("cases: the dismissals are out of order")
 	}
-	if !slices.IsSortedFunc(s.Cleanups, compareCleanups) {
+	if !slices.IsSortedFunc(s.Cleanups, compareCleanups) || !slices.IsSortedFunc(s.PastCleanups, comparePastCleanups) {
 		return errors.New("cases: the cleanups are out of order")
+	}
+	if !slices.IsSortedFunc(s.Stays, compareStays) {
+		return errors.New("cases: the stays in the garden are out of order")
 	}
 	c.state = s.state
 	if !s.HasTrails {

@@ -19,6 +19,8 @@ func TestCheckpointRoundTrip(t *testing.T) {
 		c.Roster.Records = c.Roster.Records[:min(1, len(c.Roster.Records))] // more must be in order
 		slices.SortFunc(c.Dismissals, compareDismissals)
 		slices.SortFunc(c.Cleanups, compareCleanups)
+		slices.SortFunc(c.PastCleanups, comparePastCleanups)
+		slices.SortFunc(c.Stays, compareStays)
 		for i := range c.Known {
 			x := &c.Known[i]
 			x.Number, x.Seen, x.Hosts, x.Verdict.Is = uint32(i+1), x.Seen+200, x.Hosts+3, Botnet

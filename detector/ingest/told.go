@@ -16,12 +16,15 @@ type Told struct {
 	Rules    map[string]wire.Rules  // by collector
 	Renamed  Renamed                // hosts, since the keys rotated
 	League   League                 `json:",omitzero"`
-	Said     uint64                 // the last message with a verdict, a dismissal, a cleanup, rules or new names
+	Said     uint64                 // the last message with a decision, rules or new names
 
-	Dismissals []wire.LoggedDismissal   `json:",omitempty"` // the newest ones, oldest first
-	Cleanups   []wire.LoggedCleanup     `json:",omitempty"` // likewise
-	Answers    map[string]Answers       `json:",omitempty"` // by collector
-	Reports    map[string]wire.Reported `json:",omitempty"` // by collector; never changed, only replaced
+	Dismissals   []wire.LoggedDismissal          `json:",omitempty"` // the newest ones, oldest first
+	Cleanups     []wire.LoggedCleanup            `json:",omitempty"` // likewise
+	CleanupUndos []wire.Logged[wire.CleanupUndo] `json:",omitempty"` // likewise
+	Gardens      []wire.Logged[wire.Garden]      `json:",omitempty"` // likewise
+
+	Answers map[string]Answers       `json:",omitempty"` // by collector
+	Reports map[string]wire.Reported `json:",omitempty"` // by collector; never changed, only replaced
 }
 
 // Verdict is a person's verdict and its place in the log.
@@ -51,18 +54,6 @@ func (v *Verdict) UnmarshalJSON(b []byte) error {
 	*v = Verdict{s.At, s.Verdict}
 	return err
 }
-
-// maxVerdicts bounds those that are remembered here. The cases have their own
-// memory, which is seldom more than one slice behind: in that time each of the
-// 4,096 cases can be judged, and the verdict taken back.
-const maxVerdicts = 1 << 13
-
-// maxDismissals is maxVerdicts for dismissals: in one slice the cases can get as many as they have room
-// for.
-const maxDismissals = 1 << 14
-
-// maxCleanups is maxVerdicts for cleanups: a portal records far fewer in one slice.
-const maxCleanups = 1 << 14
 
 // League are the groups that operators found together in their newest round, and the
 // slice in which it ended.
@@ -99,17 +90,8 @@ func (t *Told) hear(at uint64, c wire.Control, open flow.Slice) {
 		}
 	case wire.Names:
 		t.Renamed.add(c, open)
-	case wire.Verdict:
-		t.Verdicts = append(t.Verdicts, Verdict{at, c})
-		t.Verdicts = t.Verdicts[max(0, len(t.Verdicts)-maxVerdicts):]
-	case wire.Dismissal:
-		closed := max(open, 1) - 1
-		t.Dismissals = append(t.Dismissals, wire.LoggedDismissal{At: at, Since: closed, Dismissal: c})
-		t.Dismissals = t.Dismissals[max(0, len(t.Dismissals)-maxDismissals):]
-	case wire.Cleanup:
-		closed := max(open, 1) - 1
-		t.Cleanups = append(t.Cleanups, wire.LoggedCleanup{At: at, Since: closed, Cleanup: c})
-		t.Cleanups = t.Cleanups[max(0, len(t.Cleanups)-maxCleanups):]
+	case wire.Verdict, wire.Dismissal, wire.Cleanup, wire.CleanupUndo, wire.Garden:
+		t.hearDecision(at, c, max(open, 1)-1)
 	default: // of a later release
 		return
 	}

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/ingest"
-	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -41,11 +39,9 @@ func (s *State) TakeOver(ctx context.Context, owned flow.ShardSet) error {
 		s.Log.Place = parts[0].Log.Place
 	}
 	// This may be older than the checkpoints. To read some of it again changes nothing, if
-	// verdicts, dismissals and cleanups count once.
+	// decisions count once.
 	s.Log.Told = before.Told
-	s.Log.Verdicts = slices.DeleteFunc(slices.Clone(before.Verdicts), func(v ingest.Verdict) bool { return v.At > s.Log.At })
-	s.Log.Dismissals = slices.DeleteFunc(slices.Clone(before.Dismissals), func(d wire.LoggedDismissal) bool { return d.At > s.Log.At })
-	s.Log.Cleanups = slices.DeleteFunc(slices.Clone(before.Cleanups), func(c wire.LoggedCleanup) bool { return c.At > s.Log.At })
+	s.Log.ForgetDecisionsAfter(s.Log.At)
 	s.joinLater()
 	s.saved = s.Log.Closed
 	s.logger.Info("shards taken over", "shards", len(parts), "slice", s.Log.Closed, "took", time.Since(begin))

@@ -38,3 +38,12 @@ type LoggedCleanup struct {
 	Since flow.Slice // the newest slice that was closed before it
 	Cleanup
 }
+
+// CleanupUndoKey is the key of all undos of cleanups. Under [CleanupKey], release 0.7.0 would read one as a cleanup.
+const CleanupUndoKey = "cleanupundo"
+
+// CleanupUndo takes back the cleanup with its Host and Time. By is who undid it.
+type CleanupUndo Cleanup
+
+// Message implements Control.
+func (u CleanupUndo) Message() Message { return encode(CleanupUndoKey, u) }

@@ -10,13 +10,13 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Control is a Commit, a Close, a Seeds, a Verdict, a Dismissal, a Cleanup, a Rules, a Tenures, a Reports, a Names or a League, by value.
+// Control is a Commit, a Close, a Seeds, a Rules, a Tenures, a Reports, a Names, a League or what a [Decision] has, by value.
 type Control interface {
 	// Message returns the encoded message.
 	Message() Message
 }
 
-var _ = []Control{Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Cleanup{}, Rules{}, Tenures{}, Reports{}, Names{}, League{}}
+var _ = []Control{Commit{}, Close{}, Seeds{}, Verdict{}, Dismissal{}, Cleanup{}, CleanupUndo{}, Garden{}, Rules{}, Tenures{}, Reports{}, Names{}, League{}}
 
 // Commit ends a flush: it makes the batches right before it count.
 type Commit struct {
@@ -202,6 +202,14 @@ func ReadControl(m Message) (Control, error) {
 	if m.Key == CleanupKey {
 		c := Cleanup{}
 		return read(m, &c, func() bool { return c.Validate() == nil })
+	}
+	if m.Key == CleanupUndoKey {
+		u := CleanupUndo{}
+		return read(m, &u, func() bool { return Cleanup(u).Validate() == nil })
+	}
+	if m.Key == GardenKey {
+		g := Garden{}
+		return read(m, &g, func() bool { return g.valid() })
 	}
 	if m.Key == namesKey {
 		n := Names{}

@@ -1,6 +1,6 @@
 // Package wire encodes what collectors and detectors tell each other through
 // the log: batches of contacts, and the control messages Commit, Close,
-// Seeds, Rules, Tenures, Reports, Names, Verdict, Dismissal, Cleanup and League.
+// Seeds, Rules, Tenures, Reports, Names, Verdict, Dismissal, Cleanup, CleanupUndo, Garden and League.
 //
 // A flush is one transaction of the log: the batches of all shards and behind
 // them the Commit that makes them count. A contact is in the batch of its lesser

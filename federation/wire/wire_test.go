@@ -149,6 +149,8 @@ func goldens() []golden {
 		{name: "dismissal", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Days: 30, Reason: "mail relay", By: "anna"}},
 		{name: "dismissal-undo", c: Dismissal{Host: Name{host.Pseudonym, 1}, Kind: "spam", Undo: true}},
 		{name: "cleanup", c: Cleanup{Host: Name{host.Pseudonym, 1}, Time: 1_797_994_800, By: "portal"}},
+		{name: "cleanup-undo", c: CleanupUndo{Host: Name{host.Pseudonym, 1}, Time: 1_797_994_800, By: "anna"}},
+		{name: "garden", c: Garden{Walled: []Name{{host.Pseudonym, 1}}, Released: []Name{{flow.Pseudonym{7}, 2}}}},
 		{name: "verdict-later", c: Verdict{Case: math.MaxUint32, Is: "later", Days: 7}},
 	}
 }
