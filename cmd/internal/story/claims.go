@@ -17,6 +17,7 @@ type claim struct {
 	line       *line
 	at         time.Time
 	verified   time.Time // when its ticket first said so, or zero
+	wasClean   bool      // no malware was active then
 	hadScanned bool
 }
 
@@ -43,7 +44,7 @@ func (w *world) claim(c *call) error {
 			continue
 		}
 		hadScanned := slices.ContainsFunc(infections[l], func(a *activity) bool { return a.verb == "scan" })
-		w.claims = append(w.claims, &claim{line: l, at: time.Now(), hadScanned: hadScanned})
+		w.claims = append(w.claims, &claim{line: l, at: time.Now(), wasClean: !infections[l].has(time.Now()), hadScanned: hadScanned})
 	}
 	return nil
 }
@@ -112,7 +113,8 @@ func (w *world) latestClaim(l *line, minute time.Time) *claim {
 // only the last is true.
 func (w *world) updateAfter(c *claim, in infection) (updated time.Time, isTrue bool) {
 	for at := c.at.Truncate(time.Minute); at.Sub(c.at) <= updateTime; at = at.Add(time.Minute) {
-		if !in.has(at) {
+		mayHaveUpdate := c.wasClean || c.line.isConnected(at)
+		if mayHaveUpdate && !in.has(at) {
 			return at, w.latestClaim(c.line, at) == c
 		}
 	}

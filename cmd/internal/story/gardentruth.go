@@ -84,6 +84,5 @@ func (sum *overdueScans) add(l *line, in infection, tickets []*ticket) {
 
 // scansAt reports whether a line's malware scanned at a time, even if the garden dropped the probes.
 func (l *line) scansAt(in infection, t time.Time) bool {
-	isConnected := l.outsideAt(t, 0).IsValid()
-	return isConnected && slices.ContainsFunc(in, func(a *activity) bool { return a.verb == "scan" && a.isOn(t) })
+	return l.isConnected(t) && slices.ContainsFunc(in, func(a *activity) bool { return a.verb == "scan" && a.isOn(t) })
 }

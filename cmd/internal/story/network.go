@@ -56,6 +56,8 @@ func (l *line) sessionAt(t time.Time) *session {
 	return nil
 }
 
+func (l *line) isConnected(t time.Time) bool { return l.address.IsValid() || l.sessionAt(t) != nil }
+
 // login returns the name by which the appliance knows a line.
 func (l *line) login() string {
 	if len(l.sessions) == 0 {
