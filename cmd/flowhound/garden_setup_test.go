@@ -14,6 +14,7 @@ import (
 
 	"layeh.com/radius"
 	"layeh.com/radius/rfc2865"
+	"layeh.com/radius/rfc2866"
 
 	"github.com/flowhound/flowhound/internal/peer"
 )
@@ -23,13 +24,15 @@ const radiusSecret = "radius-secret"
 
 // garden is the recipe of docs/manual/garden.md on loopback: the receiver, a RADIUS server and two BNGs.
 type garden struct {
-	t        *testing.T
-	dir      string
-	listen   string
-	paths    *strings.Replacer // from those of the manual
-	receiver *appliance
-	login    netip.AddrPort
-	bngs     [2]*bng
+	t          *testing.T
+	dir        string
+	listen     string
+	round      int               // is part of the events' ids: within a round, the same event is a repetition
+	paths      *strings.Replacer // from those of the manual
+	receiver   *appliance
+	login      netip.AddrPort
+	accounting netip.AddrPort
+	bngs       [2]*bng
 }
 
 // bng is a FreeRADIUS that plays a BNG.
@@ -47,6 +50,14 @@ func writeText(t *testing.T, path, text string) {
 }
 
 func startGarden(t *testing.T) *garden {
+	g := newGarden(t)
+	g.startReceiver()
+	g.startLogin()
+	return g
+}
+
+// newGarden writes the files of the recipe, and starts only the BNGs.
+func newGarden(t *testing.T) *garden {
 	peer.Need(t, "radclient")
 	g := &garden{t: t, dir: t.TempDir(), listen: peer.FreeTCP(t), receiver: &appliance{t: t}}
 	for i := range g.bngs {
@@ -56,14 +67,14 @@ func startGarden(t *testing.T) *garden {
 	g.paths = strings.NewReplacer(
 		"127.0.0.1:8479", g.listen, "192.0.2.1:3799", g.bngs[0].addr.String(), "192.0.2.2:3799", g.bngs[1].addr.String(),
 		"/var/lib/flowhound-garden", g.dir, "/run/credentials/flowhound-garden.service", g.dir, "/run/credentials/flowhound-report.service", g.dir,
+		`url: "https://desk.isp.example/hooks/flowhound"`, fmt.Sprintf("file: %q", filepath.Join(g.dir, "tickets")),
 	)
 	writeText(t, filepath.Join(g.dir, "webhook"), "whsec_"+strings.Repeat("Zmxvd2hvdW5k", 4)+"\n")
 	writeText(t, filepath.Join(g.dir, "coa"), radiusSecret+"\n")
 	writeText(t, filepath.Join(g.dir, "garden.ini"), g.fromManual("[garden]"))
 	writeText(t, filepath.Join(g.dir, "module"), g.fromManual("sql garden"))
-	writeText(t, filepath.Join(g.dir, "post-auth"), g.fromManual("if ("))
-	g.startReceiver()
-	g.startLogin()
+	writeText(t, filepath.Join(g.dir, "post-auth"), g.fromManual(`if ("%{garden`))
+	writeText(t, filepath.Join(g.dir, "accounting"), g.fromManual("if (&Acct"))
 	return g
 }
 
@@ -85,7 +96,8 @@ func (g *garden) startReceiver() {
 // startLogin starts a RADIUS server, which wantLogin asks from then on.
 func (g *garden) startLogin() {
 	g.login = peer.FreeUDP(g.t)
-	startFreeRADIUS(&appliance{t: g.t}, g.dir, "login.conf", g.login)
+	g.accounting = peer.FreeUDP(g.t)
+	startFreeRADIUS(&appliance{t: g.t}, g.dir, "login.conf", g.login, fmt.Sprint("ACCOUNTING_PORT=", g.accounting.Port()))
 }
 
 func (a *appliance) awaitLog(text string) {
@@ -132,15 +144,48 @@ func (b *bng) want(applied ...string) {
 // wantLogin checks which filter the RADIUS server gives to a new session.
 func (g *garden) wantLogin(name, filter string) {
 	g.t.Helper()
+	g.wantLoginAt("", name, filter)
+}
+
+// wantLoginAt is wantLogin for a BNG that names the line.
+func (g *garden) wantLoginAt(line, name, filter string) {
+	g.t.Helper()
+	reply := g.exchange(radiusRequest(radius.CodeAccessRequest, line, name), g.login)
+	if got := rfc2865.FilterID_GetString(reply); reply.Code != radius.CodeAccessAccept || got != filter {
+		g.t.Fatalf("login of %q at %q: got %v with the filter %q, want %q", name, line, reply.Code, got, filter)
+	}
+}
+
+const (
+	acctStart = rfc2866.AcctStatusType_Value_Start
+	acctStop  = rfc2866.AcctStatusType_Value_Stop
+)
+
+// account tells the RADIUS server of a session.
+func (g *garden) account(status rfc2866.AcctStatusType, line, name, session string) {
+	g.t.Helper()
+	request := radiusRequest(radius.CodeAccountingRequest, line, name)
+	request.Add(rfc2866.AcctStatusType_Type, radius.NewInteger(uint32(status)))
+	request.Add(rfc2866.AcctSessionID_Type, []byte(session))
+	g.exchange(request, g.accounting)
+}
+
+func radiusRequest(code radius.Code, line, name string) *radius.Packet {
+	request := radius.New(code, []byte(radiusSecret))
+	request.Add(rfc2865.UserName_Type, []byte(name))
+	if line != "" {
+		request.Add(rfc2865.CallingStationID_Type, []byte(line))
+	}
+	return request
+}
+
+func (g *garden) exchange(request *radius.Packet, server netip.AddrPort) *radius.Packet {
+	g.t.Helper()
 	ctx, cancel := context.WithTimeout(g.t.Context(), hangTimeout)
 	defer cancel()
-	request := radius.New(radius.CodeAccessRequest, []byte(radiusSecret))
-	request.Add(rfc2865.UserName_Type, []byte(name))
-	reply, err := radius.Exchange(ctx, request, g.login.String())
+	reply, err := radius.Exchange(ctx, request, server.String())
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	if got := rfc2865.FilterID_GetString(reply); reply.Code != radius.CodeAccessAccept || got != filter {
-		g.t.Fatalf("login of %q: got %v with the filter %q, want %q", name, reply.Code, got, filter)
-	}
+	return reply
 }

@@ -27,7 +27,8 @@ import (
 )
 
 // From flows and accounting to the BNG: a scanner waits for review, is walled when its case is confirmed,
-// reconnects to another BNG, and is released there when the case turns out to be harmless.
+// reconnects to another BNG, and is released there when the case turns out to be harmless. The output
+// has no key garden, so the receiver gets the notices.
 func TestGardenFromScanToRelease(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -35,10 +36,11 @@ func TestGardenFromScanToRelease(t *testing.T) {
 	}
 	g, metrics := startGarden(t), peer.FreeTCP(t)
 	accounting := exporter.Accounting{Server: peer.FreeUDP(t).String(), Secret: radiusSecret}
+	plainOutput := strings.Replace(g.fromManual("report:"), "garden: {warning: 24h, probation: 1h}", "", 1)
 	a := startConfigured(t, t.TempDir(), func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n", subscriber.Network) +
 			fmt.Sprintf("  subscribers: {radius: {listen: %q, from: [127.0.0.1], secret_file: %q}}\n", accounting.Server, filepath.Join(g.dir, "coa")) +
-			g.fromManual("report:") + fmt.Sprintf("  interval: 100ms\n  listen: %q\n", metrics)
+			plainOutput + fmt.Sprintf("  interval: 100ms\n  listen: %q\n", metrics)
 	})
 	start := dialIn(0, time.Now().Add(-10*time.Minute))
 	interim := start
@@ -92,7 +94,7 @@ func (g *garden) postAt(evidence time.Time, t notice.Type, incident, name, sessi
 		return err
 	}
 	finding := score.Part{Kind: "scan", Text: "scanned", Flow: &flow.Evidence{Time: evidence.UTC().Truncate(time.Second), Proto: 6}}
-	e := notice.Event{ID: incident + "-" + string(t), Incident: incident, Type: t, Findings: []score.Part{finding}}
+	e := notice.Event{ID: fmt.Sprintf("%s-%s-%d", incident, t, g.round), Incident: incident, Type: t, Findings: []score.Part{finding}}
 	revealed := output.Event{Event: e, Host: netip.MustParsePrefix("198.51.100.7/32"), Subscriber: name, Session: session, Attribution: "confirmed"}
 	if incident == assumedIncident {
 		revealed.Attribution = "unconfirmed"
@@ -146,6 +148,7 @@ func TestGardenFollowsIncidents(t *testing.T) {
 	g.wantLogin("' OR 1 --", "internet")
 
 	g.deliver(notice.Quiet, "second", "", "") // the name is gone with an erased key
+	g.round++
 	g.deliver(notice.StillInfected, "second", name, "s1")
 	b.want("garden s1", "internet s1")
 	g.wantLogin(name, "internet")
@@ -192,6 +195,7 @@ func TestGardenWithoutDatabaseLocksNobodyOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	g.startLogin()
+	g.account(acctStart, "home", "alice", "s2") // is answered
 	g.wantLogin("alice", "internet")
 }
 

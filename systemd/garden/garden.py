@@ -14,20 +14,43 @@ import sqlite3
 import subprocess
 import sys
 import time
+from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
-NOTICES = ("infected", "still_infected", "returned")
-ENDINGS = ("quiet", "retracted")
+NOTICES = ("infected", "still_infected", "returned")  # an output without the key garden walls with these
+ENDINGS = ("released", "quiet", "retracted")
 MAX_AGE = 300  # seconds for which a signed request is valid
 MAX_BODY = 1 << 20  # bytes
 MAX_ATTRIBUTE = 253  # bytes, RFC 2865 section 5
+MAX_SESSIONS = 8  # of one line that get a CoA; older ones have lost their Stop
+RETENTION = 30 * 86400  # seconds for which handled events and ended sessions are kept
+UNKNOWN_LINE = b""  # stands for all lines of a login
 NO_SESSION = "Session-Context-Not-Found"  # RFC 5176 section 3.5
 
-# The RADIUS server reads this table at each login. A closed row keeps a repeated notice from reopening it.
-SCHEMA = """CREATE TABLE IF NOT EXISTS incidents (id TEXT PRIMARY KEY, subscriber TEXT, open INTEGER, since REAL);
-CREATE INDEX IF NOT EXISTS by_login ON incidents (subscriber COLLATE NOCASE);"""
+SCHEMA = """
+PRAGMA journal_mode = WAL; -- a login does not wait for accounting
+
+-- A closed row keeps a repeated notice from reopening it.
+CREATE TABLE IF NOT EXISTS incidents (id TEXT PRIMARY KEY, subscriber TEXT, open INTEGER, since REAL);
+CREATE INDEX IF NOT EXISTS by_login ON incidents (subscriber COLLATE NOCASE);
+
+-- The lines that an incident has walled, and the sessions that its events named.
+CREATE TABLE IF NOT EXISTS lines (incident TEXT, line BLOB, session BLOB, PRIMARY KEY (incident, line, session));
+-- An incident from release 0.7.0 has walled its whole login.
+INSERT INTO lines SELECT id, x'', x'' FROM incidents WHERE subscriber IS NOT NULL AND id NOT IN (SELECT incident FROM lines);
+
+-- The RADIUS server reads this at each login.
+CREATE VIEW IF NOT EXISTS walled AS
+    SELECT subscriber COLLATE NOCASE AS login, line FROM incidents JOIN lines ON incident = id WHERE open;
+
+-- The RADIUS server writes this from accounting.
+CREATE TABLE IF NOT EXISTS sessions (login TEXT COLLATE NOCASE, id BLOB, line BLOB, ended REAL, PRIMARY KEY (login, id, line));
+CREATE INDEX IF NOT EXISTS by_end ON sessions (ended);
+
+CREATE TABLE IF NOT EXISTS handled (event TEXT PRIMARY KEY, at REAL);
+"""
 
 
 def is_signed(headers, body):
@@ -55,54 +78,170 @@ def send_coa(bng, attributes):
     return cause[1] if cause else "NAK"
 
 
-def change_sessions(bng, subscriber, session, change):
-    """Changes the subscriber's current sessions on one BNG. Text from an event is sent in hex, so it is only data."""
-    user_name = f"Attr-1 = 0x{subscriber.encode().hex()}"
-    answer = send_coa(bng, f"{user_name}\n{change}")
-    may_need_session = answer not in ("ACK", NO_SESSION, None)
-    if not may_need_session or not session:
-        return answer
-    session_id = f"Attr-44 = 0x{session.encode().hex()}"
-    second = send_coa(bng, f"{user_name}\n{session_id}\n{change}")
-    return answer if second == NO_SESSION else second  # a later session may exist
+def selector(login, session=None):
+    """Returns the attributes that select one session, or all of a login. They are in hex, so they are only data."""
+    user_name = f"Attr-1 = 0x{login.encode().hex()}"
+    return f"{user_name}\nAttr-44 = 0x{session.hex()}" if session else user_name
 
 
-def record(event):
-    """Stores an event. Returns the subscriber of its incident, or None if there is nothing to do."""
-    incident, subscriber = event["incident"], event.get("subscriber", "")
-    is_proven = event.get("attribution") != "unconfirmed"
-    if event["type"] in NOTICES and is_proven and 0 < len(subscriber.encode()) <= MAX_ATTRIBUTE:
-        db.execute("INSERT OR IGNORE INTO incidents VALUES (?, ?, 1, ?)", (incident, subscriber, time.time()))
-    if event["type"] in ENDINGS:
-        db.execute("UPDATE incidents SET open = 0 WHERE id = ?", (incident,))
-    row = db.execute("SELECT subscriber, since FROM incidents WHERE id = ?", (incident,)).fetchone()
-    subscriber, since = row or (None, None)
-    has_fallen_silent = event["type"] == "quiet" and event.get("reason") != "cleaned"
-    if subscriber and has_fallen_silent:
-        last_evidence = datetime.fromisoformat(event["time"].replace("Z", "+00:00")).timestamp()
-        if last_evidence < since + 300:
-            logging.warning("incident %s: no evidence since the garden began. Does it hide the traffic?", incident)
-    return subscriber
+def change(action, selectors):
+    """Sends every BNG a CoA for each selector. Returns the set of (BNG, answer)."""
+    requests = [(bng, f"{selected}\n{config[action]}") for bng in config["bngs"].split() for selected in selectors]
+    with ThreadPoolExecutor(len(requests) or 1) as pool:
+        sent = [(bng, pool.submit(send_coa, bng, attributes)) for bng, attributes in requests]
+    return {(bng, answer.result()) for bng, answer in sent}
 
 
-def handle(event):
-    """Returns whether the event is done. Doing it twice does no harm."""
-    subscriber = record(event)
-    if not subscriber:
-        logging.info("incident %s: %s ignored: no confirmed subscriber, or it has ended", event["incident"], event["type"])
-        return True
-    is_walled = db.execute("SELECT 1 FROM incidents WHERE open AND subscriber = ? COLLATE NOCASE", (subscriber,)).fetchone()
-    action = "wall" if is_walled else "release"
-    bngs, change = config["bngs"].split(), config[action]
-    with ThreadPoolExecutor(len(bngs)) as pool:
-        answers = list(pool.map(lambda bng: change_sessions(bng, subscriber, event.get("session"), change), bngs))
-    is_offline = set(answers) == {NO_SESSION}
-    level = logging.INFO if "ACK" in answers or is_offline else logging.ERROR
-    logging.log(level, "incident %s: %s: %s: %s", event["incident"], event["type"], action, dict(zip(bngs, answers)))
-    if None in answers and "ACK" not in answers:  # the silent BNG may have the session
-        return False
-    db.execute("UPDATE incidents SET subscriber = NULL WHERE id = ? AND NOT open", (event["incident"],))
+def is_applied(answers):
+    return any(answer == "ACK" for _, answer in answers)
+
+
+def is_offline(answers):
+    return all(answer == NO_SESSION for _, answer in answers)
+
+
+def needs_retry(answers):
+    """Reports whether a silent BNG may have the session."""
+    return not is_applied(answers) and any(answer is None for _, answer in answers)
+
+
+def column(query, *values):
+    return [value for (value,) in db.execute(query, values)]
+
+
+def line_of(login, session):
+    lines = column("SELECT line FROM sessions WHERE login = ? AND id = ? ORDER BY rowid DESC", login, session)
+    return lines[0] if lines else UNKNOWN_LINE
+
+
+def current_sessions(login, line):
+    """Returns (login as the BNG spells it, session) for the sessions of a line that accounting has not ended."""
+    query = "SELECT login, id FROM sessions WHERE login = ? AND ? IN (line, x'') AND ended IS NULL ORDER BY rowid DESC LIMIT ?"
+    return db.execute(query, (login, line, MAX_SESSIONS)).fetchall()
+
+
+def by_session(sessions):
+    return {selector(login, session) for login, session in sessions if session}
+
+
+def by_login(login):
+    """Selects all lines of a login. FlowHound ignores letter case, and a BNG may not."""
+    spellings = [login, login.lower(), *column("SELECT login FROM sessions WHERE login = ?", login)]
+    return {selector(spelling) for spelling in spellings}
+
+
+def wall(incident, login, session):
+    """Walls the line that had a session. Returns the BNGs' answers."""
+    line = line_of(login, session)
+    db.execute("INSERT OR IGNORE INTO lines VALUES (?, ?, ?)", (incident, line, session))
+    if line != UNKNOWN_LINE:
+        return change("wall", by_session(current_sessions(login, line) + [(login, session)]))
+    answers = change("wall", by_session([(login, session)]))
+    if is_applied(answers) or needs_retry(answers):
+        return answers
+    return answers | change("wall", by_login(login))  # nothing tells which session has followed
+
+
+def release(login, line, named):
+    """Releases a line, for which events have named some sessions. Returns the BNGs' answers."""
+    sessions = by_session(current_sessions(login, line) + [(login, session) for session in named])
+    if line == UNKNOWN_LINE:  # any line may have been walled at its login
+        return change("release", sessions | by_login(login))
+    answers = change("release", sessions)
+    if is_applied(answers) or needs_retry(answers):
+        return answers
+    return answers | change("release", by_login(login))  # the Start of its session may be late
+
+
+def conclude(event, action, answers):
+    """Logs the answers for one line. Returns whether that line is done."""
+    level = logging.INFO if is_applied(answers) or is_offline(answers) else logging.ERROR
+    logging.log(level, "incident %s: %s: %s: %s", event["incident"], event["type"], action, sorted(answers, key=str))
+    return not needs_retry(answers)
+
+
+def ignore(event, why):
+    logging.info("incident %s: %s ignored: %s", event["incident"], event["type"], why)
     return True
+
+
+def begin(event):
+    """Handles an event that walls. Returns whether it is done."""
+    incident, login = event["incident"], event.get("subscriber", "")
+    is_proven = event.get("attribution") != "unconfirmed"
+    if not is_proven or not 0 < len(login.encode()) <= MAX_ATTRIBUTE:
+        return ignore(event, "no confirmed subscriber")
+    db.execute("INSERT OR IGNORE INTO incidents VALUES (?, ?, 1, ?)", (incident, login, time.time()))
+    if event["type"] == "walled":  # unlike a notice, this can follow a release
+        db.execute("UPDATE incidents SET subscriber = ?, open = 1 WHERE id = ?", (login, incident))
+    if not column("SELECT 1 FROM incidents WHERE id = ? AND open", incident):
+        return ignore(event, "it has ended")
+    return conclude(event, "wall", wall(incident, login, session_of(event)))
+
+
+def end(event):
+    """Handles an event that releases. Returns whether it is done."""
+    incident = event["incident"]
+    row = db.execute("SELECT subscriber, since FROM incidents WHERE id = ?", (incident,)).fetchone()
+    login, since = row or (None, None)
+    if not login:
+        return ignore(event, "it walls nobody")
+    warn_if_hidden(event, since)
+    db.execute("UPDATE incidents SET open = 0 WHERE id = ?", (incident,))
+    if column("SELECT 1 FROM walled WHERE login = ?", login):
+        return ignore(event, "another incident walls the subscriber")
+    return release_all(event, login)
+
+
+def release_all(event, login):
+    """Releases the lines of all incidents of a login, and then forgets its name. Returns whether that is done."""
+    incidents = "SELECT id FROM incidents WHERE subscriber = ? COLLATE NOCASE"
+    sessions = defaultdict(list)
+    for line, session in db.execute(f"SELECT line, session FROM lines WHERE incident IN ({incidents}) ORDER BY rowid DESC", (login,)):
+        sessions[line].append(session)
+    done = []
+    for line, named in sessions.items():
+        answers = release(login, line, named[:MAX_SESSIONS] if any(named) else [session_of(event)])
+        done.append(conclude(event, "release", answers))
+    if not all(done):
+        return False
+    db.execute(f"DELETE FROM lines WHERE incident IN ({incidents})", (login,))
+    db.execute(f"UPDATE incidents SET subscriber = NULL WHERE id IN ({incidents})", (login,))
+    return True
+
+
+def session_of(event):
+    return event.get("session", "").encode()
+
+
+def warn_if_hidden(event, since):
+    has_fallen_silent = event["type"] == "quiet" and event.get("reason") != "cleaned"
+    if not has_fallen_silent:
+        return
+    last_evidence = datetime.fromisoformat(event["time"].replace("Z", "+00:00")).timestamp()
+    if last_evidence < since + 300:
+        logging.warning("incident %s: no evidence since the garden began. Does it hide the traffic?", event["incident"])
+
+
+def handle(event_id, event):
+    """Returns whether the event is done. After a crash, FlowHound repeats events that later ones have undone."""
+    if column("SELECT 1 FROM handled WHERE event = ?", event_id):
+        return ignore(event, "it is a repetition")
+    if event["type"] in ENDINGS:
+        is_done = end(event)
+    elif event["type"] in ("walled", *NOTICES):
+        is_done = begin(event)
+    else:
+        is_done = ignore(event, "unknown type")
+    if is_done:
+        db.execute("INSERT INTO handled VALUES (?, ?)", (event_id, time.time()))
+    return is_done
+
+
+def expire():
+    oldest = time.time() - RETENTION
+    db.execute("DELETE FROM handled WHERE at < ?", (oldest,))
+    db.execute("DELETE FROM sessions WHERE ended < ?", (oldest,))
 
 
 class Webhook(BaseHTTPRequestHandler):
@@ -118,7 +257,8 @@ class Webhook(BaseHTTPRequestHandler):
         event = json.loads(body)
         if "incident" not in event:
             return self.send_error(400, "Want the format flowhound")
-        if handle(event):
+        expire()
+        if handle(self.headers["webhook-id"], event):
             self.send_response(204)
         else:
             self.send_response(503)
