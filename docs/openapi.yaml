@@ -1910,7 +1910,7 @@ components:
           description: The pseudonym of the host.
           type: string
         customer:
-          description: A subscriber's name, or an address with an optional source port, which stands for its holder.
+          description: A subscriber's name, or an address with an optional source port, which stands for its holder. The cleanup of an address counts once accounting proves the holder.
           type: string
         time:
           description: When the customer cleaned up, within the last 30 days. The default is now.
@@ -4225,6 +4225,9 @@ components:
           description: For a ticket that waits, the event that the customer gets once its findings are released, in the format `flowhound`.
           type: object
           additionalProperties: true
+        cleanup_note:
+          description: The note of the host's latest cleanup. Only a request with `pseudonym` returns it. It is untrusted text.
+          type: string
         listings:
           description: The entries in this collector's threat feeds that contain the address.
           type: array

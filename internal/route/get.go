@@ -21,7 +21,7 @@ func Get(ctx context.Context, h http.Handler, path string, v any) error {
 	if err != nil {
 		return err
 	}
-	return ask(h, r, v)
+	return Ask(h, r, v)
 }
 
 // Post is [Get] for a route that takes a body in JSON.
@@ -34,10 +34,11 @@ func Post(ctx context.Context, h http.Handler, path string, body, v any) error {
 	if err != nil {
 		return err
 	}
-	return ask(h, r, v)
+	return Ask(h, r, v)
 }
 
-func ask(h http.Handler, r *http.Request, v any) error {
+// Ask is [Get] for any request.
+func Ask(h http.Handler, r *http.Request, v any) error {
 	a := &answer{header: http.Header{}, status: http.StatusOK}
 	h.ServeHTTP(a, r)
 	if a.status == http.StatusOK {

@@ -141,6 +141,7 @@ func (a *App) parts() []lifecycle.Part {
 		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
 	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,
 		Failed: func() <-chan error { return a.collector.Load().Failed() }})
+	add(a.role == All, a.cleanupsPart())
 	add(hasSockets, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
 	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
 	return labelled(parts)

@@ -1,6 +1,8 @@
 package app
 
 import (
+	"net/http"
+
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/detector"
@@ -13,6 +15,11 @@ type Enclosure struct {
 	Log        detector.Log
 	Flows      collector.Input
 	Accounting radius.Socket // used if the configuration has collector.subscribers.radius
+}
+
+// PortalHandler returns the API as a login in http.roles.portal gets it. It asks for no password.
+func (a *App) PortalHandler(login string) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { admitPortal(w, r, login, a.routes) })
 }
 
 // contactLog returns the log that collector and detector share, once it has started.

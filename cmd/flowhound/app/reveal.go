@@ -1,12 +1,15 @@
 package app
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
+	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
 // newRevealHandler returns the key holder's routes.
@@ -14,7 +17,8 @@ func (a *App) newRevealHandler() *reveal.Handler {
 	keys := a.cfg.Collector.Keys.File
 	deps := reveal.Deps{
 		KeyFile: keys, AuditFile: filepath.Join(filepath.Dir(keys), "audit.jsonl"), SubscribersFile: a.cfg.Collector.Subscribers.File,
-		ASNDatabase: a.cfg.ASNDatabase, Now: a.deps.Now, Desk: a.desk,
+		ASNDatabase: a.cfg.ASNDatabase, Now: a.deps.Now, Desk: a.desk, Logger: a.deps.Logger,
+		StateDir: a.cfg.StateDir, HasAccounting: a.cfg.Collector.Subscribers.Configured(),
 		Collector: func() reveal.Collector {
 			if c := a.collector.Load(); c != nil {
 				return c
@@ -37,6 +41,25 @@ func (a *App) screenDecisions() {
 	a.routes.Handle("POST /api/v1/dismissals", screened)
 	a.routes.Handle("POST /api/v1/cases/{number}/verdict", screened)
 	a.routes.HandleFunc(cleanupRoute, a.reveals.Cleanups)
+	a.routes.HandleFunc("DELETE /api/v1/cleanups/{pseudonym}", a.reveals.UndoCleanup)
+}
+
+// cleanupsPart records the cleanups that wait for the proof of their holder.
+func (a *App) cleanupsPart() lifecycle.Part {
+	const every = 10 * time.Second
+	group := lifecycle.NewGroup(context.Background())
+	follow := func(ctx context.Context) error { return a.reveals.FollowClaims(ctx, min(every, a.cfg.Slice)) }
+	start := func(context.Context) error {
+		// After a restart, a former generation of the keys may be erased. No date is trusted yet.
+		a.reveals.SweepCleanups(time.Time{})
+		group.Go("cleanups", follow)
+		return nil
+	}
+	stop := func(context.Context) error {
+		group.Stop()
+		return nil
+	}
+	return lifecycle.Part{Name: "cleanups", Start: start, Stop: stop, Failed: group.Failed}
 }
 
 // revealKeyFile returns the key file that logins may use, "" in a process without a collector.

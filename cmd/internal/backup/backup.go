@@ -5,7 +5,7 @@
 // messages over a local socket ([Listen]). The command reads all else from disk, with the rights
 // of who runs it: keys pass through no socket. Each part is read after those that refer to it:
 //
-//	snapshot → checkpoints (cases) → log (contacts, verdicts, seeds) → the rest → subscribers → keys, audit file
+//	waiting cleanups → snapshot → checkpoints (cases) → log (contacts, verdicts, seeds) → the rest → subscribers → keys, audit file
 //
 // That is a state which a crash could have left, and the next start recovers from it as usual.
 package backup
@@ -24,6 +24,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/log"
@@ -98,6 +99,10 @@ func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*M
 func (a *archive) addRunning(root *os.Root, m Machine, source *source) error {
 	if source.Keys != "" && !sameFile(source.Keys, m.Keys) {
 		return fmt.Errorf("the appliance has its keys in %q, not in %s: pass its configuration with --config", source.Keys, m.Keys)
+	}
+	// A waiting cleanup is deleted once the log has it.
+	if err := a.addTree(root, func(name string) bool { return name == cleanup.DirName }); err != nil {
+		return err
 	}
 	if source.HasLog {
 		at, err := a.addSnapshot(root)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 )
 
@@ -15,7 +16,7 @@ import (
 // Every other entry is the operator's, such as a configuration or a feed. So are the logins: a restore
 // must not bring back one that was removed, or turn them off.
 var stateNames = []string{
-	keysName, routesName, reportDir, snapshotsDir, subscribersName, "log", "cluster", "ballast", "layout.json",
+	keysName, routesName, reportDir, snapshotsDir, subscribersName, "log", "cluster", "ballast", "layout.json", cleanup.DirName,
 	"cases.copy", "templates", "events.jsonl", "identity.pem", "authority.pem", "league", ".writable", login.LocalFileName,
 }
 

@@ -53,7 +53,7 @@ type appliance struct {
 
 	// These are nil while they are shut down.
 	run, report       *process
-	api               http.Handler
+	api, portal       http.Handler
 	flows, accounting *socket
 }
 
@@ -121,6 +121,7 @@ func (a *appliance) startRun(ctx context.Context) error {
 		return err
 	}
 	a.api = started.LocalHandler()
+	a.portal = started.PortalHandler("portal")
 	a.run = launch(ctx, started.Process())
 	return a.run.failure()
 }

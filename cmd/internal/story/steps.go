@@ -51,6 +51,7 @@ var verbs = map[string]func(*world, *call) error{
 	"post":      (*world).post,
 	"confirm":   (*world).confirm,
 	"triage":    (*world).triage,
+	"portal":    (*world).portal,
 	"claim":     (*world).claim,
 	"unclaim":   (*world).unclaim,
 
@@ -70,7 +71,7 @@ func (w *world) do(c *call) error {
 	if !isKnown {
 		return fmt.Errorf("step %q: want one of %s", c.verb, strings.Join(slices.Sorted(maps.Keys(verbs)), ", "))
 	}
-	takesInput := c.verb == "write" || c.verb == "post"
+	takesInput := c.verb == "write" || c.verb == "post" || c.verb == "portal"
 	if c.input != "" && !takesInput {
 		return fmt.Errorf("%s takes no input", c.verb)
 	}

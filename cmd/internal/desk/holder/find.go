@@ -134,7 +134,7 @@ func (g Register) findHosts(prefix netip.Prefix, port uint16) (Found, error) {
 	seen := map[flow.Addr]bool{}
 	for _, host := range hosts {
 		found.Matches = append(found.Matches, Match{Host: host, Addr: flow.AddrFrom(host.Addr())})
-		h := g.Table.AttributeAddress(host.Addr(), g.Now)
+		h := g.Table.Attribute(subscribers.Sighting{Addr: host.Addr(), Time: g.Now}, g.Due)
 		if found.Translated { // it is no surer than the port block
 			h = ofPort
 		}
@@ -152,11 +152,11 @@ func (g Register) findHosts(prefix netip.Prefix, port uint16) (Found, error) {
 // holderOfPort returns the holder of a port for TCP, or else for UDP.
 func (g Register) holderOfPort(a netip.Addr, port uint16) subscribers.Attribution {
 	s := subscribers.Sighting{Addr: a, Proto: finding.TCP, Port: port, Time: g.Now}
-	if held := g.Table.Attribute(s, time.Time{}); held.Holders > 0 {
+	if held := g.Table.Attribute(s, g.Due); held.Holders > 0 {
 		return held
 	}
 	s.Proto = finding.UDP
-	return g.Table.Attribute(s, time.Time{})
+	return g.Table.Attribute(s, g.Due)
 }
 
 // behindPort returns the host that a collector takes a port of a NAT's address for: a subscriber, an

@@ -35,7 +35,7 @@ func TestFind(t *testing.T) {
 	)
 	f := func(text string, hour time.Duration, want string) {
 		t.Helper()
-		found, err := Register{keys.Keys, table, noon.Add(hour * time.Hour)}.Find(text)
+		found, err := Register{Keys: keys.Keys, Table: table, Now: noon.Add(hour * time.Hour)}.Find(text)
 		var got []string
 		for _, m := range found.Matches {
 			p, generation, _ := flow.ParsePseudonym(m.Pseudonym)

@@ -16,6 +16,9 @@ type Register struct {
 	Keys  *pseudonym.Keys
 	Table *subscribers.Table
 	Now   time.Time // decides who holds an address where no flow does
+	// Due is the present, by which [Register.Find] tells awaited records from overdue ones. If it is zero,
+	// none is overdue.
+	Due time.Time
 }
 
 // Subject is a host to reveal, with an evidence flow or none.

@@ -2,10 +2,13 @@ package reveal
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/http"
-	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
@@ -17,12 +20,29 @@ const cleanupsPath = "/api/v1/cleanups"
 // cleanupCase stands in the audit line of a cleanup in place of a case.
 const cleanupCase = "cleanup"
 
-// Cleanups serves POST /api/v1/cleanups. It replaces a customer's name or address with the pseudonym, so that
-// the detector gets neither.
+const cleanupReason = "record a cleanup"
+
+// Cleanups serves POST /api/v1/cleanups. It replaces a customer's name or address with the pseudonym, and keeps
+// the note, so that the detector gets none of them.
 func (h *Handler) Cleanups(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 	answer, err := h.cleanup(r)
+	if err != nil && api.LoginOf(r).Portal {
+		err = h.forPortal(err)
+	}
 	write(w, answer, err)
+}
+
+// forPortal keeps the cause of a failure, such as the path of a file, for the program log. A portal may
+// show its answer to anybody.
+func (h *Handler) forPortal(err error) error {
+	refusal := &route.Error{Status: http.StatusInternalServerError}
+	errors.As(err, &refusal)
+	if refusal.Status < http.StatusInternalServerError {
+		return err
+	}
+	h.deps.Logger.Error("cannot record the cleanup of a portal", "err", err)
+	return refuse(refusal.Status, "the cleanup cannot be recorded now: try again later")
 }
 
 func (h *Handler) cleanup(r *http.Request) (recorded api.Cleanup, err error) {
@@ -36,6 +56,9 @@ func (h *Handler) cleanup(r *http.Request) (recorded api.Cleanup, err error) {
 	if asked.Customer != "" {
 		return h.cleanCustomer(r, asked)
 	}
+	if asked.Note != "" {
+		return h.cleanWithNote(r.Context(), asked)
+	}
 	err = route.Post(r.Context(), h.deps.Detector, cleanupsPath, asked, &recorded)
 	return recorded, err
 }
@@ -45,6 +68,8 @@ func checkCleanup(login api.Login, asked api.CleanupRequest) error {
 	switch {
 	case asked.Customer != "" && asked.Pseudonym != "":
 		return refuse(http.StatusBadRequest, "body: want either a customer or a pseudonym")
+	case utf8.RuneCountInString(asked.Note) > maxNote:
+		return refuse(http.StatusBadRequest, fmt.Sprintf("note: want at most %d characters", maxNote))
 	case login.Portal && asked.Customer == "":
 		return refuse(http.StatusBadRequest, "customer: want a subscriber's name or an address")
 	case login.Portal || asked.Customer == "":
@@ -57,54 +82,48 @@ func checkCleanup(login api.Login, asked api.CleanupRequest) error {
 
 // cleanCustomer returns only the time, so that the answer is the same whether or not the customer is infected.
 func (h *Handler) cleanCustomer(r *http.Request, asked api.CleanupRequest) (recorded api.Cleanup, err error) {
-	c, err := h.begin(r, "record a cleanup")
+	c, err := h.begin(r, cleanupReason)
 	if err != nil {
 		return recorded, err
 	}
 	defer c.wipe()
 	c.audit.Case = cleanupCase
-	if asked.Time.Before(c.Now) { // an address stands for its holder at the time of the cleanup
-		c.Now = cmp.Or(asked.Time, c.Now)
-	}
-	names, err := c.customer(strings.TrimSpace(asked.Customer))
-	outcome := "cleanup asked for: " + strings.Join(names, ", ")
+	at, err := asked.TimeAt(c.Now)
 	if err != nil {
-		outcome = "cleanup refused: no such customer"
+		return recorded, refuse(http.StatusBadRequest, err.Error())
+	}
+	store := h.store(c.Keys)
+	claim := cleanup.Claim{Customer: strings.TrimSpace(asked.Customer), Time: at, By: c.audit.User, Note: asked.Note, Accepted: c.Now}
+	found, err := c.customer(store, claim)
+	outcome := "cleanup refused: no such customer"
+	if err == nil {
+		outcome = "cleanup asked for: " + pseudonymsOf(found)
 	}
 	if err := cmp.Or(pseudonym.Note(h.deps.AuditFile, c.audit, outcome), err); err != nil {
 		return recorded, err
 	}
-	r = api.WithLogin(r, api.Login{Name: api.LoginOf(r).Name, Role: api.Triage})
-	for _, name := range names {
-		renamed := api.CleanupRequest{Pseudonym: name, Time: asked.Time}
-		if err := route.Post(r.Context(), h.deps.Detector, cleanupsPath, renamed, &recorded); err != nil {
-			return recorded, err
-		}
-	}
-	return api.Cleanup{Time: recorded.Time}, nil
+	h.cleaning.Lock()
+	defer h.cleaning.Unlock()
+	return api.Cleanup{Time: at}, h.settle(r.Context(), store, claim, found)
 }
 
-// customer returns the pseudonyms of the one customer that a text stands for, in each generation of the keys.
-func (c *call) customer(text string) (names []string, err error) {
-	found, err := c.Find(text)
-	if err != nil {
-		return nil, refuse(http.StatusBadRequest, "customer: "+err.Error())
-	}
-	if found.Several {
-		return nil, refuse(http.StatusBadRequest, "customer: want one address, not a network")
-	}
-	if found.Doubt() != "" {
-		return nil, refuse(http.StatusConflict, "customer: "+found.Doubt())
+// customer returns whom a claim stands for, and refuses it unless that is one customer.
+func (c *call) customer(store cleanup.Store, claim cleanup.Claim) (holder.Found, error) {
+	found, err := store.Find(claim, c.Table, c.Now)
+	switch {
+	case err != nil:
+		return found, refuse(http.StatusBadRequest, "customer: "+err.Error())
+	case found.Several:
+		return found, refuse(http.StatusBadRequest, "customer: want one address, not a network")
+	case found.Unread != nil: // its text has the path of a file
+		return found, refuse(http.StatusConflict, "customer: the holders of that time cannot be read: ask for the subscriber's name")
+	case found.Doubt() != "":
+		return found, refuse(http.StatusConflict, "customer: "+found.Doubt())
 	}
 	isCustomer, customersKnown := c.hasCustomer(found)
 	isName := !found.Prefix.IsValid()
 	if !isCustomer && (isName || customersKnown) {
-		return nil, refuse(http.StatusNotFound, "customer: no subscriber has this name, and no customer this address")
+		return found, refuse(http.StatusNotFound, "customer: no subscriber has this name, and no customer this address")
 	}
-	// Of an address and its holder, the holder has cleaned up. The address may still have the findings of another.
-	chosen := found.Matches[max(0, slices.IndexFunc(found.Matches, c.isSubscriber))]
-	for _, m := range slices.DeleteFunc(found.Matches, func(m holder.Match) bool { return m.Addr != chosen.Addr }) {
-		names = append(names, m.Pseudonym)
-	}
-	return names, nil
+	return found, nil
 }

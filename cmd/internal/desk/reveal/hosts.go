@@ -47,7 +47,7 @@ func (r Request) check() error {
 // Revealed is the answer of /api/v1/reveal.
 type Revealed struct {
 	Hosts []Host `json:"hosts"`
-	// Warning says why the database of autonomous systems could not be read.
+	// Warning says why the database of autonomous systems or the note of a cleanup could not be read.
 	Warning string `json:"warning,omitempty"`
 }
 
@@ -67,6 +67,8 @@ type Host struct {
 	// the Services on which others connect to it.
 	Listings []Listing         `json:"listings,omitempty"`
 	Services []api.HostService `json:"services,omitempty"`
+	// CleanupNote is the note of its latest cleanup. A list of hosts has none.
+	CleanupNote string `json:"cleanup_note,omitempty"`
 	// Notice is the event that the customer of a ticket gets once its findings are released.
 	Notice json.RawMessage `json:"notice,omitempty"`
 }
@@ -137,7 +139,11 @@ func (h *Handler) reveal(r *http.Request) (any, error) {
 	if number > 0 {
 		c.audit.Case = strconv.Itoa(int(number))
 	}
-	return h.identify(r.Context(), c, hosts)
+	answer, err := h.identify(r.Context(), c, hosts)
+	if err == nil && asked.Pseudonym != "" {
+		err = h.addNote(c, &answer, hosts[0].Cleanup)
+	}
+	return answer, err
 }
 
 // wanted returns the pseudonyms of a request, or those of the present and former servers and victims of its case.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -40,6 +41,10 @@ type Collector interface {
 // Deps are what the routes work with.
 type Deps struct {
 	KeyFile, AuditFile, SubscribersFile string
+	// StateDir has the notes of cleanups, and the cleanups that wait.
+	StateDir string
+	// HasAccounting says that an address without a holder may yet get one.
+	HasAccounting bool
 	// ASNDatabase is the path of the database of autonomous systems, "" for none.
 	ASNDatabase string
 	// Collector returns the running collector, nil before its start.
@@ -48,6 +53,7 @@ type Deps struct {
 	Detector http.Handler
 	Desk     *report.Desk
 	Now      func() time.Time
+	Logger   *slog.Logger
 }
 
 // Handler serves the routes. It is safe for concurrent use.
@@ -57,6 +63,8 @@ type Handler struct {
 
 	mu     sync.Mutex // guards reader
 	reader *subscribers.Reader
+
+	cleaning sync.Mutex // guards the changes of the store of cleanups
 }
 
 // New returns the handler. It opens no file before the first request.
@@ -163,8 +171,12 @@ func (h *Handler) host(ctx context.Context, name string) (*api.Host, error) {
 	if h.deps.Detector == nil {
 		return nil, nil
 	}
+	return askForHost(ctx, h.deps.Detector, name)
+}
+
+func askForHost(ctx context.Context, detector http.Handler, name string) (*api.Host, error) {
 	host := new(api.Host)
-	err := route.Get(ctx, h.deps.Detector, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", host)
+	err := route.Get(ctx, detector, "/api/v1/hosts/"+url.PathEscape(name)+"?peers=0", host)
 	if isMissing(err) {
 		return nil, nil
 	}
