@@ -61,7 +61,7 @@ func (t *step) attribute() {
 	}
 	for _, e := range entries {
 		// The flow is probably the last of a bot that has its ticket.
-		if e.isNew && t.hasTicket(e.holder.Presumed, e.Finding.Kind) {
+		if e.isNew && t.hasTicket(e.holder.Presumed, e.Claim) {
 			e.holder = Holder{}
 		}
 	}
@@ -72,13 +72,19 @@ func (t *step) attribute() {
 	}
 }
 
-// hasTicket reports whether a customer has an open incident whose last notice has a kind of finding.
-func (t *step) hasTicket(customer, kind string) bool {
+// hasTicket reports whether a customer has an incident whose last event has the kind of a claim, and that is
+// open or has ended only after the claim's flow.
+func (t *step) hasTicket(customer string, cl *Claim) bool {
 	c := t.Customers[customer]
-	if c == nil || !c.Current().IsOpen() {
+	if c == nil {
 		return false
 	}
-	return slices.ContainsFunc(c.Current().Last.Findings, func(p score.Part) bool { return p.Kind == kind })
+	in := c.Current()
+	hadFlow := in.state() == Quiet && !cl.flowTime().After(in.Active)
+	if !in.IsOpen() && !hadFlow {
+		return false
+	}
+	return slices.ContainsFunc(in.Last.Findings, func(p score.Part) bool { return p.Kind == cl.Finding.Kind })
 }
 
 // takeStored takes the claims out of all incidents.
