@@ -2990,9 +2990,9 @@ components:
           type: string
           format: date-time
         reason:
-          description: Why it was retracted, `named` or `new_kind` if the last event brought the subscriber's name or a new kind of finding, or `cleaned` if a cleanup ended it.
+          description: Why it was retracted, `named` or `new_kind` if the last event brought the subscriber's name or a new kind of finding, `cleaned` if a cleanup ended it, or `undone` if that was taken back.
           type: string
-          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged, named, new_kind, cleaned]
+          enum: [verdict, dismissal, exemption, feed, evidence, attribution, merged, named, new_kind, cleaned, undone]
         wait:
           description: What the incident waits for before it becomes quiet. Omitted unless it is open.
           allOf: [{$ref: "#/components/schemas/Wait"}]
@@ -3001,8 +3001,11 @@ components:
           type: string
           format: date-time
         verified:
-          description: True if all traffic that flows have shown of the cleaned customer has stopped.
+          description: True if all traffic that flows and reports have shown of the cleaned customer has stopped.
           type: boolean
+        garden:
+          description: Omitted unless the line can be walled.
+          allOf: [{$ref: "#/components/schemas/TicketGarden"}]
         activities:
           description: What flows and reports have shown of each kind of finding.
           type: array
@@ -3016,6 +3019,30 @@ components:
           type: array
           items: {type: string}
 
+    TicketGarden:
+      description: Where a subscriber stands with the walled garden.
+      type: object
+      required: [state, claims_left]
+      properties:
+        state:
+          description: A line that is `free` is walled when its bot is active.
+          type: string
+          enum: [warned, walled, probation, free]
+        since:
+          description: When the line was last walled or released.
+          type: string
+          format: date-time
+        until:
+          description: The end of the warning time or of the probation. Omitted while the notice is not delivered.
+          type: string
+          format: date-time
+        claims_left:
+          description: How many more cleanups would free the line.
+          type: integer
+        says:
+          description: All this in a sentence.
+          type: string
+
     Wait:
       description: What an open incident waits for.
       type: object
@@ -3025,9 +3052,9 @@ components:
           description: How much longer the customer must be watched without new evidence.
           type: number
         for:
-          description: What decides that time. `rate` is the bot's own, `unknown` says that it was seen too rarely to have one, `offline` that the subscriber has no session, `server` that it uses a server of its botnet's case, and `router` that an exporter is silent.
+          description: What decides that time. `rate` is the bot's own, `unknown` says that it was seen too rarely to have one, `offline` that the subscriber has no session, `server` that it uses a server of its botnet's case, `router` that an exporter is silent, and `garden` that the line is walled.
           type: string
-          enum: [quiet_after, rate, unknown, offline, server, router]
+          enum: [quiet_after, rate, unknown, offline, server, router, garden]
         kind:
           description: The kind of finding that needs the time.
           allOf: [{$ref: "#/components/schemas/FindingKind"}]
@@ -3082,9 +3109,9 @@ components:
         type:
           description: The type of the event, or `cleaned`.
           type: string
-          enum: [infected, still_infected, quiet, returned, retracted, cleaned]
+          enum: [infected, still_infected, quiet, returned, retracted, cleaned, walled, released]
         reason:
-          description: The reason of the event.
+          description: The reason of the event. `not_cleaned` marks the return after a false claim.
           type: string
         incident:
           description: The ID of the incident.
@@ -3112,7 +3139,7 @@ components:
           description: Those of them that followed an ended one.
           type: integer
         cleaned:
-          description: The incidents that a cleanup ended.
+          description: The incidents that a cleanup ended, unless the bot went on or the cleanup was taken back.
           type: integer
         quiet:
           description: The incidents that silence ended.

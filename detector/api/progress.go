@@ -38,6 +38,7 @@ const (
 	WaitForLine       = "offline"     // the subscriber has no session
 	WaitForServer     = "server"      // the customer uses a server of its botnet's case
 	WaitForRouter     = "router"      // an exporter is silent, so that the time does not pass
+	WaitForGarden     = "garden"      // nor does it while the line is walled
 )
 
 // Activity says how often flows have shown one kind of finding, and what they show since.
@@ -93,8 +94,8 @@ func (h *Host) lastOutbound() (last time.Time) {
 	return last
 }
 
-// stoppedShare reports whether some of the traffic that flows have shown of a cleaned customer has stopped, and
-// whether all has. Neither holds if any goes on.
+// stoppedShare reports whether some of the traffic that flows and reports have shown of a cleaned customer has
+// stopped, and whether all has. Neither holds if any goes on.
 func (t *Ticket) stoppedShare() (some, all bool) {
 	all = true
 	for _, a := range t.Activities {
@@ -103,7 +104,7 @@ func (t *Ticket) stoppedShare() (some, all bool) {
 			return false, false
 		case a.State == ActivityStopped:
 			some = true
-		case a.Kind != c2.Listed.Name: // flows never tell of a report
+		default:
 			all = false
 		}
 	}
@@ -138,13 +139,15 @@ func (a *Activity) describe() {
 		a.Did = words.did
 	}
 	a.Since = a.saySince()
-	a.Says = a.Did + " until " + a.Last.UTC().Format("2006-01-02 15:04 UTC") + "; " + a.Since
+	a.Says = a.Did + " until " + toTheMinute(a.Last) + "; " + a.Since
 }
 
 func (a *Activity) saySince() string {
 	switch {
 	case a.State == ActivityGoesOn:
 		return "it may go on"
+	case a.State == ActivityStopped && a.Kind == c2.Listed.Name:
+		return "later reports have not named the customer"
 	case a.State == ActivityStopped:
 		return "none since, while the line was in use"
 	case a.State == ActivitySilent:
@@ -192,6 +195,8 @@ func (w *Wait) why() string {
 		return "The subscriber is offline, so its silence means nothing, and this is the longest wait."
 	case WaitForRouter:
 		return "That time does not pass while an exporter is silent, which may be this customer's."
+	case WaitForGarden:
+		return "That time does not pass while the line is walled."
 	case WaitForServer:
 		return "The wait begins anew whenever the customer uses a server of its botnet's case."
 	}
@@ -205,12 +210,18 @@ var eventWords = map[string]string{
 	"returned":       "returned: new evidence, and a new notice",
 	"quiet":          "closed as quiet",
 	"retracted":      "retracted",
+	"walled":         "moved into the walled garden",
+	"released":       "released from the walled garden",
 	Cleaned:          "the customer cleaned up",
 }
 
 func (e *TicketEvent) describe() {
 	e.Says = eventWords[e.Type]
 	switch why := reasonWords[e.Reason]; {
+	case e.Type == "released" && e.Reason == Cleaned:
+		e.Says += ", on probation"
+	case e.Type == "returned" && why != "":
+		e.Says = "returned: " + why
 	case e.Reason == Cleaned: // the cleanup has its own step
 		e.Says = "closed by the cleanup"
 	case why != "":
@@ -224,7 +235,7 @@ type TicketOutcomes struct {
 	// Opened counts the incidents that began, and Returned those of them that followed a quiet or cleaned one.
 	Opened   int `json:"opened"`
 	Returned int `json:"returned"`
-	// Cleaned and Quiet count the incidents that ended with a cleanup, and with silence alone.
+	// Cleaned and Quiet count the incidents that ended with a cleanup, and with silence alone. A false claim is neither.
 	Cleaned int `json:"cleaned"`
 	Quiet   int `json:"quiet"`
 	// HoursToEnd is the median time from the first notice to such an end, nil if there was none.

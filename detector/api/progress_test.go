@@ -26,7 +26,8 @@ func TestCleanupIsVerified(t *testing.T) {
 	f(false, HostService{LastContacts: after(time.Hour), Inbound: true})
 	f(false, inUse, Activity{Kind: "c2", State: ActivityGoesOn})
 	f(false, inUse, Activity{Kind: "c2", State: ActivityUnknown})
-	f(true, inUse, Activity{Kind: "listed", State: ActivityUnknown})
+	f(false, inUse, Activity{Kind: "listed", State: ActivityUnknown})
+	f(true, inUse, Activity{Kind: "listed", State: ActivityStopped})
 	const want = "sent about 3,000 probes a day until 2027-01-04 09:10 UTC; none since, while the line was in use"
 	if got := f(true, inUse).Activities[0].Says; got != want {
 		t.Errorf("got %q, want %q", got, want)

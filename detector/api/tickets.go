@@ -111,6 +111,8 @@ type Ticket struct {
 	Cleaned    time.Time  `json:"cleaned,omitzero"`
 	Verified   bool       `json:"verified,omitempty"`
 	Activities []Activity `json:"activities,omitempty"`
+	// Garden is nil unless the line can be walled.
+	Garden *TicketGarden `json:"garden,omitempty"`
 
 	// History has all remembered incidents, the oldest step first. It is left out unless the customer was asked for.
 	History []TicketEvent `json:"history,omitempty"`

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // ticketWords has the name of each state, and what it means if the name does not say it.
@@ -29,6 +30,11 @@ var reasonWords = map[string]string{
 	"merged":      "the incident goes on in another ticket",
 	"named":       "the subscriber's name has become known",
 	"new_kind":    "it has a new kind of finding",
+	"undone":      "the cleanup was taken back",
+	"not_cleaned": "the bot went on after the cleanup",
+	"stopped":     "the bot has stopped",
+	"check":       "only outside can flows show whether the bot goes on",
+	"retracted":   "the reason to wall it no longer holds",
 	Cleaned:       "the customer cleaned up",
 }
 
@@ -75,6 +81,10 @@ func (t *Ticket) describe() {
 		t.Says = "The customer already has an open ticket. These further findings join it once a person decides."
 	case isOpen && t.State == TicketNotified:
 		t.Says = t.Wait.say()
+	}
+	if t.Garden != nil {
+		t.Garden.Says = t.Garden.say()
+		t.Says = strings.TrimSpace(t.Says + " " + t.Garden.Says)
 	}
 	for i := range t.Activities {
 		t.Activities[i].describe()

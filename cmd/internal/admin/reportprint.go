@@ -93,6 +93,9 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 	var b strings.Builder
 	fmt.Fprintln(&b, escape.Line(s.Service.Says))
 	finding.English.Fprintf(&b, "reported: %d infected, %d quiet again\n", s.Infected, s.Quiet)
+	if s.Walled > 0 {
+		finding.English.Fprintf(&b, "in the walled garden: %d\n", s.Walled)
+	}
 	if !s.Epoch.IsZero() {
 		fmt.Fprintf(&b, "infected list read up to %s\n", cli.Minute(s.Epoch))
 	}

@@ -14,13 +14,14 @@ import (
 type progress struct {
 	events  []notice.Event
 	skipped map[string]int // listed hosts without a notice, by reason
+	walled  []string
 	watched time.Duration
 	blind   string // why no time counts as watched
 	stopped bool   // the limit was exceeded just now
 }
 
 // advance reads the list and steps the state. It writes nothing.
-func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix, lines *subscribers.Reader) (p progress, err error) {
+func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix, lines *subscribers.Reader, garden gardenNews) (p progress, err error) {
 	r, err := read(ctx, a)
 	if errors.Is(err, errListChanged) { // the next epoch is a slice away
 		r, err = read(ctx, a)
@@ -47,6 +48,10 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	v.Window = r.held
 	v.Cleanups = keys.cleanups(r.list.Cleanups)
 	v.Traffic = keys.traffic(r.list.LaterTraffic)
+	v.Undone = keys.undone(r.list.UndoneCleanups)
+	v.MayWall = garden.mayWall
+	v.AwaitsNotice = garden.awaitsNotice
+	v.AwaitsGarden = garden.awaitsGarden
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	v.Outage = r.outage.lastActivity(r.slice)
 	running := st.Stopped.IsZero()
@@ -55,6 +60,7 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	skipped[unconfirmed] = outcome.Awaited
 	skipped[disputed] = outcome.Disputed
 	p.events = outcome.Events
+	p.walled = st.Walled()
 	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
 	return p, nil
 }

@@ -27,8 +27,8 @@ type Config struct {
 	// Texts is the absolute path of a file that replaces the English texts for subscribers. See
 	// docs/manual/texts.md. Default: empty.
 	Texts string `yaml:"texts"`
-	// MaxPerHour is the maximum number of `infected` and `returned` (reinfected) notices per hour.
-	// Above this limit, notices are held until you run `flowhound report resume`. Default: 100.
+	// MaxPerHour is the maximum number of new incidents per hour. The return of a reported finding does
+	// not count. Above this limit, notices are held until you run `flowhound report resume`. Default: 100.
 	MaxPerHour int `yaml:"max_per_hour"`
 	// RemindAfter is the time after which a customer who is still infected is reported again.
 	// Default: 24h.
@@ -46,8 +46,8 @@ type Config struct {
 	// empty.
 	Server string `yaml:"server"`
 	// HTTPConfig is the path of a file with the password and certificates for `server`, in the
-	// format of `--http-config`. The login needs only the `read` role. The appliance on the same node
-	// needs no such file. Default: empty.
+	// format of `--http-config`. The login needs the role `read`, or `triage` with a garden. The appliance
+	// on the same node needs no such file. Default: empty.
 	HTTPConfig string `yaml:"http_config"`
 	// Listen is the host:port on which the service serves its own /metrics. The metrics are only
 	// counts, and need no login. Empty turns the listener off. Default: 127.0.0.1:8478.
@@ -96,13 +96,17 @@ func (c Config) Validate() error {
 			return fmt.Errorf("outputs: %q: %w", name, err)
 		}
 	}
-	return nil
+	return c.checkGarden()
 }
 
 func (c Config) rules() notice.Rules {
 	r := notice.Rules{RemindAfter: c.RemindAfter, QuietAfter: c.QuietAfter, ForgetAfter: c.ForgetAfter, MaxPerHour: c.MaxPerHour}
 	for _, out := range c.Outputs {
 		r.Selected = append(r.Selected, out.Kinds...)
+		if out.Garden != nil {
+			r.Garden = out.GardenRules()
+			r.Selected = append(r.Selected, r.Garden.Kinds...) // each needs a notice before it can wall
+		}
 	}
 	if !slices.Contains(c.Automatic, allKinds) {
 		r.NeedsReview = func(kind string) bool { return !slices.Contains(c.Automatic, kind) }

@@ -19,6 +19,7 @@ type Status struct {
 	Outage   Outage            `json:"outage,omitzero"`  // which keeps some customers from becoming quiet
 	Infected int               `json:"infected"`         // customers with an open incident
 	Quiet    int               `json:"quiet"`            // customers who are remembered as quiet
+	Walled   int               `json:"walled"`           // subscribers in the garden
 	Pending  map[string]int    `json:"pending"`          // events that each output lacks
 	Held     []notice.Event    `json:"held"`             // notices that the limit holds back
 	Review   []api.Ticket      `json:"review"`           // customers who wait for a person
@@ -28,6 +29,7 @@ type Status struct {
 func statusOf(st *state) Status {
 	s := Status{Stopped: st.Stopped, Epoch: st.Clock.End, Blind: st.Clock.Blind, Pending: map[string]int{}, Held: append([]notice.Event{}, st.Held()...)}
 	s.Review = reviewQueue(st)
+	s.Walled = len(st.Walled())
 	s.Outage = st.Clock.Outage
 	for _, c := range st.Customers {
 		if c.State().Accuses() {

@@ -30,6 +30,8 @@ type health struct {
 	Interval time.Duration `json:"interval"`
 	Polled   time.Time     `json:"polled,omitzero"`
 	Error    string        `json:"error,omitempty"` // of the last poll
+	// GardenError is why the detector could not be told who is walled.
+	GardenError string `json:"garden_error,omitempty"`
 	// Outputs has every output. The failure of one that works is zero.
 	Outputs map[string]failure `json:"outputs"`
 	// AuditFile is where a decision in the console is recorded too.
@@ -81,6 +83,9 @@ func (h health) describe(stopped time.Time, c clock, now time.Time) api.ReportSe
 	default:
 		s.State = api.ReportRunning
 		s.Says = "flowhound report is running."
+	}
+	if h.GardenError != "" {
+		s.Says += " It walls no line, because it cannot tell the detector: " + h.GardenError
 	}
 	return s
 }
@@ -139,6 +144,13 @@ func (l *healthLog) notePoll(err error) {
 	l.now.Polled = time.Now().UTC()
 	l.now.Error = withoutAddresses(err)
 	l.save()
+}
+
+// noteGarden is part of a poll, whose end saves it.
+func (l *healthLog) noteGarden(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.now.GardenError = withoutAddresses(err)
 }
 
 func (l *healthLog) noteDelivery(name string, err error) {

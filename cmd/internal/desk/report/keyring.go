@@ -115,6 +115,9 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 		}
 	}
 	for _, c := range st.Customers {
+		if c.Garden != nil && c.Garden.Last != nil {
+			k.reseal(c.Garden.Last)
+		}
 		for _, in := range c.Incidents {
 			if in.Last != nil {
 				k.reseal(in.Last)
@@ -206,6 +209,16 @@ func (k *keyring) cleanups(list []api.Cleanup) map[string]time.Time {
 		if name := k.newestIfKnown(c.Pseudonym); name != "" && c.Time.After(times[name]) {
 			times[name] = c.Time
 		}
+	}
+	return times
+}
+
+// undone returns [notice.View.Undone], by the newest pseudonyms.
+func (k *keyring) undone(list []api.Cleanup) map[string][]time.Time {
+	times := make(map[string][]time.Time, len(list))
+	for _, c := range list {
+		name := k.newestIfKnown(c.Pseudonym)
+		times[name] = append(times[name], c.Time)
 	}
 	return times
 }

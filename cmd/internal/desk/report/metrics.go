@@ -34,7 +34,7 @@ func NewMetrics(outputs ...string) *Metrics {
 	m.errors = m.counter("delivery_errors_total", "Failed attempts to deliver events.", "output")
 	m.watched = m.counter("watched_seconds_total", "Time during which the service followed the infected list and flows arrived.").WithLabelValues()
 	m.dropped = m.counter("dropped_total", "Tracked customers and queued events that were dropped, by reason.", "reason").WithLabelValues(erasedKey)
-	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet, and those with findings that wait for review.", "state")
+	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet, those in the walled garden, and those with findings that wait for review.", "state")
 	m.skipped = m.gauge("skipped_hosts", "Hosts on the infected list that cannot be reported.", "reason")
 	m.pending = m.gauge("pending_events", "Events that an output has not accepted yet.", "output")
 	m.stopped = m.gauge("stopped", "Set to 1 if notices are stopped because report.max_per_hour was exceeded, otherwise 0.").WithLabelValues()
@@ -90,6 +90,7 @@ func (m *Metrics) show(st *state, dropped int) {
 	m.customers.WithLabelValues(string(notice.Infected)).Set(float64(s.Infected))
 	m.customers.WithLabelValues(string(notice.Quiet)).Set(float64(s.Quiet))
 	m.customers.WithLabelValues(api.TicketReview).Set(float64(len(s.Review)))
+	m.customers.WithLabelValues(api.GardenWalled).Set(float64(s.Walled))
 	m.dropped.Add(float64(dropped))
 }
 

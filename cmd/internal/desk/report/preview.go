@@ -59,7 +59,7 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	}
 	keys.useReportFile(deps.SubscribersFile)
 	lines := subscribers.NewReader(deps.SubscribersFile)
-	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, lines)
+	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, lines, deps.Store.gardenNews(st, cfg, true))
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +132,10 @@ func encodeForAll(e *output.Event, cfg Config) (r RevealedEvent, err error) {
 		if r.Outputs[name], err = out.Encode(e); err != nil {
 			return r, err
 		}
+	}
+	if e.Type.IsForGarden() {
+		r.Event = r.Outputs[cfg.garden()]
+		return r, nil
 	}
 	r.Event, err = output.Native.Encode(e)
 	return r, err

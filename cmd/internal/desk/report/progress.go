@@ -21,12 +21,29 @@ func activitiesOf(in *notice.Incident) (all []api.Activity) {
 		a.State = stateOf(p, in.CleanedAt())
 		all = append(all, a)
 	}
-	for _, p := range notice.Findings(in.At(notice.Sent, notice.Ready)) {
-		if p.Kind == c2.Listed.Name {
-			all = append(all, api.Activity{Kind: p.Kind, Last: p.Time, State: api.ActivityUnknown})
-		}
+	if a, isReported := reportedActivity(in); isReported {
+		all = append(all, a)
 	}
 	return all
+}
+
+// reportedActivity returns what reports have shown of an incident. Only later reports can show its end.
+func reportedActivity(in *notice.Incident) (a api.Activity, ok bool) {
+	a = api.Activity{Kind: c2.Listed.Name, State: api.ActivityUnknown}
+	if in.Absence != nil && !in.Absence.Row.IsZero() {
+		a.Last = in.Absence.Row
+		if in.Absence.IsComplete() {
+			a.State = api.ActivityStopped
+		}
+		return a, true
+	}
+	for _, p := range notice.Findings(in.At(notice.Sent, notice.Ready)) {
+		if p.Kind == c2.Listed.Name {
+			a.Last = p.Time
+			return a, true
+		}
+	}
+	return a, false
 }
 
 // stateOf returns that of an [api.Activity]. cleaned is zero unless the customer has cleaned up.
@@ -46,7 +63,8 @@ func stateOf(p *notice.Pace, cleaned time.Time) string {
 
 // course is an incident from its first notice to its end.
 type course struct {
-	opened, ended time.Time // ended is zero unless it has become quiet
+	opened, ended time.Time // ended is zero unless it has become quiet, and after a false claim
+	since         time.Time // the first notice of its infection, which false claims do not end
 	isReturn      bool
 	isCleaned     bool
 }
@@ -54,18 +72,25 @@ type course struct {
 // coursesOf returns those of a customer's history. One that was retracted or merged has no outcome, and is left out.
 func coursesOf(history []api.TicketEvent) (all []course) {
 	var ids []string
+	var lastEnded *course
 	courses := map[string]*course{}
 	for _, e := range history {
 		typ, c := notice.Type(e.Type), courses[e.Incident]
 		switch {
 		case typ == notice.Infected || typ == notice.Returned:
 			ids = append(ids, e.Incident)
-			courses[e.Incident] = &course{opened: e.Time, isReturn: typ == notice.Returned}
+			courses[e.Incident] = &course{opened: e.Time, since: e.Time, isReturn: typ == notice.Returned}
+			wasNoCleanup := e.Reason == string(notice.NotCleaned) || e.Reason == string(notice.Undone)
+			if wasNoCleanup && lastEnded != nil {
+				lastEnded.ended = time.Time{}
+				courses[e.Incident].since = lastEnded.since
+			}
 		case typ == notice.Retracted:
 			delete(courses, e.Incident)
 		case typ == notice.Quiet && c != nil:
 			c.ended = e.Time
 			c.isCleaned = e.Reason == api.Cleaned
+			lastEnded = c
 		}
 	}
 	for _, id := range ids {
@@ -91,7 +116,7 @@ func outcomesOf(courses []course, days int, now time.Time) api.TicketOutcomes {
 		if !c.ended.After(begin) {
 			continue
 		}
-		hours = append(hours, c.ended.Sub(c.opened).Hours())
+		hours = append(hours, c.ended.Sub(c.since).Hours())
 		if c.isCleaned {
 			o.Cleaned++
 		} else {

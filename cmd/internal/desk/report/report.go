@@ -63,6 +63,8 @@ type Service struct {
 	news   again.News          // of the goroutine that follows the list
 	lines  *subscribers.Reader // likewise
 	dates  *dates              // likewise
+
+	mustTellWalled, mayWall bool // likewise, see [Service.tellWalled]
 }
 
 // New validates the configuration and reads the texts and the outputs' secrets.
@@ -132,7 +134,8 @@ func (s *Service) Start(ctx context.Context) (err error) {
 }
 
 // restoreCursors writes them back, since a cursor beyond the state would skip future events.
-func (s *Service) restoreCursors(st *state, _ *keyring) error {
+func (s *Service) restoreCursors(st *state, keys *keyring) error {
+	s.adoptGarden(st, keys)
 	for _, c := range s.couriers {
 		c.cursor.Store(s.deps.Store.cursor(c.name, st.Seq))
 		if err := s.deps.Store.setCursor(c.name, c.cursor.Load()); err != nil {
@@ -182,14 +185,13 @@ func (s *Service) poll(ctx context.Context) error {
 	var p progress
 	err := s.update(func(st *state, keys *keyring) (err error) {
 		st.UseDate(s.dates.read())
+		garden := s.deps.Store.gardenNews(st, cfg, s.mayWall)
 		// The list is read under the lock: it must be newer than a verdict that preceded a resume.
-		if p, err = advance(ctx, st, keys, cfg, s.deps.Appliance, *s.customers.Load(), s.lines); err != nil {
+		if p, err = advance(ctx, st, keys, cfg, s.deps.Appliance, *s.customers.Load(), s.lines, garden); err != nil {
 			return err
 		}
-		s.enqueue(st, p.events)
-		if len(p.events) > 0 {
-			st.audit = func() error { return s.audit(keys, p.events) }
-		}
+		s.dropDelivered(st)
+		s.enqueue(st, keys, p.events)
 		return nil
 	})
 	if err != nil {
@@ -208,6 +210,7 @@ func (s *Service) poll(ctx context.Context) error {
 	if p.blind != "" && s.news.Due(p.blind) {
 		s.deps.Logger.Warn("no customer is reported as quiet while flows are missing", "reason", p.blind)
 	}
+	s.tellWalled(ctx, p.walled)
 	return nil
 }
 
@@ -240,14 +243,21 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 	return nil
 }
 
-// enqueue adds events to the queue, and removes those that all outputs have.
-func (s *Service) enqueue(st *state, events []notice.Event) {
+// dropDelivered removes the events that all outputs have from the queue.
+func (s *Service) dropDelivered(st *state) {
 	delivered := st.Seq
 	for _, c := range s.couriers {
 		cursor := c.cursor.Load()
 		delivered, st.Seq = min(delivered, cursor), max(st.Seq, cursor) // somebody may have replaced the file
 	}
 	st.Queue = after(st.Queue, delivered)
+}
+
+// enqueue adds events to the queue, with their audit lines.
+func (s *Service) enqueue(st *state, keys *keyring, events []notice.Event) {
+	if len(events) > 0 {
+		st.audit = func() error { return s.audit(keys, events) }
+	}
 	for _, e := range events {
 		st.Seq++
 		st.Queue = append(st.Queue, queued{st.Seq, e})

@@ -50,9 +50,10 @@ type state struct {
 	Version int    `json:"version"`
 	Keys    string `json:"keys"` // fingerprint of the key file
 	notice.State
-	Clock clock    `json:"clock"`
-	Seq   uint64   `json:"seq"`   // of the newest event
-	Queue []queued `json:"queue"` // events that some output lacks, by Seq
+	Clock  clock    `json:"clock"`
+	Seq    uint64   `json:"seq"`              // of the newest event
+	Queue  []queued `json:"queue"`            // events that some output lacks, by Seq
+	Garden string   `json:"garden,omitempty"` // the name of that output
 
 	// audit writes the audit lines of the change in hand, if it has any. The store calls it when the
 	// changed state is on disk but not yet in place: a full disk leaves no line about what did not

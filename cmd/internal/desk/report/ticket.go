@@ -13,7 +13,7 @@ import (
 // ticketOf returns a customer's ticket as far as the customer says it, which is without the outputs.
 // Its state is "" if there is nothing to tell.
 func ticketOf(name string, c *notice.Customer) api.Ticket {
-	t := api.Ticket{Pseudonym: name}
+	t := api.Ticket{Pseudonym: name, Garden: gardenOf(c.Garden, time.Now())}
 	if in := c.Current(); in != nil {
 		describeIncident(&t, in)
 	}

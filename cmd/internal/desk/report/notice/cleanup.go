@@ -7,6 +7,10 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 )
 
+// cleanupTime is how long after its claim a customer may still be cleaning. Many press the button first, since
+// they must leave the garden to fetch the update.
+const cleanupTime = 2 * time.Hour
+
 // clean ends an open incident whose customer has cleaned up, unless it has newer evidence. That may be later than the
 // cleanup, if a newer flow turns out to be another holder's.
 func (t *step) clean(name string, in *Incident) {
@@ -15,8 +19,12 @@ func (t *step) clean(name string, in *Incident) {
 	}
 	isNewer := func(cl *Claim) bool { return cl.Withdrawn == "" && cl.flowTime().After(in.Cleaned) }
 	if in.IsOpen() && !in.Cleaned.IsZero() && !slices.ContainsFunc(in.Claims, isNewer) {
-		t.send(draft{Incident: in, customer: name, typ: Quiet, reason: Cleaned, claims: newestOfEach(in.evidence())})
+		t.closeAsCleaned(name, in)
 	}
+}
+
+func (t *step) closeAsCleaned(name string, in *Incident) {
+	t.send(draft{Incident: in, customer: name, typ: Quiet, reason: Cleaned, claims: newestOfEach(in.evidence())})
 }
 
 func (in *Incident) noteCleanup(at, now time.Time) {
@@ -25,11 +33,74 @@ func (in *Incident) noteCleanup(at, now time.Time) {
 		return
 	}
 	in.remember(api.TicketEvent{Time: at, Type: api.Cleaned, Incident: in.Last.Incident})
-	// A walled garden may have hidden the bot until then.
 	since := max(now.Sub(at), 0)
 	for _, p := range in.Paces {
+		if p.IsCured { // by an earlier cleanup
+			continue
+		}
+		// The silence before a cleanup is not its effect. The device may be off, and stay so for as long again.
+		p.LongestPause = max(p.LongestPause, p.Silence-since)
 		p.Silence = min(p.Silence, since)
 		p.Online = min(p.Online, since)
+	}
+}
+
+// settle ends an open incident whose bot has outlasted the cleanup only briefly.
+func (t *step) settle(name string, in *Incident) {
+	if !in.IsOpen() || in.Cleaned.IsZero() {
+		return
+	}
+	if len(in.At(Accounting, Review, Released)) > 0 { // these would open the next ticket
+		return
+	}
+	var lastFlow time.Time
+	for _, p := range in.Paces {
+		switch {
+		case !p.Last.After(in.Cleaned): // the cleanup covers it
+		case p.First.After(in.Cleaned): // a new infection
+			return
+		case !p.hasStopped() && !in.isQuiet():
+			return
+		default:
+			lastFlow = later(lastFlow, p.Last)
+		}
+	}
+	end := later(lastFlow, in.Active)
+	if end.Sub(in.Cleaned) > t.rules.cleanupTime() {
+		return
+	}
+	isReportedSince := end.Sub(lastFlow) > t.view.lag() // which may be another device
+	if isReportedSince && !in.isQuiet() {
+		return
+	}
+	in.Settled = end.Add(t.view.lag())
+	t.closeAsCleaned(name, in)
+}
+
+func (r Rules) cleanupTime() time.Duration {
+	if r.Garden == nil {
+		return cleanupTime
+	}
+	return max(cleanupTime, r.Garden.Probation)
+}
+
+// isUndone reports whether a customer's cleanup of some time was taken back, and not recorded again.
+func (v *View) isUndone(name string, at time.Time) bool {
+	return slices.ContainsFunc(v.Undone[name], at.Equal) && !v.Cleanups[name].Equal(at)
+}
+
+// undoCleanup forgets a cleanup that was taken back, and reopens the ticket that it has closed.
+func (t *step) undoCleanup(name string, in *Incident) {
+	standing := t.view.Cleanups[name]
+	if !t.view.isUndone(name, in.Cleaned) || standing.After(in.Cleaned) {
+		return
+	}
+	in.Cleaned = standing
+	in.Settled = time.Time{}
+	evidence := newestOfEach(in.evidence())
+	isUncovered := len(evidence) > 0 && evidence[0].flowTime().After(standing)
+	if in.isClaimed() && isUncovered {
+		t.send(draft{Incident: in, customer: name, typ: Returned, reason: Undone, claims: evidence})
 	}
 }
 
@@ -43,6 +114,21 @@ func (in *Incident) continuesClaimed(cl *Claim) bool {
 		return sent.stands() && sent.source() == cl.source() && sent.Finding.Server == cl.Finding.Server
 	}
 	return in.isClaimed() && slices.ContainsFunc(in.Claims, isSame)
+}
+
+// disprovesCleanup reports whether a notice shows that the bot has outlasted the cleanup that ended its incident.
+// A bot that comes back after it was seen to stop is a new infection.
+func (d draft) disprovesCleanup(r Rules) bool {
+	if d.typ != Returned || !d.isClaimed() {
+		return false
+	}
+	return slices.ContainsFunc(d.claims, func(cl *Claim) bool {
+		if cl.isReport() {
+			return cl.flowTime().Sub(d.Cleaned) <= reportsToQuiet*r.QuietAfter
+		}
+		p := d.paceOf(cl.Finding.Kind)
+		return p != nil && !p.IsCured && !p.First.After(d.Cleaned)
+	})
 }
 
 // CleanedAt returns when the customer cleaned up, if that ended the incident or came after its end.

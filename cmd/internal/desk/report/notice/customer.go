@@ -12,6 +12,7 @@ import (
 type Customer struct {
 	Incidents   []*Incident `json:"incidents"`
 	ReviewSince time.Time   `json:"review_since,omitzero"` // since when any claim has waited for a person
+	Garden      *Garden     `json:"garden,omitempty"`      // nil unless its line can be walled
 }
 
 // Current returns the incident that describes the customer: an open one, or else that with the newest

@@ -28,7 +28,11 @@ func (s *State) UseDate(d steady.Date) {
 		s.Moved[name] = takeBack(at)
 	}
 	for _, c := range s.Customers {
+		if c.Garden != nil {
+			c.Garden.takeBack(takeBack)
+		}
 		for _, in := range c.Incidents {
+			in.Settled = takeBack(in.Settled)
 			in.First = takeBack(in.First)
 			in.Latest = takeBack(in.Latest)
 			in.Active = takeBack(in.Active)
@@ -49,3 +53,28 @@ func (s *State) UseDate(d steady.Date) {
 
 // expiryAt returns the date by which a step forgets. Without [State.UseDate] it is that of the view.
 func (s *State) expiryAt(v *View) time.Time { return cmp.Or(s.expiry, v.Now) }
+
+func (g *Garden) takeBack(corrected func(time.Time) time.Time) {
+	g.Since = corrected(g.Since)
+	g.Claimed = corrected(g.Claimed)
+	g.ProbationEnd = corrected(g.ProbationEnd)
+	for _, w := range g.Warnings {
+		w.Delivered = corrected(w.Delivered)
+		w.First = corrected(w.First)
+		w.Last = corrected(w.Last)
+	}
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}

@@ -85,7 +85,7 @@ func (d draft) markSent() {
 	if len(d.claims) == 0 {
 		return
 	}
-	if !d.IsOpen() {
+	if !d.IsOpen() && d.reason != Undone {
 		d.Claims = d.takeUnsent()
 		d.Told = flow.Unnamed
 	}

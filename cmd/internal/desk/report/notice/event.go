@@ -20,12 +20,18 @@ const (
 	Quiet         Type = "quiet"
 	Returned      Type = "returned"
 	Retracted     Type = "retracted"
+
+	Walled Type = "walled"
+	Freed  Type = "released"
 )
 
 // Types lists all types.
-var Types = []Type{Infected, StillInfected, Quiet, Returned, Retracted}
+var Types = []Type{Infected, StillInfected, Quiet, Returned, Retracted, Walled, Freed}
 
-// Accuses reports whether the type says that the customer is infected. The others end an incident.
+// IsForGarden reports whether the type is one of those that a garden gets, and no other output.
+func (t Type) IsForGarden() bool { return t == Walled || t == Freed }
+
+// Accuses reports whether the type says that the customer is infected. [Quiet] and [Retracted] end an incident.
 func (t Type) Accuses() bool { return t == Infected || t == StillInfected || t == Returned }
 
 // Event is one change in the state of a customer.
@@ -39,7 +45,7 @@ type Event struct {
 	Score     int       `json:"score"`
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
-	Reason   Reason       `json:"reason,omitempty"` // of a retraction, or [Named], [NewKind] or [Cleaned]
+	Reason   Reason       `json:"reason,omitempty"`
 	// MergedInto is the incident that goes on, if the reason is [Merged].
 	MergedInto string `json:"merged_into,omitempty"`
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.

@@ -33,7 +33,9 @@ type Incident struct {
 	Paces   []*Pace       `json:"paces,omitempty"`
 	Wait    *api.Wait     `json:"wait,omitempty"` // nil unless it is open
 	// Cleaned is the customer's latest cleanup. No earlier flow causes a notice.
-	Cleaned time.Time         `json:"cleaned,omitzero"`
+	Cleaned time.Time `json:"cleaned,omitzero"`
+	// Settled is when a bot that outlasted the cleanup had surely stopped. No earlier flow causes a notice either.
+	Settled time.Time         `json:"settled,omitzero"`
 	Kinds   []string          `json:"kinds,omitempty"` // of its notices, see [Kinds]
 	History []api.TicketEvent `json:"history,omitempty"`
 }
@@ -74,13 +76,22 @@ func (in *Incident) evidence() []*Claim {
 // the address's previous holder.
 func (in *Incident) isNews(cl *Claim) bool {
 	isUnreported := in.state() == Retracted || cl.flowTime().After(in.lastFlow())
-	return isUnreported && cl.flowTime().After(in.Cleaned)
+	return isUnreported && cl.flowTime().After(later(in.Cleaned, in.Settled))
 }
 
 // hasReported reports whether the incident is open, and a claim of a kind stands.
 func (in *Incident) hasReported(kind string) bool {
 	stands := func(cl *Claim) bool { return cl.stands() && cl.Finding.Kind == kind }
 	return in.IsOpen() && slices.ContainsFunc(in.Claims, stands)
+}
+
+// hasSent reports whether the desk has been told of a claim's finding. Another C2 server is another
+// finding, unless it is of the same case.
+func (in *Incident) hasSent(cl *Claim) bool {
+	return slices.ContainsFunc(in.Claims, func(sent *Claim) bool {
+		isSameBotnet := sent.Finding.Server == cl.Finding.Server || sent.source() == cl.source()
+		return sent.stands() && sent.Finding.Kind == cl.Finding.Kind && isSameBotnet
+	})
 }
 
 // takeUnsent removes the claims that were not sent, and returns them.

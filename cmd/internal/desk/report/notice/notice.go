@@ -23,6 +23,7 @@ type Rules struct {
 	NeedsReview func(kind string) bool
 	// Selected are the kinds that some output takes alone. They do not wait for a reminder.
 	Selected []string
+	Garden   *GardenRules // nil without one
 }
 
 // View is what the appliance and the table of subscribers say at one time.
@@ -42,10 +43,22 @@ type View struct {
 	// Ended says why findings no longer convict. It is of the same epoch as Hosts.
 	Ended       map[Subject]Ending
 	WindowStart time.Time
-	Window      time.Duration         // what the window holds so far
-	Cleanups    map[string]time.Time  // when customers have cleaned up
-	Traffic     map[Subject]time.Time // see [score.Traffic]
+	Window      time.Duration          // what the window holds so far
+	Cleanups    map[string]time.Time   // when customers have cleaned up
+	Undone      map[string][]time.Time // the times of the cleanups that were taken back
+	Traffic     map[Subject]time.Time  // see [score.Traffic]
+	// CoveredReports has the newest report of each customer who has cleaned up since its row.
+	CoveredReports map[string]score.Part
+
+	// AwaitsGarden has the customers with an event that the garden lacks, and AwaitsNotice with one that another
+	// output lacks.
+	AwaitsGarden, AwaitsNotice map[string]bool
+	// MayWall says that the detector learns who is walled.
+	MayWall bool
 }
+
+// lag is how long it may take until the list shows what a line does: for the export, the slice and the epoch.
+func (v *View) lag() time.Duration { return 3 * v.Slice }
 
 // Host is an entry of the infected list.
 type Host struct {
@@ -115,6 +128,13 @@ func (s *State) Step(v View, r Rules) Outcome {
 			t.send(d)
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
+		c := s.Customers[name]
+		t.guard(name, c)
+		if len(c.Incidents) == 0 {
+			delete(s.Customers, name)
+		}
+	}
 	return t.Outcome
 }
 
@@ -128,6 +148,7 @@ func (t *step) advance(name string, c *Customer) {
 			t.retract(in, why, "")
 		}
 		t.retractKinds(in)
+		t.undoCleanup(name, in)
 		if !in.IsOpen() {
 			loose = append(loose, in.takeUnsent()...)
 		}
@@ -140,10 +161,11 @@ func (t *step) advance(name string, c *Customer) {
 	var remembered []*Incident
 	for _, in := range c.Incidents {
 		isListed := t.screen(name, in)
-		in.countReports(t.view, t.rules)
 		t.dropWithdrawn(name, in)
 		t.clean(name, in)
+		t.countReports(name, in)
 		t.reckon(name, in)
+		t.settle(name, in)
 		t.schedule(in.due(name, t.rules))
 		in.forgetHistory(t.expiryAt(t.view).Add(-t.rules.ForgetAfter))
 		if isListed || !in.isForgettable(t.expiryAt(t.view), t.rules) {
@@ -152,9 +174,6 @@ func (t *step) advance(name string, c *Customer) {
 	}
 	c.Incidents = remembered
 	c.noteReview(t.view.Now)
-	if len(remembered) == 0 {
-		delete(t.Customers, name)
-	}
 }
 
 // schedule sends an event, or leaves it to the limit.
@@ -163,6 +182,10 @@ func (t *step) schedule(d draft) {
 	switch {
 	case d.typ == "":
 	case d.typ == Quiet || isDecided:
+		t.send(d)
+	case d.typ == Returned && slices.ContainsFunc(d.claims, d.hasSent): // it is no new accusation
+		isHeld := func(cl *Claim) bool { return !t.Stopped.IsZero() && !d.hasSent(cl) }
+		d.claims = slices.DeleteFunc(d.claims, isHeld)
 		t.send(d)
 	case d.typ == StillInfected:
 		t.reminders = append(t.reminders, d)
@@ -174,8 +197,12 @@ func (t *step) schedule(d draft) {
 func (t *step) send(d draft) {
 	e := d.event(t.view.Now)
 	e.Account = t.view.Holders.Seal(&e, d.Last)
+	isFalseClaim := d.reason == "" && d.disprovesCleanup(t.rules)
 	d.markSent()
 	d.record(e)
+	if isFalseClaim {
+		d.History[len(d.History)-1].Reason = string(NotCleaned)
+	}
 	t.reckon(d.customer, d.Incident)
 	t.Events = append(t.Events, e)
 }

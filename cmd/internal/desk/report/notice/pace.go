@@ -33,12 +33,29 @@ type Pace struct {
 	FirstCount uint64        `json:"first_count,omitempty"`
 	Count      uint64        `json:"count,omitempty"`
 	Window     time.Duration `json:"window,omitempty"`
-	// Silence is how long flows were watched since Last or a later cleanup, unless the subscriber was offline.
+	// Silence is how long flows were watched since Last or a later cleanup, unless the subscriber was offline or
+	// the garden hid the traffic.
 	Silence time.Duration `json:"silence,omitempty"`
 	// Online is the part of it in which accounting had a session.
 	Online time.Duration `json:"online,omitempty"`
 	// Needed is the silence in which the bot would almost surely have been seen again, 0 if that is beyond the longest wait.
 	Needed time.Duration `json:"needed,omitempty"`
+	// IsCured says that such a silence has followed a cleanup.
+	IsCured bool `json:"cured,omitempty"`
+}
+
+// hasStopped reports whether the bot would have been seen again by now. p may be nil.
+func (p *Pace) hasStopped() bool { return p != nil && p.Needed > 0 && p.Silence >= p.Needed }
+
+// meanPause returns the time between two sightings, 0 if it is not known. p may be nil.
+func (p *Pace) meanPause() time.Duration {
+	if p == nil || p.Pauses == 0 {
+		return 0
+	}
+	if rate := p.PerDay(); rate > 0 {
+		return time.Duration(float64(24*time.Hour) / rate)
+	}
+	return p.Last.Sub(p.First) / time.Duration(p.Pauses)
 }
 
 // countsTargets reports whether the count of a kind is one of separate attempts, of which a slice may have many.
@@ -97,6 +114,9 @@ func (p *Pace) observations() (all []observation) {
 func (p *Pace) PerDay() (rate float64) {
 	const leastSightings = 3
 	const leastTime = 5 * time.Minute // the first flows that an appliance gets began before it
+	if p.Last.Sub(p.First) < leastTime {
+		return 0 // one burst has no rate
+	}
 	for _, o := range p.observations() {
 		if o.sightings >= leastSightings && o.during >= leastTime {
 			rate = max(rate, o.sightings*24/o.during.Hours())

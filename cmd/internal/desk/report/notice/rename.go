@@ -33,18 +33,34 @@ func (c *Customer) rename(newest func(string) string) bool {
 			return false
 		}
 		for _, cl := range in.Claims {
-			if !renameFinding(&cl.Finding, newest) {
+			if !cl.rename(newest) {
 				return false
-			}
-			// The customer can be identified without these.
-			for _, name := range []*string{&cl.Host, &cl.Address, &cl.Server} {
-				if *name != "" {
-					*name = newest(*name)
-				}
 			}
 		}
 	}
-	return true
+	return c.Garden == nil || c.Garden.rename(newest)
+}
+
+func (cl *Claim) rename(newest func(string) string) bool {
+	// The customer can be identified without these.
+	for _, name := range []*string{&cl.Host, &cl.Address, &cl.Server} {
+		if *name != "" {
+			*name = newest(*name)
+		}
+	}
+	return renameFinding(&cl.Finding, newest)
+}
+
+func (g *Garden) rename(newest func(string) string) bool {
+	for i, name := range g.Addresses {
+		g.Addresses[i] = newest(name)
+	}
+	for _, w := range g.Warnings {
+		if w.Kept != nil && !w.Kept.rename(newest) {
+			w.Kept = nil
+		}
+	}
+	return g.Last == nil || g.Last.Rename(newest)
 }
 
 // Rename is [State.Rename] for one event. It reports whether all its pseudonyms have a name.

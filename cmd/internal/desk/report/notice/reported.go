@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -13,6 +14,7 @@ const reportsToQuiet = 3
 
 // Absence has the reports that have come since a customer's newest row. A feed may have only the last one.
 type Absence struct {
+	Row     time.Time   `json:"row,omitzero"`
 	Reports []time.Time `json:"reports,omitempty"` // when each began, ascending
 }
 
@@ -28,18 +30,33 @@ func (in *Incident) isLateReport(cl *Claim) bool {
 // awaitsReports reports whether an incident rests on a report, and too few later ones have lacked its
 // customer. An inbox that has stopped therefore ends no incident.
 func (in *Incident) awaitsReports() bool {
-	return in.Absence != nil && len(in.Absence.Reports) < reportsToQuiet
+	return in.Absence != nil && !in.Absence.IsComplete()
 }
 
-// countReports follows the feed of the incident's newest report.
-func (in *Incident) countReports(v *View, r Rules) {
+// IsComplete reports whether enough reports have lacked the customer.
+func (a *Absence) IsComplete() bool { return len(a.Reports) >= reportsToQuiet }
+
+// newestReport returns that of a customer's incident. One that a cleanup covers keeps no ticket open, but it may be
+// about another device, so it counts for the verification.
+func (t *step) newestReport(name string, in *Incident) (_ score.Part, ok bool) {
+	if p, isCovered := t.view.CoveredReports[name]; isCovered && !in.CleanedAt().IsZero() {
+		return p, true
+	}
 	reports := newestOfEach(slices.DeleteFunc(in.evidence(), func(cl *Claim) bool { return !cl.isReport() }))
 	if len(reports) == 0 {
+		return score.Part{}, false
+	}
+	return reports[0].Finding, true
+}
+
+// countReports follows the feed of the newest report of a customer's incident.
+func (t *step) countReports(name string, in *Incident) {
+	newest, isReported := t.newestReport(name, in)
+	if !isReported {
 		in.Absence = nil
 		return
 	}
-	newest := reports[0]
-	issues, isSubscribed := v.Issues[newest.Finding.Report.Feed]
+	issues, isSubscribed := t.view.Issues[newest.Report.Feed]
 	if !isSubscribed {
 		in.Absence = nil
 		return
@@ -49,11 +66,12 @@ func (in *Incident) countReports(v *View, r Rules) {
 		slices.SortFunc(issues, time.Time.Compare)
 	}
 	// A reporter sends several files a day, which count as one.
-	leastPause := r.QuietAfter * 3 / 4
-	in.Absence = new(Absence)
-	last := newest.flowTime()
+	leastPause := t.rules.QuietAfter * 3 / 4
+	last := newest.Flow.Time
+	in.Absence = &Absence{Row: last}
 	for _, begin := range issues {
-		if begin.Sub(last) > leastPause && in.awaitsReports() {
+		couldSeeBot := begin.After(t.lastInGarden(name))
+		if couldSeeBot && begin.Sub(last) > leastPause && in.awaitsReports() {
 			in.Absence.Reports = append(in.Absence.Reports, begin)
 			last = begin
 		}

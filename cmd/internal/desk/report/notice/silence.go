@@ -15,14 +15,23 @@ func (t *step) watch(name string, in *Incident) {
 	if t.mayBeUnseen(in) {
 		return
 	}
-	in.Silence += t.view.Watched
+	if !t.isInGarden(name) {
+		in.Silence += t.view.Watched
+	}
 	online := t.view.Holders.IsOnline(name)
 	for _, p := range in.Paces {
+		if t.isHidden(name, p.Kind) {
+			continue
+		}
 		if online != finding.AnswerNo {
 			p.Silence += t.view.Watched
 		}
 		if online == finding.AnswerYes {
 			p.Online += t.view.Watched
+		}
+		isOver := p.hasStopped() || p.Silence >= t.rules.longestWait()
+		if isOver && !in.CleanedAt().IsZero() {
+			p.IsCured = true
 		}
 	}
 }
@@ -35,16 +44,21 @@ func (t *step) mayBeUnseen(in *Incident) bool {
 // see gives an incident of a customer a finding that convicts. The pace of a report is that of its reporter, see [Absence].
 func (t *step) see(name string, in *Incident, p score.Part) {
 	in.noteActivity(p.Time)
-	at := p.Time
-	if later := t.view.Traffic[Subject{name, p.Kind}]; countsTargets(p.Kind) && later.After(at) {
-		at = later
-	}
+	at := t.view.lastOf(name, p)
 	hasIt := func(pace *Pace) bool { return pace.Kind == p.Kind && !at.After(pace.Last) }
 	isKnownTo := func(other *Incident) bool { return slices.ContainsFunc(other.Paces, hasIt) }
 	isKnown := slices.ContainsFunc(t.Customers[name].Incidents, isKnownTo) // it may be that of an earlier holder
 	if p.Kind != c2.Listed.Name && !p.Time.IsZero() && !isKnown && !t.mayBeAnothers(name, in, p.Kind) {
 		in.paceFor(p.Kind, p.Time).see(at, p.Count, t.view.Window)
 	}
+}
+
+// lastOf returns when a customer's finding last had traffic. The evidence flow of an attack keeps clear of its end.
+func (v *View) lastOf(name string, p score.Part) time.Time {
+	if countsTargets(p.Kind) {
+		return later(p.Time, v.Traffic[Subject{name, p.Kind}])
+	}
+	return p.Time
 }
 
 // mayBeAnothers reports whether a customer's incident has ended, and its newest flow of a kind awaits proof.
@@ -74,29 +88,44 @@ func (in *Incident) seeTraffic(kind string, at time.Time) {
 	}
 }
 
-// paceFor returns the pace that evidence of some time belongs to. A cleanup is no pause of the bot, so a new one begins after it.
+// paceOf returns the pace of a kind, nil if there is none.
+func (in *Incident) paceOf(kind string) *Pace {
+	for _, p := range in.Paces {
+		if p.Kind == kind {
+			return p
+		}
+	}
+	return nil
+}
+
+// paceFor returns the pace that evidence of some time belongs to. The time after a cleanup that worked is no pause
+// of the bot, so a new pace begins after it.
 func (in *Incident) paceFor(kind string, at time.Time) *Pace {
-	i := slices.IndexFunc(in.Paces, func(p *Pace) bool { return p.Kind == kind })
-	if i < 0 {
-		i = len(in.Paces)
-		in.Paces = append(in.Paces, &Pace{Kind: kind})
+	p := in.paceOf(kind)
+	if p == nil {
+		p = &Pace{Kind: kind}
+		in.Paces = append(in.Paces, p)
 	}
-	wasCleaned := at.After(in.Cleaned) && !in.Paces[i].Last.After(in.Cleaned)
-	if wasCleaned {
-		in.Paces[i] = &Pace{Kind: kind}
+	if p.IsCured && at.After(later(in.Cleaned, p.Last)) {
+		*p = Pace{Kind: kind}
 	}
-	return in.Paces[i]
+	return p
 }
 
 // dropWithdrawn forgets the paces of a customer's findings that were wrong, or somebody else's.
 func (t *step) dropWithdrawn(name string, in *Incident) {
-	withdrawing := []Reason{ByVerdict, ByDismissal, ByExemption, ByFeed, ByAttribution}
 	in.Paces = slices.DeleteFunc(in.Paces, func(p *Pace) bool {
 		isOfKind := func(cl *Claim) bool { return cl.Finding.Kind == p.Kind }
 		isValid := func(cl *Claim) bool { return isOfKind(cl) && cl.Withdrawn == "" }
-		isWithdrawn := slices.ContainsFunc(in.Claims, isOfKind) || slices.Contains(withdrawing, t.view.Ended[Subject{name, p.Kind}].By)
+		isWithdrawn := slices.ContainsFunc(in.Claims, isOfKind) || t.view.isWithdrawn(name, p.Kind)
 		return isWithdrawn && !slices.ContainsFunc(in.Claims, isValid)
 	})
+}
+
+// isWithdrawn reports whether the detector says that a customer's findings of a kind were wrong, or somebody else's.
+func (v *View) isWithdrawn(name, kind string) bool {
+	withdrawing := []Reason{ByVerdict, ByDismissal, ByExemption, ByFeed, ByAttribution}
+	return slices.Contains(withdrawing, v.Ended[Subject{name, kind}].By)
 }
 
 // reckon sets what a customer's incident waits for.
@@ -127,6 +156,9 @@ func (t *step) reckon(name string, in *Incident) {
 	}
 	if at, usesServer := t.view.Traffic[Subject{name, c2.Rule.Name}]; usesServer && !at.Before(in.Active) {
 		w.For = api.WaitForServer
+	}
+	if t.isInGarden(name) {
+		w.For = api.WaitForGarden
 	}
 	if t.mayBeUnseen(in) {
 		w.For = api.WaitForRouter

@@ -27,7 +27,7 @@ func (c *Customer) UnmarshalJSON(text []byte) error {
 		}
 		c.Incidents = stored.migrate()
 	}
-	if slices.ContainsFunc(c.Incidents, (*Incident).isDamaged) {
+	if slices.ContainsFunc(c.Incidents, (*Incident).isDamaged) || c.Garden.isDamaged() {
 		return errDamaged
 	}
 	for _, in := range c.Incidents {
@@ -55,6 +55,16 @@ func (in *Incident) isDamaged() bool {
 		return lacksFlow || cl.Withdrawn != ""
 	})
 }
+
+func (g *Garden) isDamaged() bool {
+	if g == nil {
+		return false
+	}
+	lacksFlow := g.Last != nil && !HasFlows(g.Last.Findings)
+	return lacksFlow || slices.ContainsFunc(g.Warnings, (*Warning).isDamaged)
+}
+
+func (w *Warning) isDamaged() bool { return w == nil || w.Kept != nil && !w.Kept.Finding.HasFlow() }
 
 // HasFlows reports whether there are findings, and each has an evidence flow, as in an [Event].
 func HasFlows(findings []score.Part) bool {

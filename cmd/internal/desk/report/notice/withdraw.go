@@ -24,7 +24,13 @@ const (
 	Merged        Reason = "merged"      // the address turned out to be a subscriber with an open incident
 	Named         Reason = "named"       // of [StillInfected]: the subscriber became known, or proven
 	NewKind       Reason = "new_kind"    // of [StillInfected]: it has a kind that an output waits for
-	Cleaned       Reason = api.Cleaned   // of [Quiet]: the customer has cleaned up
+	Cleaned       Reason = api.Cleaned   // of [Quiet] and [Freed]: the customer has cleaned up
+	Undone        Reason = "undone"      // of [Returned]: the cleanup was taken back
+	NotCleaned    Reason = "not_cleaned" // of [Returned], in the history only: the bot has outlasted the cleanup
+
+	BotStopped Reason = "stopped"   // of [Freed]: flows show that the bot has stopped
+	Check      Reason = "check"     // of [Freed]: the garden may be what silences the bot
+	Unfounded  Reason = "retracted" // of [Freed]: what walled the line no longer counts
 )
 
 // Subject is a kind of finding of a host.
@@ -87,7 +93,7 @@ func (cl *Claim) findIn(findings []score.Part) (found score.Part, ok bool) {
 
 // renew follows a finding that convicts.
 func (cl *Claim) renew(p score.Part, v *View) {
-	if p.Server != "" && p.Server == cl.Server {
+	if p.Server != "" && p.Server == cmp.Or(cl.Finding.Server, cl.Server) {
 		cl.Finding.Case = p.Case // the server may have got a case of its own
 	}
 	if v.Harmless[cl.Finding.Case] { // what was reported is harmless, and p is news

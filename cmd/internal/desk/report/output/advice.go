@@ -1,6 +1,9 @@
 package output
 
-import "github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
+import (
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+)
 
 // Advise gives each notice among some events its text for the subscriber. It does nothing if texts is nil.
 func Advise(events []Event, texts *advice.Texts) {
@@ -9,7 +12,7 @@ func Advise(events []Event, texts *advice.Texts) {
 	}
 	for i := range events {
 		e := &events[i]
-		if e.Type.Accuses() {
+		if e.Type.Accuses() || e.Type == notice.Walled { // for the garden's page
 			e.SubscriberText = texts.Render(e.infection())
 		}
 	}

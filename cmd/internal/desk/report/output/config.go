@@ -22,6 +22,9 @@ type Config struct {
 	// Kinds lists the kinds of findings that the output takes, such as `flood`. It gets an incident from
 	// the first notice with one of them until its end. Empty means all. Default: empty.
 	Kinds []string `yaml:"kinds"`
+	// Garden makes the output a walled garden. It then gets the events `walled` and `released`, and no
+	// notices. See docs/manual/garden.md.
+	Garden *Garden `yaml:"garden"`
 	// File is the absolute path of a file to which events are appended as JSON lines. An output has
 	// exactly one of `file`, `directory` and `url`. Default: empty.
 	File string `yaml:"file"`
@@ -67,10 +70,21 @@ func (c Config) Validate() error {
 	if _, err := xarf.ParseContact(c.Reporter); err != nil && c.Format == "xarf" {
 		return err
 	}
+	if err := c.checkGarden(); err != nil {
+		return err
+	}
 	if c.URL == "" {
 		return nil
 	}
 	return checkURL(c.URL)
+}
+
+// TakenKinds returns [Config.Kinds], or all kinds if that is empty.
+func (c Config) TakenKinds() []string {
+	if len(c.Kinds) == 0 {
+		return score.Kinds()
+	}
+	return c.Kinds
 }
 
 // checkURL does not quote the URL, whose path may be a secret.

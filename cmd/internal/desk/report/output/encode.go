@@ -3,6 +3,7 @@ package output
 import (
 	"encoding/json"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 )
 
@@ -19,12 +20,21 @@ func (c Config) Encode(e *Event) (json.RawMessage, error) {
 	return json.Marshal(value)
 }
 
-// format returns that of a valid output, without the events that are not of its kinds.
+// Take returns an event as the output gets it. ok is false if it gets none.
+func (c Config) Take(e notice.Event) (_ notice.Event, ok bool) {
+	isGarden := c.Garden != nil
+	if isGarden || e.Type.IsForGarden() {
+		return e, isGarden && e.Type.IsForGarden()
+	}
+	return e.For(c.Kinds)
+}
+
+// format returns that of a valid output, without the events that it does not take.
 func (c Config) format() format {
 	return func(e *Event, reporter xarf.Contact) any {
 		own := *e
 		var isTaken bool
-		if own.Event, isTaken = e.For(c.Kinds); !isTaken {
+		if own.Event, isTaken = c.Take(e.Event); !isTaken {
 			return nil
 		}
 		return formats[c.Format](&own, reporter)

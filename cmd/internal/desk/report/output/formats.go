@@ -70,6 +70,12 @@ func native(e *Event, _ xarf.Contact) any {
 // another one the address may have been somebody else's.
 func (e *Event) message() string {
 	switch text := e.text(); {
+	case e.Type == notice.Walled:
+		return "This line belongs in the walled garden: its host " + text
+	case e.Type == notice.Freed:
+		return "This line leaves the walled garden: " + releases[e.Reason]
+	case e.Reason == notice.Undone:
+		return "The recorded cleanup was taken back. This host " + text
 	case e.Reason == notice.Merged:
 		return "The notice that this host " + text + " is part of incident " + e.MergedInto + ", which stays open"
 	case e.Reason == notice.Named:

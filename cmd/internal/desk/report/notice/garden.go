@@ -1,0 +1,256 @@
+package notice
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// MaxProbations is how many claims free a line before its bot is seen to stop.
+const MaxProbations = 3
+
+// GardenRules say when a line is walled.
+type GardenRules struct {
+	Kinds     []string      // of the findings that wall
+	Warning   time.Duration // from the delivery of a notice
+	Probation time.Duration // from a claim
+}
+
+// Garden is where a subscriber stands with the walled garden. It outlasts a ticket that a claim has closed, so
+// that a false claim earns no second warning.
+//
+//	notice ─► warned ─► free ── the bot is active ─► walled
+//	                    ▲ ▲                           │ │
+//	                    │ └─ stop, check, withdrawal ─┘ │
+//	                    └──────── probation ◄── claim ──┘
+type Garden struct {
+	Warnings []*Warning `json:"warnings,omitempty"`
+	// Last is the newest event [Walled] or [Freed], and Since is when the garden got it.
+	Last  *Event    `json:"last,omitempty"`
+	Since time.Time `json:"since,omitzero"`
+	// Addresses are the pseudonyms of those that are walled. A login may have several lines.
+	Addresses []string `json:"addresses,omitempty"`
+	// Silence is how long the walled line was watched without a sign of its bot.
+	Silence time.Duration `json:"silence,omitempty"`
+	// Mutes says that the bot was silent in the garden, and went on as soon as the line was free.
+	Mutes bool `json:"mutes,omitempty"`
+
+	Claimed      time.Time `json:"claimed,omitzero"` // the time of the newest cleanup
+	Probations   int       `json:"probations,omitempty"`
+	ProbationEnd time.Time `json:"probation_end,omitzero"`
+}
+
+// IsWalled reports whether the line is in the garden. g may be nil.
+func (g *Garden) IsWalled() bool { return g != nil && g.Last != nil && g.Last.Type == Walled }
+
+// Walled returns the pseudonyms of the walled subscribers, ascending.
+func (s *State) Walled() []string {
+	names := []string{}
+	for name, c := range s.Customers {
+		if c.Garden.IsWalled() {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// isInGarden reports whether a customer is walled, or its release has not arrived.
+func (t *step) isInGarden(name string) bool {
+	return t.Customers[name].Garden.IsWalled() || t.view.AwaitsGarden[name]
+}
+
+// isHidden reports whether the garden may be why flows lack a kind of a customer's traffic.
+func (t *step) isHidden(name, kind string) bool {
+	return t.isInGarden(name) && !t.Customers[name].Garden.shows(kind)
+}
+
+// lastInGarden returns until when a customer was in the garden, zero if it was not.
+func (t *step) lastInGarden(name string) time.Time {
+	if t.isInGarden(name) {
+		return t.view.Now
+	}
+	if g := t.Customers[name].Garden; g != nil {
+		return g.Since
+	}
+	return time.Time{}
+}
+
+// shows reports whether flows show a kind of the bot's traffic while the line is walled. g may be nil.
+func (g *Garden) shows(kind string) bool {
+	if g == nil || g.Mutes {
+		return false
+	}
+	w := g.warningOf(kind)
+	return w != nil && w.IsShown
+}
+
+// line is a subscriber's [Garden] during a step.
+type line struct {
+	*step
+	*Garden
+	name string
+	in   *Incident // the current one; without events if there is none
+}
+
+// guard walls or frees a customer. It comes after the notices of the step.
+func (t *step) guard(name string, c *Customer) {
+	// An address is never walled: it may pass to somebody else.
+	if t.rules.Garden == nil || !t.view.Holders.IsSubscriber(name) {
+		c.Garden = nil
+		return
+	}
+	if c.Garden == nil {
+		c.Garden = &Garden{Claimed: t.view.Cleanups[name]}
+	}
+	l := line{t, c.Garden, name, cmp.Or(c.Current(), new(Incident))}
+	l.awaitDelivery()
+	l.warn()
+	l.takeClaim()
+	l.watchBot()
+	if why := l.whyFree(); why != "" {
+		l.free(why)
+	}
+	l.wall()
+	if len(l.Warnings) == 0 {
+		c.Garden = nil
+	}
+}
+
+// awaitDelivery lets a stay and a probation begin when the garden has their event.
+func (l line) awaitDelivery() {
+	if l.Last == nil || !l.view.AwaitsGarden[l.name] {
+		return
+	}
+	l.Since = l.view.Now
+	if l.Last.Reason == Cleaned && !l.ProbationEnd.IsZero() {
+		l.ProbationEnd = l.view.Now.Add(l.rules.Garden.Probation)
+	}
+}
+
+// takeClaim begins a probation, if the customer has recorded a cleanup.
+func (l line) takeClaim() {
+	at := l.view.Cleanups[l.name]
+	if l.view.isUndone(l.name, l.Claimed) {
+		l.ProbationEnd = time.Time{}
+		l.Probations = max(0, l.Probations-1)
+		l.Claimed = earlier(l.Claimed, at)
+	}
+	if !at.After(l.Claimed) {
+		return
+	}
+	l.Claimed = at
+	end := l.view.Now.Add(l.rules.Garden.Probation)
+	switch warningEnd := l.WarningEnd(); {
+	case warningEnd.IsZero() || warningEnd.After(end): // the line is free anyway
+	case l.isOnProbation(): // or a button that is pressed again and again would keep it so
+	case l.Probations < MaxProbations:
+		l.Probations++
+		l.ProbationEnd = end
+	}
+}
+
+func (l line) isOnProbation() bool { return l.view.Now.Before(l.ProbationEnd) }
+
+// whyFree returns why a walled line must leave the garden, "" if it stays or is not walled.
+func (l line) whyFree() Reason {
+	if !l.IsWalled() {
+		return ""
+	}
+	if l.isOnProbation() {
+		return Cleaned
+	}
+	var hidden, stopped, goesOn int
+	for _, w := range l.Warnings {
+		switch {
+		case !w.Walls:
+		case !l.shows(w.Kind):
+			hidden++
+		case l.in.paceOf(w.Kind).hasStopped():
+			stopped++
+		default:
+			goesOn++
+		}
+	}
+	switch {
+	case goesOn > 0 && l.Silence < l.rules.longestRest():
+		return ""
+	case goesOn > 0:
+		return Check
+	case stopped > 0 && hidden == 0:
+		return BotStopped
+	case hidden == 0:
+		return Unfounded
+	case stopped > 0 || l.Silence >= l.rules.QuietAfter: // only outside does the silence mean something
+		return Check
+	}
+	return ""
+}
+
+func (l line) free(why Reason) {
+	l.tell(l.Last.Release(why, l.view.Now))
+	l.Addresses = nil
+	for _, w := range l.Warnings {
+		w.forgetActivity()
+	}
+}
+
+// Release returns the event that frees whom an event has walled.
+func (e *Event) Release(why Reason, now time.Time) Event {
+	r := Event{Type: Freed, Reason: why, Pseudonym: e.Pseudonym, Score: e.Score, Findings: e.Findings, Account: e.Account}
+	r.stamp(now, e)
+	return r
+}
+
+// wall walls each address at which the bot is active.
+func (l line) wall() {
+	if !l.view.MayWall {
+		return
+	}
+	var active []*Claim
+	for _, w := range l.Warnings {
+		claims := l.proofOfActivity(w)
+		if len(claims) == 0 {
+			continue
+		}
+		l.Mutes = l.Mutes || l.resumesAtOnce(w)
+		w.Walls = true
+		active = append(active, claims...)
+	}
+	active = newestOfEach(active)
+	for i, cl := range active {
+		if address := cl.Origin(l.name); !slices.Contains(l.Addresses, address) {
+			l.Addresses = append(l.Addresses, address)
+			l.tell(l.walled(active[i:]))
+		}
+	}
+}
+
+// resumesAtOnce reports whether traffic that seemed to have stopped in the garden came back with the release.
+func (l line) resumesAtOnce(w *Warning) bool {
+	wasSilent := l.Last != nil && (l.Last.Reason == BotStopped || l.Last.Reason == Check)
+	return wasSilent && w.IsShown && w.First.Sub(l.Since) <= l.view.lag()
+}
+
+// walled returns the event that walls the address of the first claim. All events of a stay have one incident.
+func (l line) walled(claims []*Claim) Event {
+	e := Event{Type: Walled, Pseudonym: l.name, Score: claims[0].Score, Findings: Findings(claims)}
+	e.stamp(l.view.Now, cmp.Or(l.Last, l.in.Last))
+	if !l.IsWalled() {
+		e.Incident = l.in.Last.Incident
+	}
+	e.Account = l.view.Holders.Seal(&e, nil)
+	return e
+}
+
+// tell sends an event to the garden.
+func (l line) tell(e Event) {
+	staysWalled := l.IsWalled() && e.Type == Walled
+	if !staysWalled && l.in.Last != nil {
+		l.in.remember(stepOf(&e))
+	}
+	l.Last = &e
+	l.Since = e.Created
+	l.Silence = 0
+	l.Events = append(l.Events, e)
+}
