@@ -136,21 +136,30 @@ func recordCleanup(v reviewer, a *appliance) {
 	v.open(page, "Infected: Spam", "It closes after another")
 	v.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Asia/Kolkata"}, nil)
 	india := time.FixedZone("IST", 5*3600+1800)
-	record := func(at time.Time) {
+	record := func(at time.Time, note string) {
 		v.t.Helper()
 		v.press("#offer-cleanup")
 		if !at.IsZero() {
 			v.Eval(fmt.Sprintf("document.querySelector('#record-cleanup input').value = %q", at.In(india).Format("2006-01-02T15:04")))
 		}
+		v.Eval(fmt.Sprintf("document.querySelector('#record-cleanup [name=note]').value = %q", note))
 		v.check("cleanup-dialog")
 		v.press("#record-cleanup .main")
 		v.Await("!document.querySelector('#record-cleanup')")
 	}
 
 	beforeSpam := time.Now().Add(-time.Hour)
-	record(beforeSpam)
+	hostile := "<img src=x onerror=alert(1)> " + strings.Repeat("long", 40)
+	record(beforeSpam, hostile)
 	v.reads("Cleaned at "+beforeSpam.In(india).Format("2006-01-02 15:04 -07:00"), "There is newer evidence")
-	record(time.Time{})
+	v.press("#show-address")
+	v.Eval("document.querySelector('#reveal input').value = 'a call'")
+	v.press("#reveal .main")
+	v.reads("Note of the last cleanup: " + hostile)
+	v.check("cleanup-note")
+	v.press("#undo-cleanup")
+	v.Await("!document.querySelector('#cleanup, #cleanup-note')")
+	record(time.Time{}, "")
 	v.Await("document.querySelector('h1').innerText.startsWith('Cleaned at')")
 	a.awaitTickets(api.TicketQuiet, 1)
 	v.look(page, "recorded by desk", "before the cleanup", "600 servers", "flows cannot tell yet", "notice (Spam)", "the customer cleaned up")

@@ -9,6 +9,7 @@ import { post } from "./server.js";
 import { bytes, count, help, host, minute, plural, service } from "./words.js";
 
 let revealed; // the answer
+let cleaned; // the time of the host's last cleanup, whose note is in the answer
 
 const code = (text) => el("strong", { class: "code" }, text);
 
@@ -48,9 +49,13 @@ function clients(s) {
   return el("li", {}, `${plural(s.peers, "client")} on ${name}${silent}: ${plural(s.flows, "flow")}, ${bytes(s.bytes)}${each}`);
 }
 
+// A customer may have written the note, so its direction must not spread to other text.
+const cleanupNote = (text) => text ? el("p", { id: "cleanup-note" }, "Note of the last cleanup: ", el("bdi", {}, text)) : null;
+
 function describe(h, title, links) {
   const details = [h.listings?.map(listing), h.services?.map(clients), h.flows?.map(source)].flat().filter(Boolean);
-  return el("div", { class: "card revealed" }, title, identity(h), links ? el("p", {}, "Look up: ", links) : null, details.length ? el("ul", {}, details) : null);
+  return el("div", { class: "card revealed" }, title, identity(h), cleanupNote(h.cleanup_note),
+    links ? el("p", {}, "Look up: ", links) : null, details.length ? el("ul", {}, details) : null);
 }
 
 // wrongEntry says how to recognise a wrong feed entry, and what to do about it.
@@ -88,6 +93,8 @@ function place(label, body, draw) {
 // hostAddress offers the address of a host. Without the right, it can be requested for the host's case c.
 export function hostAddress(h, c) {
   const { pseudonym } = h;
+  if (cleaned !== h.cleanup?.time) revealed = undefined;
+  cleaned = h.cleanup?.time;
   if (mayReveal) return place("Show address", { pseudonym }, ([shown]) => describe(shown));
   if (!c) return null;
   const member = h.left ? { pseudonym, until: h.left } : { pseudonym, since: h.suspect?.since ?? c.since };

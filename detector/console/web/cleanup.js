@@ -1,7 +1,8 @@
 // Records that a customer has cleaned its devices, and shows that on its page.
-import { mayDismiss } from "./dismiss.js";
+import { mayDismiss, undo } from "./dismiss.js";
 import { el } from "./dom.js";
 import { behaviour } from "./findings.js";
+import { mayReveal } from "./reason.js";
 import { explain, post, refresh } from "./server.js";
 import { help, minute, zoneName } from "./words.js";
 
@@ -16,6 +17,7 @@ export function cleanedAt(h, ticket) {
 
 function ask(pseudonym) {
   const time = el("input", { name: "time", type: "datetime-local" });
+  const note = el("input", { name: "note", maxlength: "1000", autocomplete: "off" });
   const zone = el("strong", {}, zoneName(new Date()));
   const fault = el("p", { class: "hot", role: "alert" });
   const cancel = el("button", { type: "button" }, "Cancel");
@@ -25,6 +27,7 @@ function ask(pseudonym) {
     el("p", {}, "The ticket ends, and your walled garden releases the customer. Evidence from before the cleanup stops counting."),
     el("p", {}, "Unlike Dismiss, this retracts nothing, and newer evidence opens a new ticket."),
     el("label", {}, el("span", {}, "Time of the cleanup (default: now), in ", zone), time),
+    el("label", {}, "Note (optional; only logins that may see names can read it)", note),
     fault,
     el("menu", {}, cancel, save));
   const dialog = el("dialog", { id: "record-cleanup", "aria-labelledby": "cleanup-title" }, form);
@@ -41,7 +44,7 @@ function ask(pseudonym) {
     event.preventDefault();
     save.disabled = true;
     try {
-      await post("api/v1/cleanups", { pseudonym, time: chosen() });
+      await post("api/v1/cleanups", { pseudonym, time: chosen(), note: note.value.trim() });
       dialog.close();
     } catch (error) {
       fault.textContent = explain(error);
@@ -74,6 +77,8 @@ export function lastCleanup({ cleanup, list, before_cleanup: findings }) {
   const effect = list === "infected" ? "There is newer evidence, so the customer is still infected." : "Only newer evidence counts.";
   return el("section", { id: "cleanup" },
     el("h2", {}, "Last cleanup"),
-    el("p", {}, help("Cleanup", "Cleaned"), " at ", minute(cleanup.time), `${author}. ${effect}`),
+    el("p", {}, help("Cleanup", "Cleaned"), " at ", minute(cleanup.time), `${author}. ${effect} `,
+      undo("undo-cleanup", "Undo the cleanup", `api/v1/cleanups/${cleanup.pseudonym}`)),
+    mayReveal ? el("p", { class: "muted" }, "If it has a note, that is shown with the address.") : null,
     findings ? el("ul", { class: "findings" }, findings.map(earlier)) : null);
 }

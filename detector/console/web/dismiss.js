@@ -59,12 +59,17 @@ export function dismissButton(h, finding) {
 
 // undoButton ends a dismissal. A refusal is shown beside it.
 export function undoButton(d) {
+  return undo(`undo-${d.kind}-${d.pseudonym}`, `Undo the dismissal of ${behaviour(d)}`, `api/v1/dismissals/${d.pseudonym}/${d.kind}`);
+}
+
+// undo has a button that deletes the decision at a path, null for a login that may not.
+export function undo(id, label, path) {
   if (!mayDismiss) return null;
   const refused = el("span", { class: "hot", role: "alert" });
-  const button = el("button", { type: "button", id: `undo-${d.kind}-${d.pseudonym}`, "aria-label": `Undo the dismissal of ${behaviour(d)}` }, "Undo");
+  const button = el("button", { type: "button", id, "aria-label": label }, "Undo");
   button.addEventListener("click", async () => {
     try {
-      await remove(`api/v1/dismissals/${d.pseudonym}/${d.kind}`);
+      await remove(path);
     } catch (error) {
       refused.textContent = ` ${explain(error)}`;
     }
