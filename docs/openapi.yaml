@@ -1936,6 +1936,9 @@ components:
         by:
           description: The login that recorded it.
           type: string
+        report:
+          description: The customer's newest abuse report, if its row is from before the cleanup. Only the infected list has it.
+          allOf: [{$ref: "#/components/schemas/Finding"}]
 
     LaterTraffic:
       description: For the kind `c2`, the use of a server that a verdict has confirmed, or has not ruled out. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.

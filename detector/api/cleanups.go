@@ -10,6 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/roster"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -19,6 +20,8 @@ type Cleanup struct {
 	Pseudonym string    `json:"pseudonym,omitempty"` // "" in the answer to a request that names a customer
 	Time      time.Time `json:"time"`
 	By        string    `json:"by,omitempty"`
+	// Report is the customer's newest abuse report, if its row is from before the cleanup. Only [Infected] has it.
+	Report *score.Part `json:"report,omitempty"`
 }
 
 // CleanupRequest is the body of POST /api/v1/cleanups. It has either a pseudonym or a customer.
@@ -50,12 +53,18 @@ type LaterTraffic struct {
 }
 
 func newCleanup(c cases.Cleanup) Cleanup {
-	return Cleanup{c.Host.Pseudonym.Text(c.Host.Generation), roster.Time(c.Time).UTC(), c.By}
+	return Cleanup{Pseudonym: c.Host.Pseudonym.Text(c.Host.Generation), Time: roster.Time(c.Time).UTC(), By: c.By}
 }
 
 func (c customers) cleanups() (list []Cleanup) {
 	for _, cleanup := range c.known.Cleanups {
-		list = append(list, newCleanup(cleanup))
+		listed := newCleanup(cleanup)
+		for _, p := range c.lists.BeforeCleanup(cleanup.Host.Pseudonym) {
+			if p.Report != nil && p.Convicts() {
+				listed.Report = &p
+			}
+		}
+		list = append(list, listed)
 	}
 	return list
 }

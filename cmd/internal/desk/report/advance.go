@@ -49,6 +49,7 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	v.Cleanups = keys.cleanups(r.list.Cleanups)
 	v.Traffic = keys.traffic(r.list.LaterTraffic)
 	v.Undone = keys.undone(r.list.UndoneCleanups)
+	v.CoveredReports = keys.coveredReports(r.list.Cleanups)
 	v.MayWall = garden.mayWall
 	v.AwaitsNotice = garden.awaitsNotice
 	v.AwaitsGarden = garden.awaitsGarden

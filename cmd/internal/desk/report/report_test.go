@@ -39,6 +39,8 @@ type script struct {
 	// attribute returns the list as the detector serves it. Without it, that is the list itself.
 	attribute func(api.Infected) api.Infected
 	onPage    func() // runs after a page of the list
+	refusal   error  // of a request that changes something
+	put       []byte // the body of the last one
 }
 
 func (s *script) Get(_ context.Context, path string, v any) error {
@@ -64,7 +66,11 @@ func (s *script) Get(_ context.Context, path string, v any) error {
 	return errors.Join(err, json.Unmarshal(text, v))
 }
 
-func (s *script) Open(ctx context.Context, _, path string, _ io.Reader) (io.ReadCloser, error) {
+func (s *script) Open(ctx context.Context, _, path string, body io.Reader) (io.ReadCloser, error) {
+	if body != nil {
+		s.put, _ = io.ReadAll(body)
+		return io.NopCloser(body), s.refusal
+	}
 	var answer json.RawMessage
 	err := s.Get(ctx, path, &answer)
 	return io.NopCloser(bytes.NewReader(answer)), err
@@ -128,6 +134,11 @@ func (b *bench) poll(later int, contacts uint64) error {
 	b.must(err)
 	if err := s.update(s.restoreCursors); err != nil {
 		return err
+	}
+	if b.cfg.garden() != "" {
+		s.health, err = startHealthLog(b.cfg, b.deps)
+		b.must(err)
+		defer s.health.notePoll(nil)
 	}
 	err = s.poll(b.t.Context())
 	for _, c := range s.couriers {

@@ -80,7 +80,7 @@ func (t *step) hasTicket(customer string, cl *Claim) bool {
 		return false
 	}
 	in := c.Current()
-	hadFlow := in.state() == Quiet && !cl.flowTime().After(in.Active)
+	hadFlow := in.state() == Quiet && in.hasSeen(cl)
 	if !in.IsOpen() && !hadFlow {
 		return false
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // MaxProbations is how many claims free a line before its bot is seen to stop.
@@ -209,13 +211,13 @@ func (l line) wall() {
 	}
 	var active []*Claim
 	for _, w := range l.Warnings {
-		claims := l.proofOfActivity(w)
-		if len(claims) == 0 {
+		isProven := w.Evidence != nil && w.Evidence.Proof == flow.Proven
+		if !isProven || !l.isActive(w) {
 			continue
 		}
 		l.Mutes = l.Mutes || l.resumesAtOnce(w)
 		w.Walls = true
-		active = append(active, claims...)
+		active = append(active, w.Evidence)
 	}
 	active = newestOfEach(active)
 	for i, cl := range active {

@@ -56,8 +56,8 @@ func (g *Garden) rename(newest func(string) string) bool {
 		g.Addresses[i] = newest(name)
 	}
 	for _, w := range g.Warnings {
-		if w.Kept != nil && !w.Kept.rename(newest) {
-			w.Kept = nil
+		if w.Evidence != nil && !w.Evidence.rename(newest) {
+			w.Evidence = nil
 		}
 	}
 	return g.Last == nil || g.Last.Rename(newest)

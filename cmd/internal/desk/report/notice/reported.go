@@ -53,7 +53,9 @@ func (t *step) newestReport(name string, in *Incident) (_ score.Part, ok bool) {
 func (t *step) countReports(name string, in *Incident) {
 	newest, isReported := t.newestReport(name, in)
 	if !isReported {
-		in.Absence = nil
+		if in.CleanedAt().IsZero() { // else the row has expired, which verifies nothing
+			in.Absence = nil
+		}
 		return
 	}
 	issues, isSubscribed := t.view.Issues[newest.Report.Feed]

@@ -20,7 +20,7 @@ func (t *step) watch(name string, in *Incident) {
 	}
 	online := t.view.Holders.IsOnline(name)
 	for _, p := range in.Paces {
-		if t.isHidden(name, p.Kind) {
+		if t.isHidden(name, p.Kind) || t.mayBeAnothers(name, in, p.Kind) {
 			continue
 		}
 		if online != finding.AnswerNo {
@@ -96,6 +96,12 @@ func (in *Incident) paceOf(kind string) *Pace {
 		}
 	}
 	return nil
+}
+
+// hasSeen reports whether the flows of an incident reach up to that of a claim.
+func (in *Incident) hasSeen(cl *Claim) bool {
+	p := in.paceOf(cl.Finding.Kind)
+	return p != nil && !cl.flowTime().After(p.Last)
 }
 
 // paceFor returns the pace that evidence of some time belongs to. The time after a cleanup that worked is no pause

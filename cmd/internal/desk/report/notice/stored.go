@@ -64,7 +64,9 @@ func (g *Garden) isDamaged() bool {
 	return lacksFlow || slices.ContainsFunc(g.Warnings, (*Warning).isDamaged)
 }
 
-func (w *Warning) isDamaged() bool { return w == nil || w.Kept != nil && !w.Kept.Finding.HasFlow() }
+func (w *Warning) isDamaged() bool {
+	return w == nil || w.Evidence != nil && !w.Evidence.Finding.HasFlow()
+}
 
 // HasFlows reports whether there are findings, and each has an evidence flow, as in an [Event].
 func HasFlows(findings []score.Part) bool {

@@ -28,9 +28,9 @@ type Warning struct {
 	// Walls says that the line is in the garden for this activity, and IsShown that flows have had it from there.
 	Walls   bool `json:"walls,omitempty"`
 	IsShown bool `json:"shown,omitempty"`
-	// Kept is a flow of this activity while the ticket is closed. The ticket loses its flows with each cleanup, so
-	// a customer who records one between any two Interim-Updates would never have one proven.
-	Kept *Claim `json:"kept,omitempty"`
+	// Evidence is the flow of this activity that walls the line, once it is proven. The ticket's own flows would not
+	// do: a customer who records a cleanup before each Interim-Update never has one proven.
+	Evidence *Claim `json:"evidence,omitempty"`
 }
 
 func (w *Warning) isReport() bool { return w.Kind == c2.Listed.Name }
@@ -39,7 +39,7 @@ func (w *Warning) forgetActivity() {
 	w.First = time.Time{}
 	w.Last = time.Time{}
 	w.Walls = false
-	w.Kept = nil
+	w.Evidence = nil
 }
 
 func (g *Garden) warningOf(kind string) *Warning {
@@ -129,33 +129,46 @@ func (l line) watchBot() {
 		if !w.End.IsZero() && at.After(later(deadline, w.Last)) {
 			l.seeActivity(w, at)
 		}
-		l.keepFlow(w)
+		l.chooseEvidence(w)
 	}
 }
 
-// keepFlow follows [Warning.Kept] until a record proves it or gives it to somebody else.
-func (l line) keepFlow(w *Warning) {
-	if w.Kept != nil {
-		holder := l.view.Holders.Of(w.Kept, l.name)
-		w.Kept.Proof = holder.Proof
-		if holder.Customer != l.name || l.in.IsOpen() {
-			w.Kept = nil
+// chooseEvidence sets [Warning.Evidence]. A flow that awaits its proof stays, since the newest flow of a busy bot is
+// always ahead of the last Interim-Update.
+func (l line) chooseEvidence(w *Warning) {
+	if cl := w.Evidence; cl != nil {
+		isStale := cl.Proof == flow.Proven && l.view.Now.Sub(cl.flowTime()) > freshFlow
+		isUsed := cl.Proof == flow.Proven && slices.Contains(l.Addresses, cl.Origin(l.name))
+		cl.Proof = l.proofOf(cl)
+		if isStale || isUsed || !l.canWall(w, cl) {
+			w.Evidence = nil
 		}
 	}
-	if w.Kept != nil || !l.in.isClaimed() {
-		return
-	}
-	for _, cl := range l.in.At(Accounting) {
-		if l.isOverdue(w, cl) {
-			w.Kept = new(*cl)
-			return
+	for _, p := range l.sighted[l.name] {
+		if p.Kind != w.Kind || !p.HasFlow() || w.Last.IsZero() {
+			continue
+		}
+		cl := &Claim{Finding: p, Host: l.name, Score: max(l.view.Hosts[l.name].Score, p.Weight)}
+		cl.Proof = l.proofOf(cl)
+		isBetter := w.Evidence == nil || cl.Proof == flow.Proven && cl.flowTime().After(w.Evidence.flowTime())
+		if isBetter && l.canWall(w, cl) {
+			w.Evidence = cl
 		}
 	}
 }
 
-// isOverdue reports whether a claim is of a finding that the desk has, and its flow is after the deadline.
-func (l line) isOverdue(w *Warning, cl *Claim) bool {
-	return cl.Finding.Kind == w.Kind && l.in.hasSent(cl) && cl.flowTime().After(l.deadline(w))
+// proofOf returns how sure it is that the flow of a claim is the line's.
+func (l line) proofOf(cl *Claim) flow.Proof {
+	if holder := l.view.Holders.Of(cl, l.name); holder.Customer == l.name {
+		return holder.Proof
+	}
+	return flow.Disputed
+}
+
+// canWall reports whether a claim is of a finding that the desk has, and its flow is after the deadline.
+func (l line) canWall(w *Warning, cl *Claim) bool {
+	isProvable := cl.Proof == flow.Proven || cl.Proof == flow.Awaited
+	return isProvable && l.in.hasSent(cl) && cl.flowTime().After(l.deadline(w))
 }
 
 // lastSighting returns the newest time of the listed findings of a kind, zero if there are none.
@@ -194,17 +207,4 @@ func (l line) isActive(w *Warning) bool {
 		return false
 	}
 	return age <= l.view.lag()+min(l.in.paceOf(w.Kind).meanPause(), freshFlow)
-}
-
-// proofOfActivity returns the claims that wall the line. Records prove them to be the subscriber's.
-func (l line) proofOfActivity(w *Warning) []*Claim {
-	var claims []*Claim
-	switch {
-	case !l.isActive(w):
-	case l.in.IsOpen():
-		claims = l.in.evidence()
-	case w.Kept != nil:
-		claims = []*Claim{w.Kept}
-	}
-	return slices.DeleteFunc(claims, func(cl *Claim) bool { return cl.Proof != flow.Proven || !l.isOverdue(w, cl) })
 }
