@@ -1941,7 +1941,7 @@ components:
           allOf: [{$ref: "#/components/schemas/Finding"}]
 
     LaterTraffic:
-      description: For the kind `c2`, the use of a server that a verdict has confirmed, or has not ruled out. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
+      description: For the kind `c2`, the use of a server that a verdict has confirmed, or has not ruled out, or that a case with an alert proposes. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
       type: object
       required: [pseudonym, kind, time]
       properties:
@@ -2347,6 +2347,13 @@ components:
             unreviewed_servers:
               description: The number of servers that wait for a repeated verdict `botnet`, counted per port. They joined after it, or are `undecided`.
               type: integer
+            expires:
+              description: When the confirmation of a server expires, if bots remain. Omitted until 3 days before.
+              type: string
+              format: date-time
+            expired:
+              description: True if `expires` has passed. The case is then `open`.
+              type: boolean
             listing_lost:
               description: When the group last lost feed matches.
               type: string
@@ -2433,6 +2440,13 @@ components:
           type: boolean
         servers:
           description: With `botnet` on a case of the kind `shared-servers`, the pseudonyms of all servers to confirm. A confirmed server that is missing here loses its confirmation. By default, they are the proposed and the confirmed ones.
+          type: array
+          minItems: 1
+          maxItems: 4096
+          items:
+            type: string
+        vouched:
+          description: The successors that you confirm in their own right. Any other loses its confirmation with its `parent`, even if it is in `servers`.
           type: array
           minItems: 1
           maxItems: 4096
@@ -2598,6 +2612,9 @@ components:
         successor:
           description: True if it took over the bots of a confirmed server, and inherited the confirmation.
           type: boolean
+        parent:
+          description: The pseudonym of the server that a successor took over from.
+          type: string
         undecided:
           description: True if the bots have left for it, and the flows cannot tell whether it is their C2 server. The case is then `open`, and its verdict stays in force.
           type: boolean

@@ -487,6 +487,18 @@ groups:
             operator with the pseudonymisation key can reveal the addresses. On FlowHound's
             first day, existing infections also alert as new.
 
+      - alert: FlowHoundConfirmationExpires
+        # The range bridges a restart.
+        expr: last_over_time(flowhound_detector_confirmed_expiring[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Case {{ $labels.case }}: the confirmation of a C2 server expires soon, but its bots remain"
+          link: '{{ or $labels.console (printf "http://%s" $labels.instance) }}/case?number={{ $labels.case }}'
+          runbook: >-
+            Open the link, or run `flowhound case {{ $labels.case }}`. Check that the servers are
+            still C2 servers, and repeat the verdict botnet to renew their confirmation. Otherwise
+            the case reopens at the expiry, and the servers convict no new bots.
+
       - alert: FlowHoundBotnetGrows
         expr: last_over_time(flowhound_detector_confirmed_new_hosts[1d]) > 0
         labels: {severity: warning}

@@ -378,6 +378,16 @@ tests:
         eval_time: 125m
         exp_samples: [{labels: '{alertname="FlowHoundFeedStale", feed="old"}', value: 1}]
 
+  - name: a confirmation that expires, and one that was renewed
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_detector_confirmed_expiring{job="flowhound", instance="a", case="2"}', values: '1x30'}
+      - {series: 'flowhound_detector_confirmed_expiring{job="flowhound", instance="a", case="3"}', values: '1x10'}
+    promql_expr_test:
+      - expr: group by (case) (ALERTS{alertname="FlowHoundConfirmationExpires", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{case="2"}', value: 1}]
+
   - name: an inbox with files that were not read, and one in order
     interval: 1m
     input_series:

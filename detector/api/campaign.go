@@ -35,6 +35,8 @@ type CaseServer struct {
 	// cannot tell whether it is their C2 server.
 	Successor bool `json:"successor,omitempty"`
 	Undecided bool `json:"undecided,omitempty"`
+	// Parent is the pseudonym of the server that a successor took over from, and with which it is withdrawn.
+	Parent string `json:"parent,omitempty"`
 	// FirstUsed and LastUsed are known from the verdict on.
 	FirstUsed time.Time `json:"first_used,omitzero"`
 	LastUsed  time.Time `json:"last_used,omitzero"`
@@ -56,6 +58,9 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 		s.Clients, s.KnownBots, s.Class = found.Clients, found.Bots, found.Class.String()
 	} else if !p.IsListed() {
 		s.Clients, s.KnownBots = t.Clients, t.KnownBots
+	}
+	if parent := x.Track(t.Parent); s.Successor && parent.Host != (flow.Host{}) {
+		s.Parent = parent.Host.Pseudonym.Text(parent.Generation)
 	}
 	if t.Used > 0 {
 		s.FirstUsed = e.End(t.Began)

@@ -90,6 +90,9 @@ type Case struct {
 	// a repeated verdict. Both count each port of a server.
 	ListedServers     int `json:"listed_servers,omitempty"`
 	UnreviewedServers int `json:"unreviewed_servers,omitempty"`
+	// Expires is when the confirmation of a server runs out under its bots, if that is near or past. Expired says which.
+	Expires time.Time `json:"expires,omitzero"`
+	Expired bool      `json:"expired,omitempty"`
 	// ListingLost is when it last lost listed hosts, and ListingEnded says that no entry was withdrawn then.
 	ListingLost  time.Time `json:"listing_lost,omitzero"`
 	ListingEnded bool      `json:"listing_ended,omitempty"`
@@ -278,6 +281,10 @@ func NewCase(e *epoch.Epoch, x *cases.Case) Case {
 	}
 	c.ListedServers, c.UnreviewedServers = x.CountEndpoints()
 	c.ReviewedMembers, c.UnreviewedMembers = x.CountReviewed()
+	if x.Lapse > 0 {
+		c.Expires = e.End(x.Lapse)
+		c.Expired = x.Lapse <= e.Slice
+	}
 	if x.ListingLost > 0 {
 		c.ListingLost = e.End(x.ListingLost)
 		c.ListingEnded = x.ListingEnded

@@ -84,6 +84,11 @@ func (a *API) postVerdict(w http.ResponseWriter, r *http.Request) error {
 // epoch may propose others before the cases take it.
 func choose(known *cases.Cases, v *wire.Verdict) error {
 	x := known.Find(v.Case)
+	if v.Vouched != nil {
+		if err := known.CheckChoice(x, *v.Vouched); err != nil {
+			return fmt.Errorf("vouched: %w", err)
+		}
+	}
 	if v.Servers != nil {
 		return known.CheckChoice(x, *v.Servers)
 	}

@@ -139,7 +139,7 @@ func (c *Cases) knowing(g *result.Group) *Case {
 		return nil
 	}
 	for i := range c.Known {
-		if x := &c.Known[i]; x.ListsServers() && c.knows(x, g) {
+		if x := &c.Known[i]; x.IsFollowed() && c.knows(x, g) {
 			return x
 		}
 	}
@@ -150,7 +150,7 @@ func (c *Cases) knows(x *Case, g *result.Group) bool {
 	isAllListed := true
 	for _, s := range g.Campaign.Main() {
 		h := c.names.host(s.Host)
-		isListed := x.listedSince(h) > 0
+		isListed := x.listedSince(h) > 0 || x.hasLapsed(x.Track(h))
 		if !isListed && x.Track(h).Standing == succession.Unrelated {
 			return false
 		}

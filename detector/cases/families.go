@@ -40,21 +40,8 @@ func (x *Case) botnetName() string { return cmp.Or(x.Verdict.Family, wire.Verdic
 // Verdicts returns the bots of the cases that are [Cases.Confirmed], and the hosts whose findings are
 // dismissed, or harmless by a verdict or a rule.
 func (c *Cases) Verdicts() finding.Verdicts {
-	v, former := finding.Verdicts{Cleared: map[flow.Pseudonym][]string{}}, c.Former()
-	for i := range c.Known {
-		if x := &c.Known[i]; x.Key != "" && x.State() == Harmless {
-			for _, m := range x.Members {
-				for _, name := range append([]flow.Pseudonym{m.Host.Pseudonym}, former[m.Host.Pseudonym]...) {
-					v.Cleared[name] = append(v.Cleared[name], x.Kind)
-				}
-			}
-		}
-	}
-	for _, d := range c.Dismissals {
-		for _, name := range append([]flow.Pseudonym{d.Host.Pseudonym}, former[d.Host.Pseudonym]...) {
-			v.Cleared[name] = append(v.Cleared[name], d.Kind)
-		}
-	}
+	former := c.Former()
+	v := finding.Verdicts{Cleared: c.cleared(former)}
 	v.Cleaned = c.cleaned(former)
 	v.Targets = c.targets(former)
 	v.Convictions = c.convictions(former)
@@ -66,6 +53,26 @@ func (c *Cases) Verdicts() finding.Verdicts {
 		}
 	}
 	return v
+}
+
+// cleared returns [finding.Verdicts.Cleared].
+func (c *Cases) cleared(former map[flow.Pseudonym][]flow.Pseudonym) map[flow.Pseudonym][]string {
+	kinds := map[flow.Pseudonym][]string{}
+	for i := range c.Known {
+		if x := &c.Known[i]; x.Key != "" && x.State() == Harmless {
+			for _, m := range x.Members {
+				for _, name := range append([]flow.Pseudonym{m.Host.Pseudonym}, former[m.Host.Pseudonym]...) {
+					kinds[name] = append(kinds[name], x.Kind)
+				}
+			}
+		}
+	}
+	for _, d := range c.Dismissals {
+		for _, name := range append([]flow.Pseudonym{d.Host.Pseudonym}, former[d.Host.Pseudonym]...) {
+			kinds[name] = append(kinds[name], d.Kind)
+		}
+	}
+	return kinds
 }
 
 // targets returns [finding.Verdicts.Targets].

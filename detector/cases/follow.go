@@ -17,6 +17,7 @@ import (
 type follower struct {
 	*Case
 	succession.Window
+	known  *Cases
 	day    flow.Slice
 	listed map[flow.Host]succession.Server
 }
@@ -25,11 +26,12 @@ type follower struct {
 func (c *Cases) follow(r *result.Result) {
 	for _, o := range r.Botnets {
 		x := c.Find(o.Case)
-		if x == nil || !x.ListsServers() {
+		if x == nil || !x.IsFollowed() {
 			continue
 		}
-		f := follower{x, succession.Window{Oldest: r.OldestSlice, Now: r.At}, c.day, map[flow.Host]succession.Server{}}
-		for _, s := range c.names.renameObserved(o.Listed) {
+		f := follower{x, succession.Window{Oldest: r.OldestSlice, Now: r.At}, c, c.day, map[flow.Host]succession.Server{}}
+		listed := c.names.renameObserved(o.Listed)
+		for _, s := range listed {
 			f.listed[s.Host] = s
 		}
 		if r.OldestSlice == 0 { // nothing is forgotten
@@ -37,7 +39,10 @@ func (c *Cases) follow(r *result.Result) {
 		}
 		f.followListed()
 		others := slices.Clone(c.names.renameObserved(o.Others))
-		f.followOthers(slices.DeleteFunc(others, func(s succession.Server) bool { return c.isListed(s.Host.Pseudonym) }))
+		others = slices.DeleteFunc(others, func(s succession.Server) bool { return c.isListed(s.Host.Pseudonym) })
+		f.followOthers(others)
+		f.reviewSuccessors()
+		f.findParents(slices.Concat(listed, others))
 	}
 }
 
@@ -47,8 +52,9 @@ func (f follower) followListed() {
 	isMoving := slices.ContainsFunc(f.Tracks, func(t Track) bool { return t.Standing == succession.Pending })
 	f.changeTracks(func(t *Track) {
 		t.Clients, t.KnownBots = 0, 0
-		if f.listedSince(t.Host) > 0 {
+		if f.follows(t.Host) {
 			f.followBots(t, f.listed[t.Host], bots, isMoving)
+			t.Remaining = f.countRemaining(t)
 		}
 	})
 }
@@ -65,8 +71,13 @@ func (f follower) followBots(t *Track, s succession.Server, botnet succession.Cl
 	}
 	if isFirstLook {
 		t.Bots = botsOf(s.Uses)
+		f.showClients(t)
 	}
-	alive := max(s.LastWith(t.clients()), s.LastWith(botnet))
+	if f.Now > t.lastBegin() && f.isEmptied(t) {
+		t.Bots = f.withNextBots(t, s.Uses)
+	}
+	own := t.clients()
+	alive := max(s.LastWith(own), s.LastWith(f.untreated(own)), s.LastWith(botnet))
 	isNews := alive > t.Alive
 	t.Alive = max(t.Alive, alive)
 	isAlive := isNews && f.Now <= t.lastBegin() // else the window has lost many of its bots
@@ -85,10 +96,20 @@ func (f follower) followBots(t *Track, s succession.Server, botnet succession.Cl
 	}
 }
 
+// showClients lets a new verdict cover the clients that a server had then, if the person has added the server. The case
+// showed their number, but only the clients of its main servers are members.
+func (f follower) showClients(t *Track) {
+	isMain := slices.ContainsFunc(f.mainEndpoints(), func(e Endpoint) bool { return e.Host == t.Host })
+	if isMain || t.Standing == succession.Successor {
+		return
+	}
+	f.addShown(f.Now, slices.DeleteFunc(slices.Clone(t.Bots), func(m Member) bool { return m.Since > f.Reviewed }))
+}
+
 // renewed returns the bots of a live server with some uses. Those of the window before stay: sampling may have missed
-// them, or they may be on their way to the next server.
+// them, or they may be on their way to the next server. So do those that the garden hides.
 func (f follower) renewed(t *Track, uses []succession.Use) Former {
-	bots := slices.DeleteFunc(Members(withNewer(t.Bots, uses)), func(m Member) bool { return m.Last+f.Length() < f.Oldest })
+	bots := slices.DeleteFunc(Members(withNewer(t.Bots, uses)), func(m Member) bool { return m.Last+f.Length() < f.Oldest && !f.remains(m) })
 	for _, m := range botsOf(uses) {
 		if _, isKnown := find(t.Bots, m.Host); !isKnown {
 			bots = append(bots, m)
@@ -182,6 +203,7 @@ func (f follower) botnet() succession.Botnet {
 		b.Listed = append(b.Listed, succession.Listed{Bots: clients, Began: t.Began})
 		for h, client := range clients {
 			if known, isKnown := b.Bots[h]; !isKnown || client.Last > known.Last {
+				client.Treated = f.treated(h, client.Last)
 				b.Bots[h] = client
 			}
 		}
@@ -229,7 +251,7 @@ func (f follower) take(s *succession.Server, standing succession.Standing, bots 
 	}
 	t := &f.Tracks[place]
 	wasUndecided := t.Standing.NeedsDecision()
-	standing = t.checked(standing, f.Now)
+	standing = f.checked(t, standing)
 	t.Standing = standing
 	t.noteUses(s, bots)
 	if standing != succession.Unrelated {
@@ -244,13 +266,17 @@ func (f follower) take(s *succession.Server, standing succession.Standing, bots 
 }
 
 // checked returns a standing with what the collectors say of the server. Behind a CDN, the flows do not tell bots from visitors.
-func (t *Track) checked(standing succession.Standing, now flow.Slice) succession.Standing {
+func (f follower) checked(t *Track, standing succession.Standing) succession.Standing {
 	switch {
 	case standing != succession.Successor:
 		return standing
 	case t.IsShared:
 		return succession.UnsureWithOthers
-	case !isAnswered(t.Asked, now):
+	case f.known.newRules(f.known.rules).infrastructure[t.Host]: // as the garden's page is
+		return succession.UnsureAfterNotice
+	case !f.ListsServers(): // there is nothing to inherit
+		return succession.Unsure
+	case !isAnswered(t.Asked, f.Now):
 		return succession.Pending
 	}
 	return standing
@@ -261,7 +287,7 @@ func (f follower) addEndpoints(s *succession.Server, standing succession.Standin
 	const mostPorts = 64
 	services := s.Services()
 	services = services[:min(len(services), mostPorts)]
-	if standing.IsFinal() {
+	if standing.IsRuledOut() {
 		services = services[:min(len(services), 1)]
 	}
 	endpoints := slices.Clone(f.Endpoints)
@@ -286,14 +312,14 @@ func (x *Case) listedUntil() (until flow.Slice) {
 
 // IsUndecided reports whether the bots of a confirmed case use a server on which a person must decide.
 func (x *Case) IsUndecided() bool {
-	return slices.ContainsFunc(x.Tracks, func(t Track) bool { return t.Standing.NeedsDecision() && t.Clients > 0 })
+	return slices.ContainsFunc(x.Tracks, func(t Track) bool { return t.Standing.NeedsDecision() && t.Clients > 0 || x.hasLapsed(t) })
 }
 
 // MayBeControlledBy reports whether a confirmed case lists a server, or has it and nothing has ruled it out yet.
 func (x *Case) MayBeControlledBy(server flow.Host) bool {
 	standing := x.Track(server).Standing
 	isInCase := standing != succession.Unrelated || len(x.endpointsOf(server)) > 0
-	return x.listedSince(server) > 0 || isInCase && !standing.IsFinal()
+	return x.listedSince(server) > 0 || isInCase && !standing.IsRuledOut()
 }
 
 // renameObserved returns servers and clients by their newest names, each once.

@@ -19,7 +19,7 @@ import (
 const ListingDays = 30
 
 // list makes the chosen servers the listed ones, among those that the person saw, and leaves the others out for good.
-// A listing is extended unless the server has left the case.
+// A listing is extended unless the server has left the case, and no bots remain.
 func (c *Cases) list(x *Case, v wire.Verdict) {
 	isChosen := c.chosen(x, v)
 	x.Reviewed = min(cmp.Or(v.Seen, c.At), c.At)
@@ -32,10 +32,13 @@ func (c *Cases) list(x *Case, v wire.Verdict) {
 			continue
 		}
 		wasSeen[e.Host] = true
-		wasListed[e.Host] = wasListed[e.Host] || e.IsListed()
+		hasBots := e.isFollowed() && x.Track(e.Host).Remaining > 0
+		wasListed[e.Host] = wasListed[e.Host] || e.IsListed() || hasBots
 		_, isFound := x.Found(*e)
-		isInUse := isFound || !e.IsListed() && e.Expired == 0
+		isInUse := isFound || hasBots || !e.isFollowed()
 		switch {
+		case !isChosen[e.Host.Pseudonym] && hasBots:
+			e.Listed, e.Until, e.Expired = 0, 0, 0
 		case !isChosen[e.Host.Pseudonym]:
 			e.Listed, e.Until = 0, 0
 		case isInUse && e.Port != 0:
@@ -50,6 +53,12 @@ func (c *Cases) list(x *Case, v wire.Verdict) {
 			x.decide(t, wasListed[t.Host])
 		}
 	})
+	c.vouch(x, v.Vouched)
+	for _, t := range x.Tracks {
+		if wasListed[t.Host] && !isChosen[t.Host.Pseudonym] {
+			x.withdrawSuccessors(t.Host)
+		}
+	}
 }
 
 // decide gives a server that the person saw the standing that follows from the verdict.
@@ -60,11 +69,17 @@ func (x *Case) decide(t *Track, wasListed bool) {
 	if isKept {
 		return
 	}
-	t.Alive, t.Bots, t.Pace = 0, nil, succession.Pace{}
+	t.forgetListing()
 	t.Standing = succession.Declined
 	if isListed {
 		t.Standing = succession.Unrelated
+		t.Parent = flow.Host{}
 	}
+}
+
+func (t *Track) forgetListing() {
+	t.Alive, t.Bots, t.Pace = 0, nil, succession.Pace{}
+	t.Remaining = 0
 }
 
 // unlist takes the listings of a case back, with all that has followed from them.
@@ -77,21 +92,6 @@ func (x *Case) unlist() {
 	x.changeTracks(func(t *Track) {
 		*t = Track{Host: t.Host, Generation: t.Generation, Asked: t.Asked, IsShared: t.IsShared, IsPopular: t.IsPopular}
 	})
-	x.setEndpoints(endpoints)
-}
-
-// expireListings ends the listings that have run out by a slice. They still convict the flows from before.
-func (x *Case) expireListings(s, day flow.Slice) {
-	endpoints := slices.Clone(x.Endpoints)
-	for i := range endpoints {
-		switch e := &endpoints[i]; {
-		case e.IsListed() && e.Until <= s:
-			e.Expired = e.Until
-			e.Listed, e.Until = 0, 0
-		case s-e.Expired > formerDays*day:
-			e.Expired = 0
-		}
-	}
 	x.setEndpoints(endpoints)
 }
 
@@ -205,7 +205,7 @@ func (x *Case) CountEndpoints() (listed, unreviewed int) {
 	for _, p := range x.Proposals() {
 		t := x.Track(p.Host)
 		isUndecided := t.Standing.NeedsDecision() && t.Clients > 0
-		if !p.IsListed() && (p.IsProposed || isUndecided) {
+		if !p.IsListed() && !x.hasLapsed(t) && (p.IsProposed || isUndecided) {
 			unreviewed++
 		}
 	}

@@ -25,12 +25,14 @@ type Proposal struct {
 // These are to be read after "because".
 var (
 	byStanding = map[succession.Standing]string{
-		succession.Pending:          "it is new, and the flows do not tell yet whether it takes over from another server",
-		succession.UnsureWithOthers: "the bots have left for it, but it has clients of its own",
-		succession.Declined:         "the verdict left it out",
-		succession.UsedBefore:       "the bots used it before the verdict, and other customers use it too",
-		succession.OwnClients:       "most of its clients are other customers",
-		succession.Heir:             "it has taken over from a server that is left out",
+		succession.Pending:           "it is new, and the flows do not tell yet whether it takes over from another server",
+		succession.UnsureWithOthers:  "the bots have left for it, but it has clients of its own",
+		succession.UnsureAfterNotice: "the bots have left for it, but an update or a walled garden may have led them there",
+		succession.AfterNotice:       "its bots came to it with their cleanup, or in the walled garden",
+		succession.Declined:          "the verdict left it out",
+		succession.UsedBefore:        "the bots used it before the verdict, and other customers use it too",
+		succession.OwnClients:        "most of its clients are other customers",
+		succession.Heir:              "it has taken over from a server that is left out",
 	}
 	byClass = map[hostgroup.Class]string{
 		hostgroup.BotsOnly:     "nearly all its clients are known bots, or they use it once, as with a victim or a loader",
@@ -59,6 +61,8 @@ func (x *Case) Proposals() []Proposal {
 		switch {
 		case e.IsListed():
 			p.IsProposed = isFound
+		case e.Expired > 0 && x.hasLapsed(t):
+			p.IsProposed = true
 		case e.Port == 0:
 			p.LeftOut = noPort
 		case t.IsShared && (hasUnshared || x.ListsServers()):

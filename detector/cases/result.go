@@ -45,6 +45,7 @@ func (c *Cases) Advance(r *result.Result) {
 		c.mergeStars(joined)
 		c.releaseStars()
 		c.closeDelisted(r.Entries)
+		c.keepSuspected(r.Suspected)
 	})
 }
 

@@ -32,6 +32,10 @@ type Track struct {
 	Alive flow.Slice      `json:",omitzero"`
 	Bots  Former          `json:",omitempty"`
 	Pace  succession.Pace `json:",omitzero"`
+	// Remaining counts the Bots that are not known to have stopped: the window has them, or the garden hides them.
+	Remaining int `json:",omitempty"`
+	// Parent is the server whose listing it has inherited. It is zero once a person has vouched for it.
+	Parent flow.Host `json:",omitzero"`
 }
 
 // maxTracks bounds those of a case that have no endpoint.
@@ -94,13 +98,16 @@ func (x *Case) reviewTracks(s, day flow.Slice) {
 	for _, e := range x.Proposed() {
 		isProposed[e.Host] = true
 	}
-	isFollowed := x.ListsServers()
+	isFollowed := x.IsFollowed()
 	if !isFollowed {
 		x.Bots = nil
 	}
 	mayBeListed := x.Life != Gone && x.Verdict.Is != Harmless
 	x.changeTracks(func(t *Track) {
 		listed := x.listedSince(t.Host)
+		if !x.follows(t.Host) || t.IsShared { // no epoch observes it
+			t.Remaining = 0
+		}
 		if listed == 0 && (!isFollowed || s-max(t.Used, x.Reviewed) > formerDays*day) {
 			t.Standing = succession.Unrelated
 		}
@@ -217,6 +224,12 @@ func (c *Cases) addTracks(v *finding.Verdicts, former map[flow.Pseudonym][]flow.
 		for _, m := range x.Bots {
 			v.Botnets[x.Number] = append(v.Botnets[x.Number], namesOf(m.Host)...)
 		}
+		for _, s := range c.suspectedBy(x) {
+			for _, name := range namesOf(s.Host) {
+				v.Suspected = append(v.Suspected, finding.Socket{Host: name, Port: s.Port})
+				v.Watched = append(v.Watched, name)
+			}
+		}
 		for j := range x.Tracks {
 			t := &x.Tracks[j]
 			for _, name := range namesOf(t.Host) {
@@ -252,6 +265,7 @@ func (ns names) renameTracks(x *Case) {
 		t := &tracks[i]
 		m := ns.now(Member{Host: t.Host, Generation: t.Generation})
 		t.Host, t.Generation = m.Host, m.Generation
+		t.Parent = ns.host(t.Parent)
 		t.Bots = Former(ns.all(Members(t.Bots)))
 	}
 	x.setTracks(tracks)

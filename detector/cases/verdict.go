@@ -120,7 +120,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("family %.40q: only the verdict botnet takes a family", v.Family)
 	case v.FutureMembers && v.Is != Botnet:
 		return fmt.Errorf("the verdict %s releases no notices: only the verdict botnet can cover future members", v.Is)
-	case v.Servers != nil && x != nil && !listsServers:
+	case cmp.Or(v.Servers, v.Vouched) != nil && x != nil && !listsServers:
 		return errors.New("servers: only the verdict botnet on a case of shared servers confirms any")
 	case v.Family != "" && wire.CheckName(v.Family) != nil:
 		return fmt.Errorf("family: %w", wire.CheckName(v.Family))
@@ -138,7 +138,7 @@ func (c *Cases) Check(v wire.Verdict) error {
 		return fmt.Errorf("the verdict %s does not expire: only the verdict later takes days", v.Is)
 	case x == nil:
 		return fmt.Errorf("there is no case %d", v.Case)
-	case (x.Into != 0 || c.over(x)) && v.Is != Revealed && !x.ListsServers():
+	case (x.Into != 0 || c.over(x)) && v.Is != Revealed && !x.IsFollowed():
 		return c.gone(x)
 	case x.isShared() && decidesFindings(v.Is) && v.Seen != 0: // an earlier release gave no Seen, and its verdict holds
 		return fmt.Errorf("case %d has the clients of many servers, which cannot share the verdict %s: review their tickets, or correct the feed", v.Case, v.Is)
@@ -169,7 +169,7 @@ func (c *Cases) gone(x *Case) error {
 // group is not what the person saw.
 func (x *Case) reconsider(s flow.Slice) {
 	v := x.Verdict
-	if v.Is == Botnet && x.isCampaign() && !x.ListsServers() {
+	if v.Is == Botnet && x.isCampaign() && !x.IsFollowed() {
 		x.reopen(s, "none of its servers is confirmed any more")
 	}
 	if x.isShared() && decidesFindings(v.Is) && x.Seen == s {

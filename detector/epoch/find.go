@@ -34,6 +34,9 @@ func (e *computation) applyRules(search *Search) ([]group.Group, error) {
 	if err == nil {
 		e.Botnets, err = succession.Observe(&e.in)
 	}
+	if err == nil {
+		e.Suspected, err = succession.ObserveSuspected(&e.in)
+	}
 	e.Popular = e.in.Popular
 	e.Seeds, e.Bots = e.in.Seeds, e.in.Bots // without those that a rule acquitted
 	e.Subjects = applied.Subjects

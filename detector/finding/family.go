@@ -42,6 +42,8 @@ type Verdicts struct {
 	Admissions map[ListedServer]Admission
 	// Proposed are the servers that a verdict may list next.
 	Proposed []Socket
+	// Suspected are the possible C2 servers of the cases that alert and wait for a verdict. They are also Watched.
+	Suspected []Socket
 	// Watched are the servers to which no link is a visit: the proposed ones, and others that the botnets use.
 	Watched []flow.Host
 }

@@ -45,6 +45,8 @@ type Result struct {
 	Centres []group.Member
 	// Botnets are what the window shows of the cases whose verdicts list servers.
 	Botnets []succession.Observed
+	// Suspected are the servers of the cases that alert and wait for a verdict, in canonical order.
+	Suspected []succession.Server
 	// Popular are the listed and the proposed servers that customers use like legitimate ones, in canonical order.
 	Popular []flow.Host
 	// Joins say which findings and members of groups are another customer's than their host's.

@@ -101,11 +101,12 @@ func (s *scorer) explain(e *Ending, past cases.PastFinding, l *Lists) {
 	x := s.known.Find(past.Case)
 	hasMoved := slices.ContainsFunc(l.joins[e.Customer.Pseudonym], func(j joined) bool { return j.Kind == e.Kind })
 	inWindow := past.Time.UTC().After(s.EndOf(s.OldestSlice))
+	isTakenBack := x != nil && x.Verdict.Is != cases.Botnet && !x.HasExpired()
 	switch {
 	case hasMoved:
 		e.By = ByAttribution
 		e.Holder, _ = l.SubscriberOf(e.Customer.Pseudonym, e.Kind)
-	case inWindow && past.Confirmed && x != nil && x.Verdict.Is != cases.Botnet:
+	case inWindow && past.Confirmed && isTakenBack:
 		e.By = ByVerdict
 	case s.isEndedByCleanup(past, e.Kind, l):
 		e.By = ByCleanup

@@ -16,8 +16,8 @@ import (
 )
 
 // Traffic is newer than a customer's evidence of some kind, and may be its bot's. It convicts nobody, but the bot
-// has not been silent since. For the kind c2 it is the use of a server of a confirmed botnet's case. For an attack it is
-// what came after the evidence flow, which keeps clear of an attack's end.
+// has not been silent since. For the kind c2 it is the use of a possible C2 server of a case that is confirmed or alerts.
+// For an attack it is what came after the evidence flow, which keeps clear of an attack's end.
 type Traffic struct {
 	Customer wire.Name
 	Kind     string
@@ -50,17 +50,23 @@ func (s *scorer) addAttack(ev *evidence, f *finding.Finding, p Part) {
 	}
 }
 
-// listTraffic adds the uses of the servers that may control a confirmed botnet, and lists all traffic.
+// listTraffic adds the uses of the servers that may control a botnet, and lists all traffic.
 func (s *scorer) listTraffic(l *Lists) {
 	for _, botnet := range s.Botnets {
 		x := s.known.Find(botnet.Case)
-		if x == nil || !x.ListsServers() {
+		if x == nil || !x.IsFollowed() {
 			continue
 		}
 		for _, server := range slices.Concat(botnet.Listed, botnet.Others) {
 			if x.MayBeControlledBy(s.known.Name(cases.Member{Host: server.Host}).Host) {
 				s.addUses(server.Uses, l)
 			}
+		}
+	}
+	isSuspected := s.known.Suspected()
+	for _, server := range s.Suspected {
+		if isSuspected[s.name(server.Host.Pseudonym)] { // a verdict may be newer than the epoch
+			s.addUses(server.Uses, l)
 		}
 	}
 	l.Traffic = slices.SortedFunc(maps.Values(s.traffic), func(a, b Traffic) int {

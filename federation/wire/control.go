@@ -192,7 +192,7 @@ func ReadControl(m Message) (Control, error) {
 		v := Verdict{Case: number}
 		return read(m, &v, func() bool {
 			hasNames := CheckName(v.Is) == nil && optionalName(v.Reason) && optionalName(v.Family)
-			return hasNames && CheckRemark(v.By) == nil && CheckRemark(v.Note) == nil && v.Servers.valid()
+			return hasNames && CheckRemark(v.By) == nil && CheckRemark(v.Note) == nil && v.Servers.valid() && v.Vouched.valid()
 		})
 	}
 	if m.Key == DismissalKey {

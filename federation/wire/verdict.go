@@ -32,6 +32,9 @@ type Verdict struct {
 	FutureMembers bool `json:"future_members,omitempty"`
 	// Servers are those that botnet lists, in a case of shared servers. nil stands for the ones that the case proposes.
 	Servers *Choice `json:"servers,omitempty"`
+	// Vouched are successors that the person has chosen in their own right. Any other loses its listing with the server
+	// that it took over from, even if it is among the Servers.
+	Vouched *Choice `json:"vouched,omitempty"`
 }
 
 // Choice is the servers that a person has chosen, at most [MaxConfirmed].

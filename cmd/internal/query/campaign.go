@@ -78,9 +78,25 @@ func listing(c *api.CaseDetails, s api.CaseServer) string {
 
 // nextForServers names the commands that decide on the servers of a campaign, if some wait for a verdict. servers may be nil.
 func nextForServers(c api.Case, servers []api.CaseServer) string {
+	return renewal(c) + nextForUnconfirmed(c, servers)
+}
+
+// renewal warns of a confirmation that runs out under its bots.
+func renewal(c api.Case) string {
+	if c.Expires.IsZero() {
+		return ""
+	}
+	verb := "expires"
+	if c.Expired {
+		verb = "expired"
+	}
+	return fmt.Sprintf("  The confirmation %s on %s, but bots remain. To renew it: %s\n", verb, cli.Minute(c.Expires), judgeAgain(c))
+}
+
+func nextForUnconfirmed(c api.Case, servers []api.CaseServer) string {
 	const choose = "; change that with --list or --leave-out\n"
 	news := finding.Plural(c.UnreviewedServers, "server") + " joined after the verdict"
-	if c.State == cases.Open {
+	if c.State == cases.Open && !c.Expired {
 		news = "The bots have moved to a server that the verdict does not cover"
 	}
 	switch {
@@ -88,7 +104,7 @@ func nextForServers(c api.Case, servers []api.CaseServer) string {
 		return fmt.Sprintf("  %s; check before you confirm more: flowhound case %d\n", news, c.Number)
 	case c.UnreviewedServers > 0:
 		return fmt.Sprintf("  %s. To confirm those that are not left out: %s%s", news, judgeAgain(c), choose)
-	case c.State == cases.Open:
+	case c.State == cases.Open && !c.Expired:
 		return fmt.Sprintf("  To confirm %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet%s",
 			proposed(servers), cases.ListingDays, c.Number, choose)
 	}

@@ -27,38 +27,43 @@ func (s serverChange) check(verdict string, numbers int) error {
 	return nil
 }
 
-// apply returns the servers that the verdict on a case lists, nil if nothing is changed.
-func (s serverChange) apply(ctx context.Context, server *Client, number uint32) (*wire.Choice, error) {
+// apply sets the servers of the verdict on a case, unless nothing is changed.
+func (s serverChange) apply(ctx context.Context, server *Client, number uint32, v *wire.Verdict) error {
 	if s.isEmpty() {
-		return nil, nil
+		return nil
 	}
 	var c api.CaseDetails
 	if err := server.Get(ctx, fmt.Sprintf("/api/v1/cases/%d?top=0", number), &c); err != nil {
-		return nil, err
+		return err
 	}
 	added, err := findServers(&c, s.list)
 	if err != nil {
-		return nil, fmt.Errorf("--list: %w", err)
+		return fmt.Errorf("--list: %w", err)
 	}
 	removed, err := findServers(&c, s.leaveOut)
 	if err != nil {
-		return nil, fmt.Errorf("--leave-out: %w", err)
+		return fmt.Errorf("--leave-out: %w", err)
 	}
-	choice := wire.Choice{}
+	choice, vouched := wire.Choice{}, wire.Choice{}
 	for _, own := range c.Servers {
 		if added[own.Pseudonym] && removed[own.Pseudonym] {
-			return nil, fmt.Errorf("server %s has both --list and --leave-out", own.Pseudonym)
+			return fmt.Errorf("server %s has both --list and --leave-out", own.Pseudonym)
 		}
 		var name wire.Name
 		if err := name.UnmarshalText([]byte(own.Pseudonym)); err != nil {
-			return nil, err
+			return err
 		}
 		isChosen := own.Proposed || own.ListedBy == c.Number || added[own.Pseudonym]
 		if isChosen && !removed[own.Pseudonym] && !slices.Contains(choice, name) {
 			choice = append(choice, name)
 		}
+		if added[own.Pseudonym] && own.Parent != "" {
+			vouched = append(vouched, name)
+			v.Vouched = &vouched
+		}
 	}
-	return &choice, nil
+	v.Servers = &choice
+	return nil
 }
 
 // findServers returns the pseudonyms of a case's servers that begin with some texts. Each must match exactly one.

@@ -59,7 +59,7 @@ confirmation, or to change the servers. Any other verdict ends it, and retracts 
 	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: confirm its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
 	var change serverChange
 	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also confirm this `server`, given by its pseudonym or the beginning of it")
-	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not confirm this `server`, or end its confirmation")
+	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not confirm this `server`, or end its confirmation and that of its successors")
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return []string{cases.Botnet, cases.Harmless, cases.Later, cases.Open}, cobra.ShellCompDirectiveNoFileComp
@@ -95,7 +95,7 @@ confirmation, or to change the servers. Any other verdict ends it, and retracts 
 			return fmt.Errorf("judge: %w", err)
 		}
 		server := ask()
-		if v.Servers, err = change.apply(cmd.Context(), server, numbers[0]); err != nil {
+		if err := change.apply(cmd.Context(), server, numbers[0], &v); err != nil {
 			return fmt.Errorf("judge: %w", err)
 		}
 		for _, n := range numbers {

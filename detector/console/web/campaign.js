@@ -23,7 +23,7 @@ const waits = (c, s) => isConfirmed(c) && c.life !== "gone" && !s.listed_by && B
 function listing(c, s) {
   if (s.listed_by === c.number) return ["until ", minute(s.listed_until)];
   if (s.listed_by) return ["by ", caseLink(s.listed_by)];
-  if (waits(c, s)) return el("strong", { class: "hot" }, s.undecided ? "no: you decide" : "no: joined later");
+  if (waits(c, s)) return el("strong", { class: "hot" }, s.undecided || c.expired ? "no: you decide" : "no: joined later");
   if (s.proposed) return "proposed";
   return s.left_out ? "left out" : "no";
 }
@@ -79,7 +79,14 @@ export function servers(c) {
 // unreviewed warns at the top of a confirmed campaign that has got servers since its verdict.
 export function unreviewed(c) {
   if (!c.unreviewed_servers) return null;
-  const news = c.state === "open" ? "The bots have moved, and the verdict does not cover their new server" : `${plural(c.unreviewed_servers, "server")} joined after the verdict`;
+  const news = c.state === "open" && !c.expired ? "The bots have moved, and the verdict does not cover their new server" : `${plural(c.unreviewed_servers, "server")} joined after the verdict`;
   return el("p", { class: "blind", id: "unreviewed" }, `⚠ ${news}. `,
     "Only a confirmed server puts its clients on the infected list. Set the verdict ", el("strong", {}, "botnet"), " again, and tick the C2 servers.");
+}
+
+// expiry warns at the top of a campaign whose confirmation runs out under its bots.
+export function expiry(c) {
+  if (!c.expires) return null;
+  return el("p", { class: "blind", id: "expiry" }, `⚠ The confirmation ${c.expired ? "expired" : "expires"} on `, minute(c.expires), ", but bots remain. ",
+    "Set the verdict ", el("strong", {}, "botnet"), " again to renew it.");
 }

@@ -3,7 +3,7 @@ import { caseAddresses } from "./address.js";
 import { byId, el, show } from "./dom.js";
 import { get, watch } from "./server.js";
 import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
-import { isConfirmed, moves, servers, unreviewed } from "./campaign.js";
+import { expiry, isConfirmed, moves, servers, unreviewed } from "./campaign.js";
 import { curve } from "./curve.js";
 import { doubt, entry } from "./entry.js";
 import { covers, judgeButton, told } from "./judge.js";
@@ -72,6 +72,7 @@ function draw([c, links, page, tickets]) {
     el("p", { class: "says" }, c.says),
     mergedInto(c),
     doubt(c),
+    expiry(c),
     unreviewed(c),
     breakdown(c),
     c.verdict && (c.state !== "open" || isConfirmed(c)) ? el("p", {}, "Verdict: ", told(c.verdict)) : null,

@@ -1,6 +1,6 @@
 // Takes a person's verdict on a case, or on several.
 import { isConfirmed } from "./campaign.js";
-import { chosen, offer, reveal } from "./choice.js";
+import { chosen, offer, reveal, vouched } from "./choice.js";
 import { byId, el, show } from "./dom.js";
 import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
@@ -156,7 +156,7 @@ form.addEventListener("submit", async (event) => {
   const [is, reason = ""] = form.verdict.value.split(" ");
   const verdict = {
     is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
-    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(), servers: chosen(),
+    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(), servers: chosen(), vouched: vouched(),
   };
   try {
     checkRemark("note", verdict.note);

@@ -16,7 +16,8 @@ var serversKind = finding.Kind{
 	More:   "They may be C2 servers that are in no feed. Their other clients are on the watch list until a verdict.",
 	Title:  "C2 servers, by known bots",
 	Advice: "Look up the owners of the servers. Rule out the cloud of the infected devices' vendor.",
-	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no confirmed server convicts anybody.",
+	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no confirmed server convicts anybody. " +
+		"An alert lasts while the members use the proposed servers.",
 	Others: finding.Bot,
 	Report: finding.BotnetReport(finding.Transport, "client of a server that known bots use"),
 

@@ -1,6 +1,7 @@
 package succession
 
 import (
+	"maps"
 	"math"
 	"slices"
 
@@ -14,13 +15,15 @@ type Standing string
 
 // The standings.
 const (
-	Unrelated Standing = ""          // the bots use it beside their C2 server, or too few do
-	Pending   Standing = "pending"   // it is new, and more flows will tell
-	Successor Standing = "successor" // it has taken over the bots, and nobody else
+	Unrelated   Standing = ""             // the bots use it beside their C2 server, or too few do
+	Pending     Standing = "pending"      // it is new, and more flows will tell
+	Successor   Standing = "successor"    // it has taken over the bots, and nobody else
+	AfterNotice Standing = "after-notice" // its bots came with their cleanup, or in the walled garden
 
 	// The bots have left for it, but the flows cannot tell whether it is their C2 server. A person must decide.
-	Unsure           Standing = "unsure"
-	UnsureWithOthers Standing = "unsure-with-others" // it has clients of its own
+	Unsure            Standing = "unsure"
+	UnsureWithOthers  Standing = "unsure-with-others"  // it has clients of its own
+	UnsureAfterNotice Standing = "unsure-after-notice" // an update or a walled garden may have led them there
 
 	// These are final.
 	Declined   Standing = "declined"    // a person saw it, and did not list it
@@ -35,16 +38,23 @@ func (s Standing) IsFinal() bool {
 }
 
 // NeedsDecision reports whether a person must look at the server.
-func (s Standing) NeedsDecision() bool { return s == Unsure || s == UnsureWithOthers }
+func (s Standing) NeedsDecision() bool {
+	return s == Unsure || s == UnsureWithOthers || s == UnsureAfterNotice
+}
+
+// IsRuledOut reports whether the use of the server is no sign of a bot.
+func (s Standing) IsRuledOut() bool { return s.IsFinal() || s == AfterNotice }
 
 // then returns the standing that follows from this one and a new judgement. Once a person has been called, only an
-// answer ends that. Clients of its own stay a reason to ask.
+// answer ends that. Clients of its own stay a reason to ask, and so do the notices.
 func (s Standing) then(now Standing) Standing {
 	switch {
 	case !s.NeedsDecision() || now == Heir:
 		return now
 	case s == UnsureWithOthers || now.IsFinal():
 		return UnsureWithOthers
+	case s == UnsureAfterNotice:
+		return s
 	case now == Successor || now.NeedsDecision():
 		return now
 	}
@@ -127,10 +137,11 @@ func (b *Botnet) Judge() []Standing {
 type candidate struct {
 	*Botnet
 	*Server
-	born   flow.Slice
-	isNew  bool // its beginning was seen
-	fromC2 handover
-	rivals []rival
+	born      flow.Slice
+	isNew     bool // its beginning was seen
+	fromC2    handover
+	witnesses handover // fromC2 without the treated bots
+	rivals    []rival
 }
 
 func (b *Botnet) newCandidate(s *Server) candidate {
@@ -144,6 +155,7 @@ func (b *Botnet) newCandidate(s *Server) candidate {
 		c.Server = s.begunAt(before.Began, b.Oldest)
 	}
 	c.fromC2 = b.handoverTo(c.Server)
+	c.witnesses = b.handoverTo(c.withoutTreated())
 	return c
 }
 
@@ -163,9 +175,11 @@ func (c *candidate) judge() Standing {
 	case len(c.Uses) == 0 && c.Hidden > 0: // the next epoch keeps the times of its web links
 		return Pending
 	case c.fromC2.clients < leastClients:
-		return Unrelated
+		return c.judgeLastBots()
 	case c.isNew && c.isHeir():
 		return Heir
+	case c.followsTreatment():
+		return AfterNotice
 	case c.isNew && c.fromC2.isProven() && c.isSteady():
 		return c.judgeMove()
 	case c.isYoung() && (!c.fromC2.isRefuted() || c.mayBeHeir()):
@@ -176,8 +190,43 @@ func (c *candidate) judge() Standing {
 		return UsedBefore
 	case c.fromC2.hasEnded() && c.isSteady() && c.isNotable():
 		return c.unsure()
+	case c.mayHideMove():
+		return c.unsure()
 	}
 	return Unrelated
+}
+
+// judgeLastBots returns the standing of a server with too few bots to prove a move. If they are the last ones, and keep
+// their port, the botnet must not seem to have ended.
+func (c *candidate) judgeLastBots() Standing {
+	h := c.fromC2
+	haveLeft := h.clients > 0 && h.stayed == 0
+	areLast := c.leftBehind() <= h.clients
+	switch {
+	case !c.isNew || !c.keepsRarePort():
+		return Unrelated
+	case !haveLeft || !areLast:
+		return Unrelated
+	case c.isYoung():
+		return Pending
+	case h.hasEnded() && c.isSteady():
+		return c.unsure()
+	}
+	return Unrelated
+}
+
+// mayHideMove reports whether the bots that seem to stay at a listed server may only be trying it. Samples do not show
+// that the answers have ended.
+func (c *candidate) mayHideMove() bool {
+	isLikeListed := c.uses(c.Botnet.Services) && c.isLarge()
+	return c.isNew && c.isSampled() && c.isSteady() && isLikeListed
+}
+
+// leftBehind counts the bots that a listed server has had since the candidate began, and that do not use the candidate.
+func (c *candidate) leftBehind() int {
+	stayed := maps.Clone(c.Bots)
+	maps.DeleteFunc(stayed, func(_ flow.Host, bot Client) bool { return bot.Last <= c.born+1 }) // a record may come a slice later
+	return len(stayed) - c.Count(stayed)
 }
 
 // judgeMove returns the standing of a new server whose bots have given up the listed ones.
@@ -190,8 +239,9 @@ func (c *candidate) judgeMove() Standing {
 	// Bots that still look for their C2 server may only be checking their connection.
 	hasArrived := 2*c.fromC2.retry < c.fromC2.clients || c.keepsRarePort()
 	hasPort := len(c.Server.Services()) > 0
+	isOwnMove := c.witnesses.isProven() && !c.mayFollowNotices()
 	switch {
-	case isPrompt && hasOnlyBots && isUnrivalled && hasArrived && hasPort && c.isLarge():
+	case isPrompt && hasOnlyBots && isUnrivalled && hasArrived && hasPort && isOwnMove && c.isLarge():
 		return Successor
 	case c.isYoung():
 		return Pending
@@ -207,6 +257,9 @@ func (c *candidate) unsure() Standing {
 	if c.hasOwnClients(c.Hidden) {
 		return UnsureWithOthers
 	}
+	if c.mayFollowNotices() {
+		return UnsureAfterNotice
+	}
 	return Unsure
 }
 
@@ -215,7 +268,7 @@ func (c *candidate) isYoung() bool {
 	const mostOfWindow = 0.75
 	window := float64(c.Length())
 	wait := min(leastSlices+longPauses*c.fromC2.pause, mostOfWindow*window)
-	if !c.fromC2.isProven() && !c.fromC2.isRefuted() { // a few bots need longer to prove it
+	if !c.witnesses.isProven() && !c.fromC2.isRefuted() { // a few bots need longer to prove it
 		wait = max(wait, leastSlices+mostSightings)
 	}
 	return c.isNew && c.fromC2.pause < window && float64(c.Now-c.born) < wait
@@ -231,9 +284,11 @@ func (c *candidate) keepsRarePort() bool {
 	return c.uses(c.Botnet.Services) && c.mainService().Layer() == graph.Open
 }
 
+// fewBots may come to a server by chance.
+const fewBots = 5
+
 // isNotable reports whether the server has enough of the bots to be worth a person's time.
 func (c *candidate) isNotable() bool {
-	const fewBots = 5
 	return c.isLarge() || c.fromC2.clients >= fewBots
 }
 

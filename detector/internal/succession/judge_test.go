@@ -73,10 +73,10 @@ func TestJudge(t *testing.T) {
 		})
 	}
 	f("all bots move", Successor, botnet(now, left), next(c2Port))
-	f("to another port", Successor, botnet(now, left), next(443))
+	f("to another port", Successor, botnet(now, left), next(otherPort))
 	f("with a new bot", Successor, botnet(now, left), next(c2Port, uses(100, 101, c2Port, moved+5, now)))
 	f("half move", Successor, botnet(now, server(900, uses(0, 15, c2Port, oldest, moved), uses(15, 30, c2Port, oldest, now))),
-		server(901, uses(0, 15, 443, moved, now)))
+		server(901, uses(0, 15, c2Port, moved, now)))
 	f("a few move, and keep the port", Successor, botnet(now, left), server(901, uses(0, 4, c2Port, moved, now)))
 	f("one of two servers moves", Successor, botnet(now, left, server(902, uses(0, 30, 8080, oldest, now))), next(c2Port))
 	f("a second server after a move", Unrelated, botnet(now, server(900, uses(0, 30, c2Port, oldest, 1100)), server(902, uses(0, 30, c2Port, 1100, now))), next(443))
@@ -112,7 +112,27 @@ func TestJudge(t *testing.T) {
 	retrying := botnet(now, tried)
 	retrying.Bots = tried.WithoutRetries(retrying.Bots)
 	f("a fallback", Successor, retrying, next(c2Port))
-	f("a check of the connection", Unsure, retrying, next(80))
+	f("a check of the connection", UnsureAfterNotice, retrying, next(80))
+
+	// leaving returns the botnet after its first bots have left a server on a port. The first of these are treated.
+	leaving := func(port uint16, bots, treated int) Botnet {
+		b := botnet(now, server(900, uses(0, bots, port, oldest, moved), uses(bots, 30, port, oldest, now)))
+		for n := range treated {
+			b.Bots[host(n)] = Client{Last: moved, Pause: 1, Treated: moved}
+		}
+		return b
+	}
+	arrived := func(port uint16, bots int) Server { return server(901, uses(0, bots, port, moved, now)) }
+	f("cleaned bots", AfterNotice, leaving(c2Port, 10, 10), arrived(otherPort, 10))
+	f("cleaned bots keep the port", UnsureAfterNotice, leaving(c2Port, 10, 10), arrived(c2Port, 10))
+	f("false claims beside witnesses", Successor, leaving(c2Port, 30, 25), next(c2Port))
+	f("most owners claim their update", UnsureAfterNotice, leaving(c2Port, 30, 25), next(otherPort))
+	f("some owners update without a word", UnsureAfterNotice, leaving(c2Port, 15, 0), arrived(otherPort, 15))
+	f("the page of an unknown garden", UnsureAfterNotice, leaving(c2Port, 30, 0), next(443))
+	f("a web server moves", Successor, leaving(443, 30, 0), next(443))
+	f("the last two bots", Unsure, leaving(c2Port, 30, 0), arrived(c2Port, 2))
+	f("two former bots on another port", Unrelated, leaving(c2Port, 30, 0), arrived(otherPort, 2))
+	f("two of many bots", Unrelated, leaving(c2Port, 2, 0), arrived(c2Port, 2))
 
 	called := botnet(now, left)
 	called.Before[host(901)] = Known{Standing: Unsure}
@@ -132,7 +152,7 @@ func TestJudge(t *testing.T) {
 	f("both move: not the pool's clients", Successor, botnet(now, left), next(c2Port), pool(c2Port, 8))
 	f("both move: nothing tells", Unsure, botnet(now, left), next(c2Port), pool(c2Port, 1))
 
-	for _, before := range []Standing{Declined, UsedBefore, OwnClients, Heir, UnsureWithOthers} {
+	for _, before := range []Standing{Declined, UsedBefore, OwnClients, Heir, UnsureWithOthers, UnsureAfterNotice} {
 		b := botnet(now, left)
 		b.Before[host(901)] = Known{Standing: before}
 		f("once "+string(before), before, b, next(c2Port))
@@ -175,6 +195,29 @@ func TestJudgeSampled(t *testing.T) {
 	}
 	if followed < seeds*95/100 {
 		t.Errorf("followed %d of %d moves, want 95 %%", followed, seeds)
+	}
+}
+
+// At 1:1000, retries of a dead server look like its use, and a few cleaned bots like a part of the botnet.
+func TestSampledDoubts(t *testing.T) {
+	const pause, now = 66, moved + 144
+	for seed := range uint64(20) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		b := botnet(now, server(900, sampled(rng, 0, 30, c2Port, oldest, now, pause)))
+		b.Others = []Server{server(901, sampled(rng, 0, 30, c2Port, moved, now, pause))}
+		if got := b.Judge()[0]; !got.NeedsDecision() {
+			t.Errorf("seed %d: got %q for a move with retries, want a decision", seed, got)
+		}
+
+		b = botnet(now, server(900, sampled(rng, 0, 30, c2Port, oldest, moved, pause)))
+		for h, bot := range b.Bots {
+			bot.Treated = moved
+			b.Bots[h] = bot
+		}
+		b.Others = []Server{server(901, sampled(rng, 0, 30, otherPort, moved, now, pause))}
+		if got := b.Judge()[0]; got != AfterNotice {
+			t.Errorf("seed %d: got %q for cleaned bots, want %q", seed, got, AfterNotice)
+		}
 	}
 }
 

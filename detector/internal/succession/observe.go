@@ -20,6 +20,8 @@ const (
 	mostClients = 1 << 17 // of all together
 	// A server has at most so many times more or fewer clients than the botnet has bots.
 	sizeRatio = 32
+	// A server with at most fewClients needs only one bot, if that uses it on a listed port.
+	fewClients = 8
 )
 
 // listing has the listed ports of each server of a case.
@@ -35,7 +37,7 @@ func Observe(w *finding.Window) ([]Observed, error) {
 	numbers := slices.Sorted(maps.Keys(listings))
 	tallies := make([]tally, len(numbers))
 	for i, number := range numbers {
-		tallies[i] = ownTally(w, w.Verdicts.Botnets[number])
+		tallies[i] = ownTally(w, w.Verdicts.Botnets[number], listings[number])
 	}
 	told, err := round.GatherEach(w.Ring, tallies)
 	if err != nil {
@@ -54,12 +56,35 @@ func Observe(w *finding.Window) ([]Observed, error) {
 	return join(numbers, parts, w.Slice)
 }
 
-// listingsOf returns the entries of verdicts that convict, by case. The nodes have agreed on them.
+// ObserveSuspected returns who uses [finding.Verdicts.Suspected]. It always takes a round, since the nodes have not
+// agreed on these servers.
+func ObserveSuspected(w *finding.Window) ([]Server, error) {
+	ports := listing{}
+	for _, s := range w.Verdicts.Suspected {
+		ports[s.Host] = append(ports[s.Host], s.Port)
+	}
+	var own []Server
+	if len(ports) > 0 {
+		own = ownUses(w, ports)
+	}
+	parts, err := round.Gather(w.Ring, own)
+	if err != nil {
+		return nil, err
+	}
+	servers := slices.Concat(parts...)
+	if err := check(servers, w.Slice); err != nil {
+		return nil, err
+	}
+	return Merge(servers), nil
+}
+
+// listingsOf returns the entries of verdicts that convict or have expired, by case. The nodes have agreed on them.
 func listingsOf(feeds map[flow.Pseudonym][]wire.Seed) map[uint32]listing {
 	listings := map[uint32]listing{}
 	for _, entries := range feeds {
 		for _, e := range entries {
-			if e.Role != wire.C2 || !e.IsVerdict() {
+			isFollowed := e.Role == wire.C2 || e.Doubt == wire.Outdated
+			if !isFollowed || !e.IsVerdict() {
 				continue
 			}
 			number := wire.CaseOfFeed(e.Feed)
@@ -83,18 +108,50 @@ type tallied struct {
 	Bots int
 	// Peers are those on all nodes, and Linked of them have a link.
 	Peers, Linked int
+	// KeepsPort says that it has few clients, and that a bot uses it on a listed port that is rare.
+	KeepsPort bool
 }
 
 // ownTally counts those of some bots that this node owns.
-func ownTally(w *finding.Window, bots []flow.Host) (t tally) {
+func ownTally(w *finding.Window, bots []flow.Host, listed listing) (t tally) {
 	least, most := max(leastClients, len(bots)/sizeRatio), len(bots)*sizeRatio
-	hasSize := func(y graph.Vertex) bool { return w.Peers(y) >= least && w.Peers(y) <= most }
+	keepsPort := smallOnPorts(w, bots, listed.rarePorts())
+	hasSize := func(y graph.Vertex) bool { return keepsPort[y] || w.Peers(y) >= least && w.Peers(y) <= most }
 	var counts map[graph.Vertex]int
 	t.Bots, counts = countBots(w.View, bots, hasSize)
 	for y, n := range counts {
-		t.Servers = append(t.Servers, tallied{w.View.Host(y), n, w.Peers(y), int(w.View.WholeDegree(y))})
+		t.Servers = append(t.Servers, tallied{w.View.Host(y), n, w.Peers(y), int(w.View.WholeDegree(y)), keepsPort[y]})
 	}
 	return t
+}
+
+// rarePorts returns the listed ports that belong to no everyday service.
+func (l listing) rarePorts() map[uint16]bool {
+	isRare := map[uint16]bool{}
+	for _, ports := range l {
+		for _, port := range ports {
+			isRare[port] = graph.LayerOf(finding.TCP, port) == graph.Open
+		}
+	}
+	return isRare
+}
+
+// smallOnPorts returns the servers with few clients that this node's bots use on some ports.
+func smallOnPorts(w *finding.Window, bots []flow.Host, ports map[uint16]bool) map[graph.Vertex]bool {
+	servers := map[graph.Vertex]bool{}
+	for _, h := range bots {
+		x, isInView := w.View.Find(h)
+		if !isInView || !w.Owns(x) || !w.Activity.Has(x) {
+			continue
+		}
+		for l := range w.Links(x).All() {
+			isUse := ports[l.Service().Port] && l.Reply() != finding.AnswerNo
+			if isUse && w.Peers(l.Peer()) <= fewClients {
+				servers[l.Peer()] = true
+			}
+		}
+	}
+	return servers
 }
 
 // countBots counts those of some bots that a view owns, in all and at the servers of a size.
@@ -119,13 +176,13 @@ func countBots(v *graph.View, bots []flow.Host, hasSize func(graph.Vertex) bool)
 // them, for the bots may be on other nodes. It reports whether it has returned all.
 func Candidates(v *graph.View, botnets map[uint32][]flow.Host) (servers []graph.Vertex, areAll bool) {
 	for _, bots := range botnets {
-		if len(bots) >= leastClients && !ownsAllShards(v) {
+		if len(bots) > 0 && !ownsAllShards(v) {
 			return nil, false
 		}
 		isSmall := func(y graph.Vertex) bool { return int(v.Degree(y)) <= len(bots)*sizeRatio }
 		_, counts := countBots(v, bots, isSmall)
 		for y, n := range counts {
-			if n >= leastClients {
+			if n >= leastClients || v.Degree(y) <= fewClients {
 				servers = append(servers, y)
 			}
 		}
@@ -152,6 +209,7 @@ func sumOf(told [][]tally, botnet int) (sum tally) {
 		sum.Bots += node[botnet].Bots
 		for _, s := range node[botnet].Servers {
 			s.Bots += servers[s.Host].Bots
+			s.KeepsPort = s.KeepsPort || servers[s.Host].KeepsPort
 			servers[s.Host] = s
 		}
 	}
@@ -169,10 +227,11 @@ func (t tally) choose(listed listing, customers int) listing {
 	for _, s := range t.Servers {
 		_, isListed := listed[s.Host]
 		hasMostlyBots := 2*s.Bots > s.Linked
-		if isListed || s.Bots < leastClients || clients+s.Peers > mostClients || len(chosen) == mostServers {
+		hasBots := s.Bots >= leastClients || s.KeepsPort
+		if isListed || !hasBots || clients+s.Peers > mostClients || len(chosen) == mostServers {
 			continue
 		}
-		if hasMostlyBots || chance.Bound(s.Bots, t.Bots, float64(s.Peers)/float64(max(1, customers))) >= beyondChance {
+		if hasMostlyBots || s.KeepsPort || chance.Bound(s.Bots, t.Bots, float64(s.Peers)/float64(max(1, customers))) >= beyondChance {
 			chosen[s.Host] = nil
 			clients += s.Peers
 		}
@@ -189,13 +248,21 @@ func join(numbers []uint32, parts [][]Observed, now flow.Slice) ([]Observed, err
 			o.Listed = append(o.Listed, node[i].Listed...)
 			o.Others = append(o.Others, node[i].Others...)
 		}
-		for _, s := range slices.Concat(o.Listed, o.Others) {
-			isBad := func(u Use) bool { return u.First > u.Last || u.Last > now }
-			if s.Hidden < 0 || slices.ContainsFunc(s.Uses, isBad) {
-				return nil, errors.New("a use of a server is out of bounds")
-			}
+		if err := check(slices.Concat(o.Listed, o.Others), now); err != nil {
+			return nil, err
 		}
 		all[i] = Observed{number, Merge(o.Listed), Merge(o.Others)}
 	}
 	return all, nil
+}
+
+// check reports servers that no node can have observed by a slice.
+func check(servers []Server, now flow.Slice) error {
+	isBad := func(u Use) bool { return u.First > u.Last || u.Last > now }
+	for _, s := range servers {
+		if s.Hidden < 0 || slices.ContainsFunc(s.Uses, isBad) {
+			return errors.New("a use of a server is out of bounds")
+		}
+	}
+	return nil
 }

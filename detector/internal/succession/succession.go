@@ -194,6 +194,8 @@ type Client struct {
 	Last       flow.Slice
 	Pause      float64
 	IsRetrying bool // it has tried the server since
+	// Treated is the slice from which a cleanup or the walled garden may explain what it does, 0 if neither does.
+	Treated flow.Slice
 }
 
 // goodShare is the part of a botnet that is more than a few stragglers: one in so many.
@@ -247,3 +249,6 @@ func (s *Server) clients(w Window) Clients {
 	}
 	return all
 }
+
+// Absence returns the slices within which nearly every client is seen.
+func (p Pace) Absence() flow.Slice { return flow.Slice(math.Ceil(longPauses * p.Pause)) }
