@@ -102,8 +102,13 @@ func (r *rig) control(rng *rand.Rand) wire.Control {
 	case 5:
 		return corrupted(rng, wire.Commit{Collector: "pop-b", Ended: r.Status().Closed})
 	case 6:
-		if g == 0 {
+		switch rng.IntN(5) {
+		case 0:
 			return corrupted(rng, wire.Cleanup{Host: name(g), Time: math.MaxUint32})
+		case 1:
+			return corrupted(rng, wire.CleanupUndo{Host: name(g), Time: math.MaxUint32})
+		case 2:
+			return corrupted(rng, wire.Garden{Walled: []wire.Name{name(g), name(0)}, Released: []wire.Name{name(g)}})
 		}
 		return corrupted(rng, wire.Dismissal{Host: name(g), Kind: "overlay", Undo: rng.IntN(3) == 0, Days: 1, Reason: "a game"})
 	case 7:

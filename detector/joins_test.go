@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -77,6 +78,11 @@ func TestJoins(t *testing.T) {
 	}
 	mustAsk(t, d, http.StatusOK, `{"dismissals":[]}`, http.MethodDelete, "/api/v1/dismissals/"+nameOf(firstScanner)+"/scan", "")
 	wantInfected(t, d, "after the undo", allInfected-2)
+
+	cleanAt(t, d, address, time.Now())
+	wantInfected(t, d, "after the cleanup of an address", allInfected-3)
+	undoCleanup(t, d, address)
+	wantInfected(t, d, "after its undo", allInfected-2)
 }
 
 func TestRingJoinsAsOneNode(t *testing.T) {

@@ -263,6 +263,71 @@ paths:
         "500": {$ref: "#/components/responses/LogFailed"}
         "503": {$ref: "#/components/responses/NoEpoch"}
 
+  /api/v1/cleanups/{pseudonym}:
+    delete:
+      operationId: undoCleanup
+      tags: [Customers]
+      summary: Undo a customer's latest cleanup
+      description: The evidence counts again at once, back to the customer's previous cleanup. A second request undoes that one too. Requires the role `triage`.
+      x-role: triage
+      parameters:
+        - name: pseudonym
+          in: path
+          required: true
+          description: The pseudonym of the customer.
+          schema: {type: string, pattern: "^p1\\.[0-9]+\\.[a-z2-7]{26}$"}
+      responses:
+        "200":
+          description: The cleanup that was undone.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Cleanup"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: The customer has no cleanup.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/LogFailed"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
+  /api/v1/garden:
+    put:
+      operationId: setGarden
+      tags: [Customers]
+      summary: Say who is in the walled garden
+      description: Keeps the detector from taking the garden's effects for a botnet's behaviour. It walls and releases nobody. `flowhound report` sends it after each poll if it has a garden. Requires the role `triage`.
+      x-role: triage
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Garden"}
+            example: {walled: [p1.1.abcdefghijklmnopqrstuvwxya]}
+      responses:
+        "200":
+          description: The detector has the list.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [changed]
+                properties:
+                  changed:
+                    description: How many customers have entered or left the garden since the last request.
+                    type: integer
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+        "500": {$ref: "#/components/responses/LogFailed"}
+        "503": {$ref: "#/components/responses/NoEpoch"}
+
   /api/v1/dismissals/{pseudonym}/{kind}:
     delete:
       operationId: undoDismissal
@@ -1546,6 +1611,10 @@ components:
           description: The latest cleanup of each customer in the last 30 days. Omitted without `ended=true`.
           type: array
           items: {$ref: "#/components/schemas/Cleanup"}
+        undone_cleanups:
+          description: The cleanups that were undone in the last 30 days, and not recorded again. `by` is the login that undid one. Omitted without `ended=true`.
+          type: array
+          items: {$ref: "#/components/schemas/Cleanup"}
         later_traffic:
           description: The traffic that is newer than a customer's evidence, and may be its bot's. Omitted without `ended=true`.
           type: array
@@ -1920,6 +1989,17 @@ components:
           description: What was done. It may be personal, and only `/api/v1/reveal` returns it. Requires a node with a collector and a detector.
           type: string
           maxLength: 1000
+
+    Garden:
+      description: The customers in the walled garden.
+      type: object
+      required: [walled]
+      properties:
+        walled:
+          description: The pseudonyms of all customers who are walled now. All others count as released.
+          type: array
+          maxItems: 65536
+          items: {type: string}
 
     Cleanup:
       description: The word of a customer that it has cleaned its devices.

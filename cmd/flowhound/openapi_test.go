@@ -167,6 +167,10 @@ func (c *apiClient) cleanUp(a *appliance) {
 	c.succeed(post, "", fmt.Sprintf(`{"pseudonym": %q}`, name))
 	c.want(http.StatusBadRequest, apiRequest{route: post, body: `{}`})
 	c.succeed("GET /api/v1/hosts/{pseudonym}", name, "")
+	const undo = "DELETE /api/v1/cleanups/{pseudonym}"
+	c.succeed(undo, name, "")
+	c.want(http.StatusNotFound, apiRequest{route: undo, arg: absentHost})
+	c.succeed("PUT /api/v1/garden", "", fmt.Sprintf(`{"walled": [%q]}`, name))
 }
 
 // absentHost is not in the traffic.

@@ -55,7 +55,7 @@ func TestOpenAPIFields(t *testing.T) {
 		"RefusedExporter": exporters.Refused{}, "LeagueRequest": wire.League{}, "NamesRequest": wire.Names{},
 		"LookupRequest": reveal.LookupRequest{}, "Lookup": reveal.Lookup{}, "RevealRequest": reveal.Request{}, "Revealed": reveal.Revealed{},
 		"Dismissals": api.Dismissals{}, "DismissalRequest": api.DismissalRequest{}, "Withdrawals": api.Withdrawals{}, "CleanupRequest": api.CleanupRequest{},
-		"Tickets": api.Tickets{}, "SendRequest": api.SendRequest{}, "SendAllRequest": api.SendAllRequest{}, "SendResults": api.SendResults{},
+		"Tickets": api.Tickets{}, "SendRequest": api.SendRequest{}, "SendAllRequest": api.SendAllRequest{}, "SendResults": api.SendResults{}, "Garden": api.Garden{},
 	} {
 		compareFields(t, name, schemas[name].Value, reflect.TypeOf(v))
 	}

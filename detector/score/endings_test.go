@@ -55,6 +55,29 @@ func TestEndingsOfAListedServer(t *testing.T) {
 	f("the bot has gone on to the next server", nil, calls("c2", other, 90), "")
 }
 
+// A customer has called a true server, and then one whose entry is withdrawn.
+func TestEndingsAroundACleanup(t *testing.T) {
+	f := func(cleaned uint32, want string) {
+		t.Helper()
+		w := newLine(t)
+		w.epoch(calls("c2", 9, 90), nil)
+		w.clean(address, cleaned)
+		earlier := sent(calls("c2", 8, 90)[0], 3000)
+		w.wantEnded(w.epoch(one(earlier), nil), want)
+	}
+	f(3200, "1 c2 feed")
+	f(3600, "1 c2 cleanup") // the notice was right about the first server
+}
+
+func TestEndingOfAnUndatedReport(t *testing.T) {
+	w := newLine(t)
+	w.report(address, "cert", 3500)
+	w.Reports[0].Precision = wire.Undated
+	w.attribute()
+	w.clean(address, 3200)
+	w.wantEnded(w.attribute(), "1 listed cleanup")
+}
+
 // An entry that is removed after the traffic has left the window takes nothing back.
 func TestEndingLastsOneWindow(t *testing.T) {
 	w := newLine(t)
