@@ -46,9 +46,9 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 		v.Harmless[number] = true
 	}
 	v.Window = r.held
-	v.Cleanups = keys.cleanups(r.list.Cleanups)
-	v.Traffic = keys.traffic(r.list.LaterTraffic)
 	v.Undone = keys.undone(r.list.UndoneCleanups)
+	v.Cleanups = keys.cleanups(r.list.Cleanups, v.Undone)
+	v.Traffic = keys.traffic(r.list.LaterTraffic)
 	v.CoveredReports = keys.coveredReports(r.list.Cleanups)
 	v.MayWall = garden.mayWall
 	v.AwaitsNotice = garden.awaitsNotice

@@ -79,6 +79,22 @@ func TestCleanupBeforeALostStop(t *testing.T) {
 	n.step("quiet 198.51.100.1 alice a@198.51.100.1/32 cleaned")
 }
 
+// A day after a key rotation, the detector no longer knows that two names are one customer.
+func TestUndoCoversAllNames(t *testing.T) {
+	const address = "198.51.100.1"
+	n := newISP(t)
+	n.online("alice", 0, 60, address+"/32")
+	n.finds("alice", address, 1, 50)
+	n.step("infected 198.51.100.1 alice a@198.51.100.1/32")
+	n.list.Cleanups = []api.Cleanup{{Pseudonym: n.list.Hosts[0].Pseudonym, Time: n.at(55)}}
+	_, err := n.keys.Rotate()
+	n.must(err)
+	n.list.Hosts = nil
+	n.finds("alice", address, 1, 50)
+	n.list.UndoneCleanups = []api.Cleanup{{Pseudonym: n.list.Hosts[0].Pseudonym, Time: n.at(55)}}
+	n.idle(2)
+}
+
 // A bot reconnects hours after its last proven flow, and its Start is lost.
 func TestLostStartAfterAPause(t *testing.T) {
 	const first, second = "198.51.100.1", "198.51.100.2"

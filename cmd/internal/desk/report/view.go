@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
@@ -20,10 +21,15 @@ func (k *keyring) endings(list []api.Ending) map[notice.Subject]notice.Ending {
 }
 
 // cleanups returns the time of each customer's latest cleanup, by the newest pseudonyms.
-func (k *keyring) cleanups(list []api.Cleanup) map[string]time.Time {
+// A cleanup is recorded under each name of its customer, and an undo under one of them is for all.
+func (k *keyring) cleanups(list []api.Cleanup, undone map[string][]time.Time) map[string]time.Time {
 	times := make(map[string]time.Time, len(list))
 	for _, c := range list {
-		if name := k.newestIfKnown(c.Pseudonym); name != "" && c.Time.After(times[name]) {
+		name := k.newestIfKnown(c.Pseudonym)
+		if slices.ContainsFunc(undone[name], c.Time.Equal) {
+			continue
+		}
+		if name != "" && c.Time.After(times[name]) {
 			times[name] = c.Time
 		}
 	}

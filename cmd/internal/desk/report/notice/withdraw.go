@@ -2,10 +2,12 @@ package notice
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -130,7 +132,7 @@ func (cl *Claim) reason(ended Ending, isOpen bool, v *View, r Rules) Reason {
 		ByDismissal: true,
 		ByExemption: true,
 		ByVerdict:   inWindow,
-		ByFeed:      inWindow && isOpen, // true entries leave their feeds too
+		ByFeed:      inWindow && (isOpen || cl.restsOnVerdict()), // true entries leave their feeds too
 		ByEvidence:  isOpen && ended.Seen.Sub(cl.Time) >= r.QuietAfter,
 		// Where this node has the accounting, each flow is checked by itself.
 		ByAttribution: inWindow && cl.Proof == flow.Unnamed && cl.Address != "" && v.Holders.IsSubscriber(cl.Host),
@@ -139,4 +141,11 @@ func (cl *Claim) reason(ended Ending, isOpen bool, v *View, r Rules) Reason {
 		return ended.By
 	}
 	return ""
+}
+
+// restsOnVerdict reports whether only verdicts have listed the claim's server. Unlike a feed, a verdict drops a
+// server before its time only if it was wrong.
+func (cl *Claim) restsOnVerdict() bool {
+	isThreatFeed := func(feed string) bool { return wire.CaseOfFeed(feed) == 0 }
+	return len(cl.Finding.Feeds) > 0 && !slices.ContainsFunc(cl.Finding.Feeds, isThreatFeed)
 }
