@@ -48,6 +48,7 @@ func TestCheckpointRoundTrip(t *testing.T) {
 				}
 			}
 			x.CentreName = "" // only in a title
+			x.Lapse = 0       // follows from the endpoints
 			if x.Shared != nil {
 				x.Shared.Partial = false // only an epoch's group convicts
 			}
