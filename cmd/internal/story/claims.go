@@ -1,7 +1,6 @@
 package story
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -24,7 +23,6 @@ type claim struct {
 // claim records the cleanup of customers, as the desk or a portal does, whether or not they have cleaned up.
 // It prints refusals.
 func (w *world) claim(c *call) error {
-	by := c.text("by", "pseudonym")
 	words, err := c.rest("WHO")
 	if err != nil {
 		return err
@@ -35,10 +33,7 @@ func (w *world) claim(c *call) error {
 	}
 	infections := w.infections()
 	for _, l := range lines {
-		asked, err := w.cleanupOf(l, by)
-		if err != nil {
-			return err
-		}
+		asked := api.CleanupRequest{Pseudonym: w.pseudonymOf(l)}
 		if err := client().Post(w.ctx, "/api/v1/cleanups", asked, new(api.Cleanup)); err != nil {
 			w.printf("%s: %v", l.name, err)
 			continue
@@ -49,34 +44,7 @@ func (w *world) claim(c *call) error {
 	return nil
 }
 
-// cleanupOf returns a request that names a line as the console does, or as a portal does.
-func (w *world) cleanupOf(l *line, by string) (asked api.CleanupRequest, err error) {
-	switch by {
-	case "pseudonym":
-		asked.Pseudonym = w.pseudonymOf(l)
-	case "name":
-		asked.Customer = l.login()
-	case "address":
-		asked.Customer, err = l.currentAddress()
-	default:
-		err = fmt.Errorf("by: %q: want pseudonym, name or address", by)
-	}
-	return asked, err
-}
-
 func (w *world) pseudonymOf(l *line) string { return w.withPseudonyms("<" + l.login() + ">") }
-
-// currentAddress returns the address from which a line reaches a portal.
-func (l *line) currentAddress() (string, error) {
-	if l.address.IsValid() {
-		return l.address.String(), nil
-	}
-	s := l.sessionAt(time.Now())
-	if s == nil {
-		return "", fmt.Errorf("%s has no session", l.name)
-	}
-	return s.inside(0).Addr().String(), nil
-}
 
 // unclaim undoes the latest cleanup of customers.
 func (w *world) unclaim(c *call) error {

@@ -1,13 +1,13 @@
 package story
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -110,9 +110,9 @@ func (w *world) addGarden(c *call) error {
 		return errors.New("garden wants warning=")
 	}
 	cfg := output.Config{Format: "flowhound", File: g.events.path, Kinds: kinds}
-	err := json.Unmarshal(fmt.Appendf(nil, `{"Garden": {"Warning": %d, "Probation": %d}}`, g.warning, probation), &cfg)
+	cfg.Garden = &output.Garden{Warning: g.warning, Probation: probation}
 	w.appliance.outputs["garden"] = cfg
-	return err
+	return nil
 }
 
 // enforceGarden walls and releases the lines for which events have arrived in the minute that ends now.
@@ -126,11 +126,11 @@ func (w *world) enforceGarden(now time.Time) error {
 	}
 	for _, e := range g.events.all[g.enforced:] {
 		switch e.Type {
-		case "walled":
+		case notice.Walled:
 			if err := w.wall(&e, now); err != nil {
 				return err
 			}
-		case "released":
+		case notice.Freed:
 			g.release(e.Incident, now)
 		default:
 			return fmt.Errorf("the garden got the event %s: want walled or released", e.Type)
