@@ -15,14 +15,15 @@ import (
 
 	table "github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/testbench/exporter"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
-// A scanner is walled, and its owner tells the garden's portal that it is clean. It is released, goes on, and is
-// walled again without another review. The second cleanup is real, and the ticket says so.
-func TestGardenFromFalseClaimToVerifiedCleanup(t *testing.T) {
+// A scanner is warned and walled, and its owner tells the garden's portal that it is clean. It goes on, and is
+// walled again after its probation, without another review. The second cleanup is real, and the ticket says so.
+func TestGardenFromWarningToVerifiedCleanup(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("an end-to-end test")
@@ -30,38 +31,40 @@ func TestGardenFromFalseClaimToVerifiedCleanup(t *testing.T) {
 	x := startGardenISP(t)
 	walled, released := "garden "+x.line.Session, "internet "+x.line.Session
 
-	x.scan(time.Now().Add(-3 * time.Minute))
+	x.deliver(x.probes(3000, time.Now().Add(-3*time.Minute)))
 	x.awaitLive("review", func() bool { return x.ticket().State == api.TicketReview })
 	x.post("desk", "/api/v1/tickets/"+x.ticket().Pseudonym+"/send", `{"kinds": ["scan"]}`)
+	x.isScanning = true
+	x.awaitGarden(api.GardenWarned)
+	x.wantLine("internet")
+
+	x.reconfigure("warning: 24h, probation: 1h", "warning: 1s, probation: 1s")
 	x.awaitBNG(walled)
-	x.garden.wantLogin(x.line.Name, "garden")
+	x.wantLine("garden")
 
-	claimed := x.claimCleanup()
+	x.stopScanning()
+	x.claimCleanup()
 	x.awaitBNG(walled, released)
-	x.garden.wantLogin(x.line.Name, "internet")
-
-	x.awaitSecondAfter(claimed)
-	x.scan(time.Now())
+	x.wantLine("internet")
+	x.isScanning = true
 	x.awaitBNG(walled, released, walled)
-	x.garden.wantLogin(x.line.Name, "garden")
+	x.wantLine("garden")
 
-	x.awaitSecondAfter(time.Now().Add(unanswered.took))
+	x.stopScanning()
+	x.reconfigure("probation: 1s", "probation: 1h")
 	x.claimCleanup()
 	x.awaitBNG(walled, released, walled, released)
-	x.garden.wantLogin(x.line.Name, "internet")
+	x.awaitGarden(api.GardenProbation)
+	x.wantLine("internet")
 	if got := x.ticket(); got.Verified || got.Cleaned.IsZero() {
 		t.Errorf("got %+v, want a cleanup that is not verified yet", got)
 	}
 
 	// Any earlier, so short a wait would close the tickets of a slow machine as quiet.
-	x.service.stop()
-	writeText(t, x.config, textOf(x.config)+"  quiet_after: 5s\n")
-	x.startService()
+	x.reconfigure("report:\n", "report:\n  quiet_after: 5s\n")
 	x.awaitLive("verified cleanup", func() bool { return x.ticket().Verified })
-	x.wantHistory("infected", "cleaned", "quiet", "returned", "cleaned", "quiet")
-	if said := x.garden.receiver.log.String(); strings.Contains(said, "WARNING") {
-		t.Errorf("got the log\n%swant no warning about a cleanup", said)
-	}
+	x.wantHistory("infected", "walled", "cleaned", "quiet", "released", "returned", "walled", "cleaned", "quiet", "released")
+	x.awaitBNG(walled, released, walled, released)
 }
 
 // gardenISP has one subscriber, a desk that reviews all notices, and a walled garden with a portal.
@@ -74,6 +77,7 @@ type gardenISP struct {
 	accounting exporter.Accounting
 	line       table.Update
 	rng        *rand.Rand
+	isScanning bool
 }
 
 func startGardenISP(t *testing.T) *gardenISP {
@@ -99,12 +103,27 @@ func startGardenISP(t *testing.T) *gardenISP {
 
 	x.line = dialIn(0, time.Now().Add(-10*time.Minute))
 	x.account(x.line)
+	g.account(acctStart, "home", x.line.Name, x.line.Session)
 	g.bngs[0].hold(x.line.Name, x.line.Session, false)
 	return x
 }
 
 func (x *gardenISP) startService() {
 	x.service.start(exec.Command("flowhound", "report", "--config", x.config))
+}
+
+// reconfigure restarts flowhound report with a changed setting.
+func (x *gardenISP) reconfigure(from, to string) {
+	x.service.stop()
+	writeText(x.t, x.config, strings.Replace(textOf(x.config), from, to, 1))
+	x.startService()
+}
+
+// wantLine checks which filter the infected line gets when it reconnects. Another line of its login stays free.
+func (x *gardenISP) wantLine(filter string) {
+	x.t.Helper()
+	x.garden.wantLoginAt("home", x.line.Name, filter)
+	x.garden.wantLoginAt("shop", x.line.Name, "internet")
 }
 
 func (x *gardenISP) account(u table.Update) {
@@ -114,16 +133,16 @@ func (x *gardenISP) account(u table.Update) {
 	}
 }
 
-// scan lets the subscriber's device probe many addresses at one time.
-func (x *gardenISP) scan(at time.Time) {
+// probes returns the flows of the subscriber's device when it probes some addresses at one time.
+func (x *gardenISP) probes(n int, at time.Time) []flow.Record {
 	s := &situations{rng: x.rng, begin: at}
-	for range 1500 {
+	for range n {
 		s.flow(subscriber.Address(0), outsider(60, s.rng.IntN(1<<24)), s.ephemeral(), 23, 0, unanswered)
 	}
-	x.deliver(s.records)
+	return s.records
 }
 
-// awaitLive waits while the network goes on: the BNG confirms the session, and a neighbour has traffic.
+// awaitLive waits while the network goes on: the BNG confirms the session, a neighbour has traffic, and the bot may scan.
 func (x *gardenISP) awaitLive(what string, done func() bool) {
 	x.t.Helper()
 	x.await(what, hangTimeout, func() bool {
@@ -134,15 +153,28 @@ func (x *gardenISP) awaitLive(what string, done func() bool) {
 		x.account(interim)
 		s := &situations{rng: x.rng, begin: time.Now().Add(-request.took)}
 		s.fetchMail(subscriber.Address(1))
+		if x.isScanning {
+			s.records = append(s.records, x.probes(20, time.Now())...)
+		}
 		x.hand(s.records)
 		return done()
 	})
 }
 
-// awaitSecondAfter waits until the clock has left the second of a time: cleanups and evidence are ordered by seconds.
-func (x *gardenISP) awaitSecondAfter(at time.Time) {
+// stopScanning waits until the clock has left the second of the last probe: cleanups and evidence are ordered by seconds.
+func (x *gardenISP) stopScanning() {
 	x.t.Helper()
-	x.awaitLive("next second", func() bool { return time.Now().Unix() > at.Unix() })
+	x.isScanning = false
+	last := time.Now().Add(unanswered.took)
+	x.awaitLive("next second", func() bool { return time.Now().Unix() > last.Unix() })
+}
+
+func (x *gardenISP) awaitGarden(state string) {
+	x.t.Helper()
+	x.awaitLive("state "+state, func() bool {
+		g := x.ticket().Garden
+		return g != nil && g.State == state
+	})
 }
 
 // awaitBNG waits until the BNG has applied as many changes as are given, and wants exactly these.
@@ -168,15 +200,14 @@ func (x *gardenISP) post(login, path, body string) []byte {
 	return answer
 }
 
-// claimCleanup presses the button of the garden's portal, and returns the time that was recorded.
-func (x *gardenISP) claimCleanup() time.Time {
+// claimCleanup presses the button of the garden's portal.
+func (x *gardenISP) claimCleanup() {
 	x.t.Helper()
 	answer := x.post("garden", "/api/v1/cleanups", fmt.Sprintf(`{"customer": %q}`, x.line.Name))
 	var recorded map[string]time.Time
 	if err := json.Unmarshal(answer, &recorded); err != nil || len(recorded) != 1 {
 		x.t.Fatalf("got %s, want only a time", answer)
 	}
-	return recorded["time"]
 }
 
 // ticket returns the only one, or none.

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
@@ -20,29 +21,29 @@ func TestGardenWallsOneLineOfALogin(t *testing.T) {
 	// The infected line is offline when the event comes.
 	g.account(acctStart, "home", name, "home1")
 	g.account(acctStop, "home", name, "home1")
-	g.deliver("walled", "first", name, "home1")
+	g.deliver(notice.Walled, "first", name, "home1")
 	g.wantLoginAt("shop", name, "internet")
 	g.wantLoginAt("home", respelled, "garden")
 	g.account(acctStart, "home", respelled, "home2")
 	home.hold(respelled, "home2", false)
-	g.deliver("released", "first", name, "home1")
-	g.deliver("walled", "first", name, "home1") // a repetition
+	g.deliver(notice.Freed, "first", name, "home1")
+	g.deliver(notice.Walled, "first", name, "home1") // a repetition
 	home.want("internet home2")
 	g.wantLoginAt("home", name, "internet")
 
 	// A report names the line by its earlier session.
 	g.round++
-	g.deliver("walled", "first", name, "home1")
-	g.deliver("released", "unknown", name, "home2")
+	g.deliver(notice.Walled, "first", name, "home1")
+	g.deliver(notice.Freed, "unknown", name, "home2")
 	home.want("internet home2", "garden home2")
 	shop.want()
 
 	// The bot shows up on the other line too. One release frees both, although a Start is lost.
 	g.round++
-	g.deliver("walled", "first", name, "shop1")
+	g.deliver(notice.Walled, "first", name, "shop1")
 	g.wantLoginAt("shop", name, "garden")
 	shop.hold(name, "shop2", false)
-	g.deliver("released", "first", name, "shop1")
+	g.deliver(notice.Freed, "first", name, "shop1")
 	home.want("internet home2", "garden home2", "internet home2")
 	shop.want("garden shop1", "internet shop2")
 }
@@ -75,12 +76,12 @@ func TestGardenKeepsAnEarlierSetup(t *testing.T) {
 
 	home, shop := g.bngs[0], g.bngs[1]
 	home.hold("bob", "home2", false)
-	g.deliver("released", "old", "Bob", "home1")
+	g.deliver(notice.Freed, "old", "Bob", "home1")
 	home.want("internet home2")
 	g.wantLogin("bob", "internet")
 
 	shop.hold("bob", "shop1", false)
-	g.deliver("walled", "new", "bob", "home2")
+	g.deliver(notice.Walled, "new", "bob", "home2")
 	home.want("internet home2", "garden home2")
 	shop.want()
 	g.wantLogin("bob", "garden")
