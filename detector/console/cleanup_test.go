@@ -60,6 +60,8 @@ func TestForgottenCustomer(t *testing.T) {
 		t.Errorf("a closed ticket has the button:\n%s", text)
 	}
 	inOrder(t, read(pageOf(api.Ticket{Pseudonym: "h", State: api.TicketNotified, Wait: &api.Wait{Seconds: 3600}})), "Record cleanup", "It closes after")
+	walled := api.Ticket{Pseudonym: "h", State: api.TicketNotified, Garden: &api.TicketGarden{State: api.GardenWalled, ClaimsLeft: 3}}
+	inOrder(t, read(pageOf(walled)), "notified", "The line is in the walled garden")
 	inOrder(t, read(noTickets), "Nothing to show")
 }
 

@@ -24,7 +24,7 @@ function ask(pseudonym) {
   const save = el("button", { class: "main" }, "Record cleanup");
   const form = el("form", { method: "dialog" },
     el("h2", { id: "cleanup-title" }, "Record a cleanup"),
-    el("p", {}, "The ticket ends, and your walled garden releases the customer. Evidence from before the cleanup stops counting."),
+    el("p", {}, "The ticket ends. A walled line is freed on probation, unless it has made too many false claims. Evidence from before the cleanup stops counting."),
     el("p", {}, "Unlike Dismiss, this retracts nothing, and newer evidence opens a new ticket."),
     el("label", {}, el("span", {}, "Time of the cleanup (default: now), in ", zone), time),
     el("label", {}, "Note (optional; only logins that may see names can read it)", note),
