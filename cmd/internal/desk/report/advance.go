@@ -3,7 +3,6 @@ package report
 import (
 	"context"
 	"errors"
-	"net/netip"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
@@ -21,10 +20,10 @@ type progress struct {
 }
 
 // advance reads the list and steps the state. It writes nothing.
-func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Appliance, customers []netip.Prefix, lines *subscribers.Reader, garden gardenNews) (p progress, err error) {
-	r, err := read(ctx, a)
+func advance(ctx context.Context, st *state, keys *keyring, cfg Config, deps Deps, lines *subscribers.Reader, mayWall bool) (p progress, err error) {
+	r, err := read(ctx, deps.Appliance)
 	if errors.Is(err, errListChanged) { // the next epoch is a slice away
-		r, err = read(ctx, a)
+		r, err = read(ctx, deps.Appliance)
 	}
 	if err != nil {
 		return p, err
@@ -33,13 +32,14 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	if err != nil {
 		return p, err
 	}
-	listed, skipped := keys.customers(r.list.Hosts, customers, table)
+	listed, skipped := keys.customers(r.list.Hosts, deps.Customers, table)
 	if keys.err != nil {
 		return p, keys.err // the hosts that it cannot name would seem quiet
 	}
+	h := holders{keys, table, r.list.Epoch.End}
 	v := notice.View{
 		Now: time.Now(), Slice: r.slice, WindowStart: r.list.Epoch.End.Add(-r.window),
-		Hosts: listed, Holders: holders{keys, table, r.list.Epoch.End}, Issues: r.list.Issues,
+		Hosts: listed, Holders: h, Issues: r.list.Issues,
 	}
 	v.Ended, v.Harmless = keys.endings(r.list.Ended), map[uint32]bool{}
 	for _, number := range r.list.HarmlessCases {
@@ -50,9 +50,10 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, a Applia
 	v.Cleanups = keys.cleanups(r.list.Cleanups, v.Undone)
 	v.Traffic = keys.traffic(r.list.LaterTraffic)
 	v.CoveredReports = keys.coveredReports(r.list.Cleanups)
-	v.MayWall = garden.mayWall
-	v.AwaitsNotice = garden.awaitsNotice
-	v.AwaitsGarden = garden.awaitsGarden
+	v.MayWall = mayWall
+	if err := deps.Store.addToView(&v, st, cfg, h); err != nil {
+		return p, err
+	}
 	v.Watched = st.Clock.advance(r, cfg.Interval)
 	v.Outage = r.outage.lastActivity(r.slice)
 	running := st.Stopped.IsZero()

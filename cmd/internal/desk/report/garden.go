@@ -8,9 +8,11 @@ import (
 	"maps"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/api"
 )
@@ -48,22 +50,17 @@ func (c Config) checkGarden() error {
 	return nil
 }
 
-// gardenNews is what a step must know of the garden beside the list.
-type gardenNews struct {
-	mayWall                    bool
-	awaitsNotice, awaitsGarden map[string]bool
-}
-
-// gardenNews returns whose events the outputs lack.
-func (s Store) gardenNews(st *state, cfg Config, mayWall bool) gardenNews {
-	news := gardenNews{mayWall, map[string]bool{}, map[string]bool{}}
+// addToView gives a view what only the garden needs: the events that outputs lack, and the cleanups that await proof.
+func (s Store) addToView(v *notice.View, st *state, cfg Config, h holders) error {
 	if cfg.garden() == "" {
-		return news
+		return nil
 	}
+	v.AwaitsNotice = map[string]bool{}
+	v.AwaitsGarden = map[string]bool{}
 	for name, out := range cfg.Outputs {
-		awaits := news.awaitsNotice
+		awaits := v.AwaitsNotice
 		if out.Garden != nil {
-			awaits = news.awaitsGarden
+			awaits = v.AwaitsGarden
 		}
 		for _, q := range after(st.Queue, s.cursor(name, st.Seq)) {
 			if _, isTaken := out.Take(q.Event); isTaken {
@@ -71,7 +68,10 @@ func (s Store) gardenNews(st *state, cfg Config, mayWall bool) gardenNews {
 			}
 		}
 	}
-	return news
+	waiting := cleanup.Store{StateDir: filepath.Dir(string(s)), Keys: h.keys.Keys}
+	presumed, err := waiting.Presumed(h.table, v.Now)
+	v.PresumedCleanups = h.keys.cleanups(presumed, v.Undone)
+	return err
 }
 
 // adoptGarden notes which output is the garden, when the service starts. If that has had notices so far, it may

@@ -59,7 +59,7 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	}
 	keys.useReportFile(deps.SubscribersFile)
 	lines := subscribers.NewReader(deps.SubscribersFile)
-	p, err := advance(ctx, st, keys, cfg, deps.Appliance, deps.Customers, lines, deps.Store.gardenNews(st, cfg, true))
+	p, err := advance(ctx, st, keys, cfg, deps, lines, true)
 	if err != nil {
 		return nil, err
 	}

@@ -182,12 +182,13 @@ func (s *Service) follow(ctx context.Context) error {
 func (s *Service) poll(ctx context.Context) error {
 	cfg := s.cfg
 	cfg.Automatic = *s.automatic.Load()
+	deps := s.deps
+	deps.Customers = *s.customers.Load()
 	var p progress
 	err := s.update(func(st *state, keys *keyring) (err error) {
 		st.UseDate(s.dates.read())
-		garden := s.deps.Store.gardenNews(st, cfg, s.mayWall)
 		// The list is read under the lock: it must be newer than a verdict that preceded a resume.
-		if p, err = advance(ctx, st, keys, cfg, s.deps.Appliance, *s.customers.Load(), s.lines, garden); err != nil {
+		if p, err = advance(ctx, st, keys, cfg, deps, s.lines, s.mayWall); err != nil {
 			return err
 		}
 		s.dropDelivered(st)

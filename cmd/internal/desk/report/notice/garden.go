@@ -132,7 +132,7 @@ func (l line) awaitDelivery() {
 
 // takeClaim begins a probation, if the customer has recorded a cleanup.
 func (l line) takeClaim() {
-	at := l.view.Cleanups[l.name]
+	at := later(l.view.Cleanups[l.name], l.view.PresumedCleanups[l.name])
 	if l.view.isUndone(l.name, l.Claimed) {
 		l.ProbationEnd = time.Time{}
 		l.Probations = max(0, l.Probations-1)

@@ -53,6 +53,8 @@ type View struct {
 	// AwaitsGarden has the customers with an event that the garden lacks, and AwaitsNotice with one that another
 	// output lacks.
 	AwaitsGarden, AwaitsNotice map[string]bool
+	// PresumedCleanups are those by an address whose holder is not proven yet. They free a line, and end no ticket.
+	PresumedCleanups map[string]time.Time
 	// MayWall says that the detector learns who is walled.
 	MayWall bool
 }
