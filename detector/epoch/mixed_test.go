@@ -217,6 +217,10 @@ func (n *mixedNetwork) decide(w *Window) {
 		seeds["verdicts"] = []wire.Seed{{Host: server, Role: wire.C2, Port: 8443, Feed: "case 1"}}
 		w.Verdicts.Bots, w.Verdicts.Botnets = bots, map[uint32][]flow.Host{1: bots}
 	}
+	if awaitsVerdict := w.Slice < n.confirmed; awaitsVerdict {
+		w.Verdicts.Suspected = []finding.Socket{{Host: server, Port: 8443}}
+		w.Verdicts.Watched = []flow.Host{server}
+	}
 	if counts(n.named) {
 		w.Families = []finding.Family{family}
 	}

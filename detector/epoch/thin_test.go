@@ -132,18 +132,24 @@ func TestThinEpochs(t *testing.T) {
 			t.Errorf("no network has a finding of the kind %s", r.Name)
 		}
 	}
+	if !found[suspectedServer] {
+		t.Error("no suspected server had a client")
+	}
 	if !found[otherServer] || spared < int64(seeds*mixedCustomers) {
 		t.Errorf("a botnet had another server: %v; customers were spared %d times", found[otherServer], spared)
 	}
 }
 
-const otherServer = "another server of a botnet"
+const otherServer, suspectedServer = "another server of a botnet", "a suspected server"
 
 func noteKinds(found map[string]bool, e *Epoch) {
 	for _, s := range e.Subjects {
 		for _, f := range s.Findings {
 			found[f.Kind] = true
 		}
+	}
+	for _, s := range e.Suspected {
+		found[suspectedServer] = found[suspectedServer] || len(s.Uses) > 0
 	}
 	for _, b := range e.Botnets {
 		found[otherServer] = found[otherServer] || len(b.Others) > 0
