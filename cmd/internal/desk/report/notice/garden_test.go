@@ -1,6 +1,7 @@
 package notice
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -22,21 +23,23 @@ type home struct {
 	view  View
 	rules Rules
 
-	does    []string // the kinds of its bot's traffic
-	blocked []string // those that the garden hides
-	server  string   // of the kind c2
-	address string
-	proof   flow.Proof // of the flows after proven
-	proven  time.Time
+	does      []string // the kinds of its bot's traffic
+	blocked   []string // those that the garden hides
+	server    string   // of the kind c2
+	address   string
+	proof     flow.Proof // of the flows after proven
+	proven    time.Time
+	next      string // the customer who has sent these flows, if it is not a
+	isAddress bool   // and no subscriber
 }
 
-func (*home) IsSubscriber(name string) bool  { return name == "a" }
+func (h *home) IsSubscriber(string) bool     { return !h.isAddress }
 func (*home) IsOnline(string) finding.Answer { return finding.AnswerYes }
 func (*home) Seal(_, _ *Event) Sealed        { return Sealed{} }
 
 func (h *home) Of(cl *Claim, customer string) Holder {
 	if cl.flowTime().After(h.proven) {
-		return Holder{Customer: customer, Proof: h.proof}
+		return Holder{Customer: cmp.Or(h.next, customer), Proof: h.proof, Tenure: "session"}
 	}
 	return Holder{Customer: customer, Proof: flow.Proven}
 }
@@ -161,6 +164,33 @@ func TestWhatWallsNobody(t *testing.T) {
 		})
 	}
 	f("one connection", "c2", func(h *home) { h.show("c2", 0) })
+	f("two connections far apart", "c2", func(h *home) {
+		h.rules.QuietAfter = 2 * time.Hour
+		h.show("c2", 0)
+		h.view.Outage = h.view.Now // which keeps the ticket open
+		h.wait("5h", "")
+		h.show("c2", 0)
+	})
+	f("failed connections after a scan", "scan", func(h *home) { h.view.Traffic[Subject{"a", "scan"}] = h.view.Now })
+	f("the next holder's scan", "scan", func(h *home) {
+		h.proven = h.view.Now.Add(-slice)
+		h.proof = flow.Awaited
+		h.show("scan", 0)
+		h.wait("5m", "")
+		h.next = "b"
+		h.proof = flow.Proven
+	})
+	f("an old proof beside new flows", "scan", func(h *home) {
+		h.show("scan", 40*time.Minute)
+		h.wait("3h", "")
+		h.proven = h.view.Now
+		h.proof = flow.Awaited
+		h.does = []string{"scan"}
+	})
+	f("an address", "scan", func(h *home) {
+		h.does = []string{"scan"}
+		h.isAddress = true
+	})
 	f("an unjudged case", "scan", func(h *home) { h.view.Traffic[Subject{"a", "c2"}] = h.view.Now })
 	f("a scan that has ended", "scan", func(h *home) { h.show("scan", 40*time.Minute) })
 	f("a report from the warning time", "listed", func(h *home) { h.show("listed", 55*time.Minute) })
@@ -314,6 +344,16 @@ func TestWithdrawalFrees(t *testing.T) {
 	h.wait("1h", "2:00 released retracted") // the old scan keeps only the ticket
 }
 
+// The finding stays, with an old connection to another server.
+func TestWithdrawnServerFrees(t *testing.T) {
+	h := newHome(t, "c2")
+	h.wait("2h", "0:05 infected, 1:25 walled")
+	h.does = nil
+	h.server = "other"
+	h.show("c2", 90*time.Minute)
+	h.wait("1h", "2:00 released retracted")
+}
+
 func TestLongerWarningFrees(t *testing.T) {
 	h := walledHome(t)
 	h.rules.Garden.Warning = 1000 * time.Hour
@@ -346,7 +386,20 @@ func TestCleanupTakesAWhile(t *testing.T) {
 	f("soon", "30m", "3:30 quiet cleaned", func(*home) {})
 	f("late", "3h", "11:00 quiet", func(*home) {})
 	f("a report of a later time", "30m", "", func(h *home) { h.show("listed", 0) })
-	f("another bot", "30m", "", func(h *home) { h.show("c2", 0) })
+	f("another bot", "30m", "9:45 quiet", func(h *home) {
+		h.does = []string{"c2"}
+		h.wait("45m", "")
+		h.does = nil
+	})
+	f("a flow that awaits its proof", "30m", "9:00 quiet", func(h *home) {
+		h.proven = h.view.Now.Add(-slice)
+		h.proof = flow.Awaited
+		h.show("scan", 0)
+	})
+	f("a late report of the bot's last minutes", "30m", "", func(h *home) {
+		h.wait("30m", "3:30 quiet cleaned")
+		h.show("listed", 55*time.Minute)
+	})
 }
 
 func TestDeviceThatWasOffIsNotCured(t *testing.T) {
@@ -371,5 +424,22 @@ func TestOnlyANewFindingCountsAgainstTheLimit(t *testing.T) {
 	h.wait("10m", "0:20 quiet cleaned")
 	if len(h.Held()) != 1 {
 		t.Errorf("got %v, want the notice about the other server held", h.Held())
+	}
+	other := h.view.Hosts["a"].Findings
+	clear(h.view.Hosts)
+	h.server = "s"
+	h.show("c2", 0)
+	h.view.Hosts["a"] = Host{Findings: append(other, h.view.Hosts["a"].Findings...)}
+	h.wait("0s", "0:30 returned")
+	if got := h.incident().Last.Findings; len(got) != 1 {
+		t.Errorf("got %+v, want the return without the held finding", got)
+	}
+}
+
+func TestOneBurstHasNoRate(t *testing.T) {
+	h := newHome(t, "scan")
+	h.wait("5m", "0:05 infected")
+	if got := h.incident().Paces[0].PerDay(); got != 0 {
+		t.Errorf("got %v probes a day, want no rate", got)
 	}
 }
