@@ -89,7 +89,11 @@ func (g *garden) post(t notice.Type, incident, name, session string) error {
 }
 
 func (g *garden) postAt(evidence time.Time, t notice.Type, incident, name, session string) error {
-	out, err := output.New(output.Config{Format: "flowhound", URL: "http://" + g.listen, SecretFile: filepath.Join(g.dir, "webhook"), Timeout: hangTimeout})
+	cfg := output.Config{Format: "flowhound", URL: "http://" + g.listen, SecretFile: filepath.Join(g.dir, "webhook"), Timeout: hangTimeout}
+	if t == notice.Walled || t == notice.Freed {
+		cfg.Garden = &output.Garden{Warning: time.Hour}
+	}
+	out, err := output.New(cfg)
 	if err != nil {
 		return err
 	}
