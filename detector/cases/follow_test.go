@@ -211,3 +211,18 @@ func TestSuspectedCampaignLasts(t *testing.T) {
 		d.UseShared(map[string]wire.Rules{"pop": {Exempt: map[string][]wire.Host{"scan": scanners}}})
 	})
 }
+
+// After a lapse there is no listing to inherit. The renewal confirms the next server.
+func TestMoveAfterLapse(t *testing.T) {
+	n := newNetwork(t, 1)
+	n.run(day, 'x', cameras)
+	n.run(10*day, 'y', cameras)
+	n.wantListed("")
+	if x := n.Find(1); !x.Open() || !x.MayBeControlledBy(named('y', 1).Host) {
+		t.Fatalf("got the state %s, want an open case that watches y: %s", x.State(), history(x))
+	}
+	n.judge(wire.Verdict{Case: 1, Is: Botnet})
+	if !n.isListed(wireName('y').Pseudonym) {
+		t.Error("the renewal does not list y")
+	}
+}

@@ -126,6 +126,7 @@ func TestJudge(t *testing.T) {
 	f("cleaned bots", AfterNotice, leaving(c2Port, 10, 10), arrived(otherPort, 10))
 	f("cleaned bots keep the port", UnsureAfterNotice, leaving(c2Port, 10, 10), arrived(c2Port, 10))
 	f("false claims beside witnesses", Successor, leaving(c2Port, 30, 25), next(c2Port))
+	f("two witnesses", Unsure, leaving(c2Port, 4, 2), arrived(c2Port, 4))
 	f("most owners claim their update", UnsureAfterNotice, leaving(c2Port, 30, 25), next(otherPort))
 	f("some owners update without a word", UnsureAfterNotice, leaving(c2Port, 15, 0), arrived(otherPort, 15))
 	f("the page of an unknown garden", UnsureAfterNotice, leaving(c2Port, 30, 0), next(443))
