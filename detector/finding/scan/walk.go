@@ -1,6 +1,8 @@
 package scan
 
 import (
+	"slices"
+
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -17,17 +19,21 @@ const (
 	perKnown = -46
 )
 
+// fewRetried is how many old targets a host must try again for its scan to go on.
+const fewRetried = 8
+
 // walk is the test of one service. It takes links in the order in which they began, and remembers its
 // highest point, so later links never lower the result.
 type walk struct {
 	list           checks
-	targets        finding.Targets // the dead addresses that have a link
-	unanswered     int             // all links without an answer
-	probes         int             // of the targets, see [finding.Link.IsProbe]
-	rawProbes      int             // likewise
-	tries          int             // flows to the targets
-	tried          uint64          // the targets, with the skipped ones
-	last           flow.Slice      // in which the host tried one last
+	targets        finding.Targets        // the dead addresses that have a link
+	unanswered     int                    // all links without an answer
+	probes         int                    // of the targets, see [finding.Link.IsProbe]
+	rawProbes      int                    // likewise
+	tries          int                    // flows to the targets
+	tried          uint64                 // the targets, with the skipped ones
+	last           flow.Slice             // in which the host tried a new one last, or many
+	retried        [fewRetried]flow.Slice // the newest slices of any targets, ascending
 	rate           flow.Rate
 	thinned        []thinned // the counts that have begun and not ended
 	points         int       // of the best span that ends now
@@ -127,7 +133,7 @@ func (k *walk) addDead(l finding.Link) {
 	k.tried++
 	k.tries += int(l.Flows())
 	k.points += k.perDeadIn(l.First())
-	k.last = max(k.last, l.Last())
+	k.noteLast(l)
 	k.rate = max(k.rate, l.Rate())
 	if l.IsProbe() {
 		k.probes++
@@ -135,6 +141,15 @@ func (k *walk) addDead(l finding.Link) {
 	if l.IsRawProbe() {
 		k.rawProbes++
 	}
+}
+
+// noteLast dates the scan. A program that keeps trying a few dead servers on the scanned port does not prolong it.
+func (k *walk) noteLast(l finding.Link) {
+	if l.Last() > k.retried[0] {
+		k.retried[0] = l.Last()
+		slices.Sort(k.retried[:])
+	}
+	k.last = max(k.last, l.First(), k.retried[0])
 }
 
 // perDeadIn returns the points of a dead address in a slice.
