@@ -24,7 +24,7 @@ var reasonWords = map[string]string{
 	"verdict":     "the review of its case did not confirm it",
 	"dismissal":   "the finding was dismissed",
 	"exemption":   "the host is exempt from the finding",
-	"feed":        "the threat feed no longer supports it",
+	"feed":        "its feed entry or its confirmed server was withdrawn",
 	"evidence":    "the evidence is only a hint now",
 	"attribution": "by later accounting, not this subscriber's flow",
 	"merged":      "the incident goes on in another ticket",

@@ -84,3 +84,18 @@ func TestDetectorLearnsOfTheGarden(t *testing.T) {
 	wantPut(`{"walled":[]}`)
 	wantPut("")
 }
+
+func TestRetractedReturnDisprovesNoCleanup(t *testing.T) {
+	now := time.Now()
+	history := []api.TicketEvent{
+		{Time: now, Incident: "a", Type: "infected"},
+		{Time: now, Incident: "a", Type: "quiet", Reason: "cleaned"},
+		{Time: now, Incident: "b", Type: "returned", Reason: "not_cleaned"},
+		{Time: now, Incident: "b", Type: "retracted", Reason: "feed"},
+	}
+	for steps, want := range map[int]int{2: 1, 3: 0, 4: 1} {
+		if got := outcomesOf(coursesOf(history[:steps]), 7, now).Cleaned; got != want {
+			t.Errorf("%d steps: got %d cleaned, want %d", steps, got, want)
+		}
+	}
+}

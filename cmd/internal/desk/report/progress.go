@@ -81,7 +81,7 @@ func coursesOf(history []api.TicketEvent) (all []course) {
 			ids = append(ids, e.Incident)
 			courses[e.Incident] = &course{opened: e.Time, since: e.Time, isReturn: typ == notice.Returned}
 			wasNoCleanup := e.Reason == string(notice.NotCleaned) || e.Reason == string(notice.Undone)
-			if wasNoCleanup && lastEnded != nil {
+			if wasNoCleanup && lastEnded != nil && !isRetracted(history, e.Incident) {
 				lastEnded.ended = time.Time{}
 				courses[e.Incident].since = lastEnded.since
 			}
@@ -99,6 +99,12 @@ func coursesOf(history []api.TicketEvent) (all []course) {
 		}
 	}
 	return all
+}
+
+func isRetracted(history []api.TicketEvent, incident string) bool {
+	return slices.ContainsFunc(history, func(e api.TicketEvent) bool {
+		return e.Incident == incident && notice.Type(e.Type) == notice.Retracted
+	})
 }
 
 // outcomesOf counts what became of the incidents in some days before now.

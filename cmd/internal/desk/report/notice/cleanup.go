@@ -104,6 +104,11 @@ func (t *step) undoCleanup(name string, in *Incident) {
 	}
 }
 
+// isAfterCleanup reports whether the flow of a claim is newer than the cleanup, and than the time that it took.
+func (in *Incident) isAfterCleanup(cl *Claim) bool {
+	return cl.flowTime().After(later(in.Cleaned, in.Settled))
+}
+
 // isClaimed reports whether a cleanup has ended the incident, which may be nil.
 func (in *Incident) isClaimed() bool { return in.state() == Quiet && in.Last.Reason == Cleaned }
 

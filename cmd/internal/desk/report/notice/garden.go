@@ -40,6 +40,8 @@ type Garden struct {
 	Claimed      time.Time `json:"claimed,omitzero"` // the time of the newest cleanup
 	Probations   int       `json:"probations,omitempty"`
 	ProbationEnd time.Time `json:"probation_end,omitzero"`
+	// LacksClaim says that the last view did not have that cleanup. One view may miss it while it is being proven.
+	LacksClaim bool `json:"lacks_claim,omitempty"`
 }
 
 // IsWalled reports whether the line is in the garden. g may be nil.
@@ -133,7 +135,10 @@ func (l line) awaitDelivery() {
 // takeClaim begins a probation, if the customer has recorded a cleanup.
 func (l line) takeClaim() {
 	at := later(l.view.Cleanups[l.name], l.view.PresumedCleanups[l.name])
-	if l.view.isUndone(l.name, l.Claimed) {
+	isMissing := at.Before(l.Claimed)
+	wasAnothers := isMissing && l.LacksClaim
+	l.LacksClaim = isMissing
+	if wasAnothers || l.view.isUndone(l.name, l.Claimed) {
 		l.ProbationEnd = time.Time{}
 		l.Probations = max(0, l.Probations-1)
 		l.Claimed = earlier(l.Claimed, at)
@@ -162,31 +167,60 @@ func (l line) whyFree() Reason {
 	if l.isOnProbation() {
 		return Cleaned
 	}
-	var hidden, stopped, goesOn int
+	has := map[sight]bool{}
 	for _, w := range l.Warnings {
-		switch {
-		case !w.Walls:
-		case !l.shows(w.Kind):
-			hidden++
-		case l.in.paceOf(w.Kind).hasStopped():
-			stopped++
-		default:
-			goesOn++
+		if w.Walls {
+			has[l.sightOf(w)] = true
 		}
 	}
 	switch {
-	case goesOn > 0 && l.Silence < l.rules.longestRest():
-		return ""
-	case goesOn > 0:
-		return Check
-	case stopped > 0 && hidden == 0:
-		return BotStopped
-	case hidden == 0:
+	case len(has) == 0:
 		return Unfounded
-	case stopped > 0 || l.Silence >= l.rules.QuietAfter: // only outside does the silence mean something
+	case has[goesOn]:
+		return ""
+	case has[doubtful]:
 		return Check
+	case has[stopped] && has[hidden]:
+		return Check
+	case has[stopped]:
+		return BotStopped
 	}
 	return ""
+}
+
+// sight is what flows tell of the activity that a line is walled for.
+type sight int
+
+const (
+	goesOn sight = iota
+	stopped
+	hidden   // nothing, because of the garden
+	doubtful // too little to keep the line walled
+)
+
+func (l line) sightOf(w *Warning) sight {
+	p := l.in.paceOf(w.Kind)
+	hasLeftWindow := !w.isReport() && w.Last.Before(l.view.WindowStart)
+	switch {
+	case l.shows(w.Kind) && p.hasStopped():
+		return stopped
+	case hasLeftWindow: // the detector could no longer tell that the finding is withdrawn
+		return doubtful
+	case !l.shows(w.Kind) && l.Silence < l.rules.QuietAfter:
+		return hidden
+	case !l.shows(w.Kind) || l.Silence >= l.rules.longestRest():
+		return doubtful
+	case p != nil && l.rests(w, p):
+		return doubtful
+	}
+	return goesOn
+}
+
+// rests reports whether an active bot would have been seen again. Its ticket waits longer: for the end of a
+// night, and of traffic that convicts nobody.
+func (l line) rests(w *Warning, p *Pace) bool {
+	needed := p.neededByRate(l.rules)
+	return needed > 0 && max(p.Silence, p.Last.Sub(w.Last)) >= needed
 }
 
 func (l line) free(why Reason) {

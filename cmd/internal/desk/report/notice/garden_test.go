@@ -354,6 +354,64 @@ func TestWithdrawnServerFrees(t *testing.T) {
 	h.wait("1h", "2:00 released retracted")
 }
 
+// The garden has shown the traffic to the withdrawn server, and blocks the other one.
+func TestWithdrawnServerShowsNoStop(t *testing.T) {
+	h := newHome(t, "c2")
+	h.wait("2h", "0:05 infected, 1:25 walled")
+	h.does = nil
+	h.show("c2", 35*time.Minute)
+	h.wait("3h", "")
+}
+
+func TestNoLineStaysBeyondTheWindow(t *testing.T) {
+	h := walledHome(t, "scan")
+	h.view.WindowStart = h.view.Now
+	h.wait("1h", "2:00 released check, 2:05 walled")
+}
+
+func TestFailedConnectionsKeepNobodyWalled(t *testing.T) {
+	h := walledHome(t)
+	h.does = nil
+	for range 6 {
+		h.view.Traffic[Subject{"a", "scan"}] = h.view.Now
+		h.wait("30m", "")
+	}
+	h.view.Traffic[Subject{"a", "scan"}] = h.view.Now
+	h.wait("30m", "5:00 released check")
+}
+
+func TestLongPauseKeepsNobodyWalled(t *testing.T) {
+	h := walledHome(t)
+	h.incident().Paces[0].LongestPause = 16 * time.Hour
+	h.does = nil
+	h.wait("2h", "3:00 released check")
+}
+
+func TestAnothersCleanupEndsTheProbation(t *testing.T) {
+	h := walledHome(t)
+	presumed := map[string]time.Time{"a": h.view.Now}
+	h.view.PresumedCleanups = presumed
+	h.wait("10m", "2:00 released cleaned")
+	h.view.PresumedCleanups = nil
+	h.wait("0s", "")
+	h.view.PresumedCleanups = presumed
+	h.wait("10m", "")
+	h.view.PresumedCleanups = nil
+	h.wait("10m", "2:25 walled")
+}
+
+func TestReinfectionQuotesNoCleanedFinding(t *testing.T) {
+	h := newHome(t, "scan", "c2")
+	h.rules.Garden = nil
+	h.wait("3h", "0:05 infected")
+	h.claim()
+	h.wait("20m", "3:00 quiet cleaned, 3:05 returned")
+	h.does = nil
+	h.wait("2h", "4:20 quiet cleaned")
+	h.does = []string{"scan"}
+	h.wait("1h", "5:25 returned")
+}
+
 func TestLongerWarningFrees(t *testing.T) {
 	h := walledHome(t)
 	h.rules.Garden.Warning = 1000 * time.Hour

@@ -76,7 +76,7 @@ func (in *Incident) evidence() []*Claim {
 // the address's previous holder.
 func (in *Incident) isNews(cl *Claim) bool {
 	isUnreported := in.state() == Retracted || cl.flowTime().After(in.lastFlow())
-	return isUnreported && cl.flowTime().After(later(in.Cleaned, in.Settled))
+	return isUnreported && in.isAfterCleanup(cl)
 }
 
 // hasReported reports whether the incident is open, and a claim of a kind stands.

@@ -75,7 +75,7 @@ func (in *Incident) recoverKinds() {
 func (in *Incident) newKinds(r Rules) []*Claim {
 	isKnown := func(cl *Claim) bool {
 		kind := cl.Finding.Kind
-		return !slices.Contains(r.Selected, kind) || slices.Contains(in.Kinds, kind) || !cl.flowTime().After(in.Cleaned)
+		return !slices.Contains(r.Selected, kind) || slices.Contains(in.Kinds, kind) || !in.isAfterCleanup(cl)
 	}
 	return newestOfEach(slices.DeleteFunc(in.evidence(), isKnown))
 }

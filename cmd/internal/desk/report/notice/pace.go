@@ -125,15 +125,22 @@ func (p *Pace) PerDay() (rate float64) {
 	return rate
 }
 
-// needed returns [Pace.Needed]. After n sightings of a Poisson process in a time s, the next pause is longer than t with
-// the probability (s / (s + t))^n, which allows for a rate that few sightings overstate. Real bots also rest, as
-// on a computer that is off at night, so the longest pause counts too.
+// needed returns [Pace.Needed]. Real bots also rest, as on a computer that is off at night, so the longest pause counts too.
 func (p *Pace) needed(r Rules) time.Duration {
+	byRate := p.neededByRate(r)
+	if byRate == 0 || 2*p.LongestPause > r.longestWait() {
+		return 0
+	}
+	return max(byRate, 2*p.LongestPause)
+}
+
+// neededByRate is needed for a bot that never rests. After n sightings of a Poisson process in a time s, the next pause
+// is longer than t with the probability (s / (s + t))^n, which allows for a rate that few sightings overstate.
+func (p *Pace) neededByRate(r Rules) time.Duration {
 	seconds := math.Inf(1)
 	for _, o := range p.observations() {
 		seconds = min(seconds, o.during.Seconds()*math.Expm1(-math.Log(chance)/o.sightings))
 	}
-	seconds = max(seconds, 2*p.LongestPause.Seconds())
 	if seconds > r.longestWait().Seconds() {
 		return 0
 	}

@@ -24,7 +24,7 @@ func (cl *Claim) isReport() bool { return cl.Finding.Report != nil && cl.Finding
 // isLateReport reports whether a claim goes with the next reminder, although it is older than the last one. A
 // report comes a day after its row, so it is never news about a bot that FlowHound sees itself.
 func (in *Incident) isLateReport(cl *Claim) bool {
-	return in.IsOpen() && cl.isReport() && cl.Proof >= flow.Assumed && cl.flowTime().After(in.Cleaned)
+	return in.IsOpen() && cl.isReport() && cl.Proof >= flow.Assumed && in.isAfterCleanup(cl)
 }
 
 // awaitsReports reports whether an incident rests on a report, and too few later ones have lacked its

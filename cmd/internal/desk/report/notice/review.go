@@ -110,7 +110,7 @@ func (in *Incident) needs(cl *Claim, before, after []*Claim) bool {
 	isNoOlder := func(other *Claim) bool { return isRival(other) && !other.flowTime().Before(cl.flowTime()) }
 	isReplaced := slices.ContainsFunc(before, isNewer) || slices.ContainsFunc(after, isNoOlder)
 	isSent := slices.ContainsFunc(in.At(Sent), isNoOlder)
-	mayBeQuoted := cl.Stage == Ready && in.IsOpen()
+	mayBeQuoted := cl.Stage == Ready && in.IsOpen() && cl.flowTime().After(in.Settled)
 	return !isReplaced && !isSent && (in.isNews(cl) || mayBeQuoted || cl.Stage == Discarded)
 }
 

@@ -119,15 +119,18 @@ func (l line) watchBot() {
 		l.Silence += l.view.Watched
 	}
 	for _, w := range l.Warnings {
-		deadline := l.deadline(w)
-		at := l.lastSighting(w.Kind)
-		// The deadline can move, and a finding can lose its newest evidence with one of its servers.
-		isExcused := !w.Last.After(deadline) || !at.IsZero() && !at.After(deadline)
-		if isExcused {
+		if !w.Last.After(l.deadline(w)) { // which has moved
 			w.forgetActivity()
 		}
-		if !w.End.IsZero() && at.After(later(deadline, w.Last)) {
+		switch at := l.lastSighting(w.Kind); {
+		case at.IsZero() || w.End.IsZero():
+		case !at.After(l.deadline(w)):
+			w.forgetActivity()
+		case at.After(w.Last):
 			l.seeActivity(w, at)
+		case l.isFromGarden(w.Last) && !l.isFromGarden(at): // the server that the garden showed is withdrawn
+			w.Last = at
+			w.IsShown = false
 		}
 		l.chooseEvidence(w)
 	}
@@ -175,7 +178,8 @@ func (l line) canWall(w *Warning, cl *Claim) bool {
 func (l line) lastSighting(kind string) (last time.Time) {
 	for _, p := range l.sighted[l.name] {
 		if p.Kind == kind {
-			last = later(last, l.view.lastOf(l.name, p))
+			// Long after the evidence flow, failed connections may be those of ordinary programs.
+			last = later(last, earlier(l.view.lastOf(l.name, p), p.Time.Add(freshFlow)))
 		}
 	}
 	return last
@@ -186,11 +190,14 @@ func (l line) seeActivity(w *Warning, at time.Time) {
 		w.First = at
 	}
 	w.Last = at
-	if l.IsWalled() && at.Sub(l.Since) > l.view.lag() {
+	if l.isFromGarden(at) {
 		w.IsShown = true
 		l.Silence = 0
 	}
 }
+
+// isFromGarden reports whether the line was surely walled at the time of some evidence.
+func (l line) isFromGarden(at time.Time) bool { return l.IsWalled() && at.Sub(l.Since) > l.view.lag() }
 
 // isActive reports whether the bot has gone on after a deadline, and still does.
 func (l line) isActive(w *Warning) bool {
