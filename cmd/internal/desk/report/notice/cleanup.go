@@ -77,6 +77,28 @@ func (t *step) settle(name string, in *Incident) {
 	t.closeAsCleaned(name, in)
 }
 
+// cure notes that some traffic of a closed incident has stopped. If it outlasted the cleanup only briefly, its flows
+// open no ticket: those of a slow scan can become evidence hours later.
+func (t *step) cure(in *Incident, p *Pace) {
+	outlasted := p.Last.Sub(in.Cleaned)
+	isBrief := outlasted > 0 && outlasted <= t.rules.cleanupTime()
+	if isBrief && !p.IsCured {
+		in.Settled = later(in.Settled, p.Last.Add(t.view.lag()))
+	}
+	p.IsCured = true
+}
+
+// noteReturn tells a false claim from a new infection, which gets a new warning time. It follows the event [Returned].
+func (t *step) noteReturn(d draft, isFalseClaim bool) {
+	c := t.Customers[d.customer]
+	switch {
+	case isFalseClaim:
+		d.History[len(d.History)-1].Reason = string(NotCleaned)
+	case !c.Garden.IsWalled():
+		c.Garden = nil
+	}
+}
+
 func (r Rules) cleanupTime() time.Duration {
 	if r.Garden == nil {
 		return cleanupTime
@@ -104,10 +126,10 @@ func (t *step) undoCleanup(name string, in *Incident) {
 	}
 }
 
-// isAfterCleanup reports whether the flow of a claim is newer than the cleanup, and than the time that it took.
-func (in *Incident) isAfterCleanup(cl *Claim) bool {
-	return cl.flowTime().After(later(in.Cleaned, in.Settled))
-}
+// cleanSince returns the end of the latest cleanup, with the time that it took.
+func (in *Incident) cleanSince() time.Time { return later(in.Cleaned, in.Settled) }
+
+func (in *Incident) isAfterCleanup(cl *Claim) bool { return cl.flowTime().After(in.cleanSince()) }
 
 // isClaimed reports whether a cleanup has ended the incident, which may be nil.
 func (in *Incident) isClaimed() bool { return in.state() == Quiet && in.Last.Reason == Cleaned }

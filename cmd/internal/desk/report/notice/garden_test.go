@@ -222,7 +222,9 @@ func TestUnconfirmedNoticeIsNoWarning(t *testing.T) {
 func TestNewReportWalls(t *testing.T) {
 	h := newHome(t)
 	h.show("c2", 0)
-	h.wait("60h", "0:00 infected")
+	h.wait("30h", "0:00 infected")
+	h.show("c2", 0)
+	h.wait("30h", "")
 	h.show("listed", 50*time.Hour)
 	h.wait("1h", "60:00 still_infected new_kind")
 	h.show("listed", 20*time.Hour)
@@ -410,6 +412,43 @@ func TestReinfectionQuotesNoCleanedFinding(t *testing.T) {
 	h.wait("2h", "4:20 quiet cleaned")
 	h.does = []string{"scan"}
 	h.wait("1h", "5:25 returned")
+}
+
+func TestLongSilenceEarnsANewWarning(t *testing.T) {
+	h := newHome(t)
+	h.rules.RemindAfter = 24 * time.Hour
+	h.show("c2", 0)
+	h.wait("50h", "0:00 infected")
+	h.does = []string{"c2"}
+	h.proven = h.view.Now
+	h.proof = flow.Awaited
+	h.wait("1h", "")
+	h.proof = flow.Proven
+	h.wait("2h", "51:00 still_infected, 52:20 walled")
+}
+
+// The scan was seen to stop. Flows could not tell about the rare C2 traffic.
+func TestReinfectionEarnsNewWarnings(t *testing.T) {
+	h := newHome(t, "scan")
+	h.show("c2", 0)
+	h.wait("30m", "0:00 infected, 0:05 still_infected new_kind")
+	h.claim()
+	h.does = nil
+	h.wait("150m", "0:30 quiet cleaned")
+	h.show("scan", 0)
+	h.does = []string{"c2"}
+	h.wait("2h", "3:00 returned, 3:05 still_infected new_kind, 4:25 walled")
+}
+
+func TestLateEvidenceOfABriefScan(t *testing.T) {
+	h := walledHome(t)
+	h.claim()
+	h.does = nil
+	h.wait("20m", "2:00 quiet cleaned, 2:00 released cleaned")
+	h.view.Traffic[Subject{"a", "scan"}] = h.view.Now
+	h.wait("5h", "")
+	h.show("scan", 5*time.Hour)
+	h.wait("1h", "")
 }
 
 func TestLongerWarningFrees(t *testing.T) {

@@ -199,11 +199,11 @@ func (t *step) schedule(d draft) {
 func (t *step) send(d draft) {
 	e := d.event(t.view.Now)
 	e.Account = t.view.Holders.Seal(&e, d.Last)
-	isFalseClaim := d.reason == "" && d.disprovesCleanup(t.rules)
+	isFalseClaim := d.disprovesCleanup(t.rules)
 	d.markSent()
 	d.record(e)
-	if isFalseClaim {
-		d.History[len(d.History)-1].Reason = string(NotCleaned)
+	if d.typ == Returned && d.reason != Undone {
+		t.noteReturn(d, isFalseClaim)
 	}
 	t.reckon(d.customer, d.Incident)
 	t.Events = append(t.Events, e)

@@ -31,7 +31,7 @@ func (t *step) watch(name string, in *Incident) {
 		}
 		isOver := p.hasStopped() || p.Silence >= t.rules.longestWait()
 		if isOver && !in.CleanedAt().IsZero() {
-			p.IsCured = true
+			t.cure(in, p)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (in *Incident) paceFor(kind string, at time.Time) *Pace {
 		p = &Pace{Kind: kind}
 		in.Paces = append(in.Paces, p)
 	}
-	if p.IsCured && at.After(later(in.Cleaned, p.Last)) {
+	if p.IsCured && at.After(later(in.cleanSince(), p.Last)) {
 		*p = Pace{Kind: kind}
 	}
 	return p

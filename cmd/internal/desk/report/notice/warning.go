@@ -14,6 +14,8 @@ const (
 	freshReport = 48 * time.Hour
 	// freshFlow is that age for a flow of a bot that is rarely seen. Its proof may take an Interim-Update.
 	freshFlow = 2 * time.Hour
+	// warningLasts is the silence after which a bot that shows up may be a new infection, though its ticket is open.
+	warningLasts = 48 * time.Hour
 )
 
 // Warning is a kind of finding that a subscriber was told of, and that can therefore wall its line.
@@ -76,7 +78,8 @@ func (l line) warn() {
 			w.End = w.Delivered.Add(l.rules.Garden.Warning)
 		}
 	}
-	if l.in.Told != flow.Proven {
+	lacksReminder := len(l.Warnings) == 0 && l.in.Active.Sub(l.in.lastFlow()) >= warningLasts
+	if l.in.Told != flow.Proven || l.isLongSilent() || lacksReminder {
 		return
 	}
 	for _, kind := range l.rules.Garden.Kinds {
@@ -86,12 +89,14 @@ func (l line) warn() {
 	}
 }
 
+func (l line) isLongSilent() bool { return l.in.Silence >= warningLasts && !l.in.awaitsReports() }
+
 // isVoid reports whether a warning was wrong, or its infection is over.
 func (l line) isVoid(w *Warning) bool {
 	isWithdrawn := func(cl *Claim) bool { return cl.Finding.Kind == w.Kind && cl.Withdrawn != "" }
 	pace := l.in.paceOf(w.Kind)
 	switch {
-	case !slices.Contains(l.rules.Garden.Kinds, w.Kind):
+	case !slices.Contains(l.rules.Garden.Kinds, w.Kind), l.isLongSilent():
 		return true
 	case l.in.hasReported(w.Kind):
 		return false
