@@ -43,6 +43,8 @@ func (c *Cases) Verdicts() finding.Verdicts {
 	former := c.Former()
 	v := finding.Verdicts{Cleared: c.cleared(former)}
 	v.Cleaned = c.cleaned(former)
+	v.Treated = c.treatments(former)
+	v.Walled = c.walled(former)
 	v.Targets = c.targets(former)
 	v.Convictions = c.convictions(former)
 	c.addTracks(&v, former)

@@ -20,15 +20,64 @@ const claimHours = 2
 
 func (f follower) claimTime() flow.Slice { return claimHours * hour(f.day) }
 
+// earliestCleaning returns the first slice in which a customer may have done what it claims.
+func earliestCleaning(c Cleanup, day flow.Slice) flow.Slice {
+	claimTime := claimHours * hour(day)
+	return max(c.Since, claimTime+1) - claimTime
+}
+
+// earliestWalling returns the first slice in which a line may have been walled. The garden acts before the detector is told.
+func earliestWalling(s Stay) flow.Slice { return max(s.From, 2) - 1 }
+
+// walled returns [finding.Verdicts.Walled]. former has the hosts' former names.
+func (c *Cases) walled(former map[flow.Pseudonym][]flow.Pseudonym) map[flow.Pseudonym]graph.Period {
+	if len(c.Stays) == 0 {
+		return nil
+	}
+	periods := make(map[flow.Pseudonym]graph.Period, len(c.Stays))
+	for _, s := range c.Stays {
+		for _, name := range append([]flow.Pseudonym{s.Host.Pseudonym}, former[s.Host.Pseudonym]...) {
+			periods[name] = graph.Period{From: earliestWalling(s), To: s.end()}
+		}
+	}
+	return periods
+}
+
+// treatments returns [finding.Verdicts.Treated]. Each lasts for a day after the claim or the release, because the update
+// of the device may follow. former has the hosts' former names.
+func (c *Cases) treatments(former map[flow.Pseudonym][]flow.Pseudonym) map[flow.Pseudonym]graph.Period {
+	if len(c.Cleanups)+len(c.Stays) == 0 {
+		return nil
+	}
+	periods := map[flow.Pseudonym]graph.Period{}
+	add := func(host flow.Pseudonym, from, last flow.Slice) {
+		p := graph.Period{From: from, To: last + c.day}
+		if other, hasOther := periods[host]; hasOther {
+			p = graph.Period{From: min(p.From, other.From), To: max(p.To, other.To)}
+		}
+		periods[host] = p
+		for _, name := range former[host] {
+			periods[name] = p
+		}
+	}
+	for _, cleanup := range c.Cleanups {
+		add(cleanup.Host.Pseudonym, earliestCleaning(cleanup, c.day), cleanup.Since)
+	}
+	for _, stay := range c.Stays {
+		add(stay.Host.Pseudonym, earliestWalling(stay), cmp.Or(stay.To, c.At))
+	}
+	return periods
+}
+
 // treated returns [succession.Client.Treated] of a bot that a listed server had last in a slice.
 func (f follower) treated(bot flow.Host, last flow.Slice) (since flow.Slice) {
 	if cleanup, isCleaned := f.known.CleanupOf(bot.Pseudonym); isCleaned {
-		since = max(cleanup.Since, f.claimTime()+1) - f.claimTime()
+		since = earliestCleaning(cleanup, f.day)
 	}
 	stay, wasWalled := f.known.StayOf(bot.Pseudonym)
 	isBack := stay.To > 0 && last > stay.To+1
 	if wasWalled && !isBack {
-		walled := max(stay.From, 2) - 1 // the garden acts before the detector is told
+		walled := earliestWalling(stay)
 		since = min(cmp.Or(since, walled), walled)
 	}
 	return since

@@ -52,6 +52,8 @@ func (w *Window) choose(v *graph.View) (c graph.Choice) {
 	others, areAll := succession.Candidates(v, w.Verdicts.Botnets)
 	c.Servers = append(located(v, proposed), others...)
 	c.FlagsAll = !areAll
+	c.Dated = w.Verdicts.Treated
+	c.Walled = w.Verdicts.Walled
 	return c
 }
 

@@ -3,6 +3,7 @@ package finding
 import (
 	"time"
 
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -31,6 +32,10 @@ type Verdicts struct {
 	Cleared map[flow.Pseudonym][]string
 	// Cleaned has when customers have cleaned up.
 	Cleaned map[flow.Pseudonym]time.Time
+	// Treated has when a cleanup or the walled garden may have led customers to new servers.
+	Treated map[flow.Pseudonym]graph.Period
+	// Walled has when customers were in the walled garden.
+	Walled map[flow.Pseudonym]graph.Period
 	// Targets has, by kind, the servers or victims of the cases of rules that are still found, and not confirmed.
 	Targets map[string][]flow.Pseudonym
 	// Convictions has the members of the cases that rest on feed entries, each with its evidence flow.

@@ -50,6 +50,8 @@ type extra struct {
 	inbox   []Inbound
 	intakes []intake
 	history History
+
+	webBegins map[flow.Host]flow.Slice // the exception: a search reads it, of any host in [Choice.Dated]
 }
 
 // newActivity returns one of some vertices, without their links.

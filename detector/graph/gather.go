@@ -39,11 +39,14 @@ func (g *Graph) FreezeScreened(s *Screen, isThin bool, choose func(*View) Choice
 	if s != nil && !choice.FlagsAll && v.hasCustomers() {
 		a.flag(screener{finder: in.finder, scale: scale{Screen: s}}, sums, choice, in.visited)
 	}
+	if !isThin {
+		in.dated = choice.Dated
+	}
 	a.gather(in, isThin)
 	if isThin {
 		return v, nil, a
 	}
-	return v, g.pacedChains(n), a
+	return v, in.withoutWalled(g.pacedChains(n), choice.Walled), a
 }
 
 // newCountedActivity returns the activity of a new view, with the counts of its links.
@@ -100,6 +103,7 @@ type gatherer struct {
 	finder
 	activity *Activity
 	visited  bitset.Set[Vertex]
+	dated    map[flow.Pseudonym]Period
 	replies  []lastReply // of all its hosts
 	links    slab[Outbound]
 	chains   slab[Recurring]
@@ -125,6 +129,7 @@ func (in *gatherer) recordOf(x Vertex) record {
 	if isFlagged {
 		in.extra.history = in.graph.historyOf(in.view.Host(x))
 	}
+	in.extra.webBegins = in.webBeginsOf(x)
 	return record{
 		links:  in.links.sortedCopy(in.lists.links, func(a, b Outbound) int { return byLastUse(&a, &b) }),
 		chains: in.chains.sortedCopy(in.lists.chains, func(a, b Recurring) int { return byLastUse(&a.Outbound, &b.Outbound) }),
@@ -182,11 +187,11 @@ func (e *extra) clone() *extra {
 	if len(e.sent) == 0 {
 		e.intakes = slices.DeleteFunc(e.intakes, func(l intake) bool { return !l.isLarge() })
 	}
-	if len(e.sent)+len(e.inbox)+len(e.intakes) == 0 && e.history.last == (Visits{}) {
+	if len(e.sent)+len(e.inbox)+len(e.intakes)+len(e.webBegins) == 0 && e.history.last == (Visits{}) {
 		return nil
 	}
 	slices.SortFunc(e.inbox, func(a, b Inbound) int { return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Flows, b.Flows)) })
-	return &extra{sent: cloneOrNil(e.sent), inbox: cloneOrNil(e.inbox), intakes: cloneOrNil(e.intakes), history: e.history}
+	return &extra{sent: cloneOrNil(e.sent), inbox: cloneOrNil(e.inbox), intakes: cloneOrNil(e.intakes), history: e.history, webBegins: e.webBegins}
 }
 
 // byLastUse is the order of [Activity.Links].

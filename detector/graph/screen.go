@@ -29,6 +29,10 @@ type Choice struct {
 	Flagged []Vertex
 	// FlagsAll makes the screen void, as a view without customers does.
 	FlagsAll bool
+	// Dated has the customers for [Activity.WebLinkBegan]. A thin activity ignores it.
+	Dated map[flow.Pseudonym]Period
+	// Walled has when customers were in the walled garden. The chains that they began then are left out.
+	Walled map[flow.Pseudonym]Period
 }
 
 // wholeShare is the sum of shares that flags a customer.

@@ -32,6 +32,7 @@ type edge struct {
 	verdicts finding.Verdicts
 	reports  []wire.Report
 	tenures  []wire.Tenure
+	oldest   flow.Slice // of the window; 0 if it is long
 }
 
 // program is what some customers run.
@@ -138,6 +139,7 @@ func (e *edge) compute(nodes int) []*epoch.Epoch {
 	for self := range nodes {
 		g := graph.Of(owned[self], graph.DefaultConfig())
 		g.Apply(1, slices.DeleteFunc(slices.Clone(halves), func(c flow.Contact) bool { return !owned[self][c.Local.Shard] }))
+		g.Expire(e.oldest)
 		w := epoch.Window{Slice: 1000, End: func(s flow.Slice) time.Time { return time.Unix(300*int64(s), 0) }, Verdicts: e.verdicts}
 		w.Witnesses, w.Tenures = finding.WitnessesOf(e.reports), e.tenures
 		if nodes > 1 {

@@ -60,6 +60,7 @@ func (h *neighbourhood) join(sights []sight) error {
 	}
 	h.mergeHosts()
 	h.dropServed()
+	h.splitTreated()
 	h.ports = h.portsOfBots()
 	h.twins = h.twinServers()
 	return nil

@@ -117,6 +117,7 @@ func (n *node) sight(r request) (s sight) {
 		u.Seed = n.IsSeed(x)
 		u.Customer = true
 		history := n.historyOf(x)
+		treatment, isTreated := n.treatmentOf(x)
 		uses = n.usesOf(x, uses)
 		for _, use := range uses {
 			index, isKnown := indexes[use.host]
@@ -128,6 +129,7 @@ func (n *node) sight(r request) (s sight) {
 			}
 			l := userLink{Server: index, Service: use.service, Pace: use.pace, OwnPort: use.ownPort}
 			l.IsWithAttack = n.beganWithAttack(history, use)
+			l.MayFollowNotice = isTreated && n.mayFollowNotice(x, use, treatment, history)
 			if use.service == anyWeb && isAsked[index] {
 				l.Service = n.webService(x, use.host)
 			}

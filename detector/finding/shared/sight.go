@@ -71,6 +71,8 @@ type userLink struct {
 	Pace         campaign.Pace
 	OwnPort      uint16 // the user's, if it may be the server
 	IsWithAttack bool   // see [node.beganWithAttack]
+
+	MayFollowNotice bool // see [node.mayFollowNotice]
 }
 
 // server is a host that users have links to.

@@ -17,6 +17,7 @@ var anyWeb = finding.Service{Proto: finding.TCP, Port: 443}
 type serverUse struct {
 	host    graph.Vertex
 	service finding.Service // anyWeb for a web port
+	first   flow.Slice      // see [finding.Link.First]; 0 for a visit
 	// began is the slice in which the link began, 0 if the flows do not tell.
 	began   flow.Slice
 	pace    campaign.Pace
@@ -66,7 +67,7 @@ func (n *node) usesOf(x graph.Vertex, room []serverUse) []serverUse {
 }
 
 func useOf(l finding.Link, ownPort uint16) serverUse {
-	use := serverUse{host: l.Peer(), service: l.Service(), pace: paceOf(l), ownPort: ownPort}
+	use := serverUse{host: l.Peer(), service: l.Service(), first: l.First(), pace: paceOf(l), ownPort: ownPort}
 	if l.Service().Layer() == graph.Web {
 		use.service = anyWeb
 	}
