@@ -181,6 +181,10 @@ func (f follower) reviewSuccessors() {
 func (f follower) restsOnCleaned(t *Track) bool {
 	isRare := func(s finding.Service) bool { return s.Layer() == graph.Open }
 	keepsRarePort := slices.ContainsFunc(f.commonServices(t.Parent, t.Host), isRare)
+	parent := f.Track(t.Parent)
+	if movedAtOnce := parent.Used <= t.Began+1; movedAtOnce && keepsRarePort { // owners update one by one
+		return false
+	}
 	witnesses, cleaned := 0, 0
 	for _, m := range t.Bots {
 		cleanup, isCleaned := f.known.CleanupOf(m.Host.Pseudonym)
