@@ -24,13 +24,13 @@ const (
 func (g *TicketGarden) say() string {
 	switch {
 	case g.State == GardenWalled && g.ClaimsLeft == 0:
-		return "The line is in the walled garden. After repeated false claims, a cleanup no longer frees it."
+		return "The line is in the walled garden. After repeated false claims, a cleanup no longer frees it at once."
 	case g.State == GardenWalled:
 		return "The line is in the walled garden. A cleanup frees it."
 	case g.State == GardenProbation:
 		return "The line is on probation, and is walled if its bot is active after " + toTheMinute(g.Until) + "."
 	case g.State == GardenFree:
-		return "The line is free, and is walled only if its bot is active again."
+		return "The line is free, and is walled only for new activity of a kind that the garden takes."
 	case g.Until.IsZero():
 		return "The warning time before the walled garden begins when the notice is delivered."
 	}

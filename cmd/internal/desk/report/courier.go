@@ -110,12 +110,13 @@ func (c *courier) deliver(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	batch := c.pending()
-	batch = batch[:min(len(batch), batchSize)]
+	pending := c.pending()
+	batch := pending[:min(len(pending), batchSize)]
 	events, err := keys.reveal(batch)
 	if keys.Wipe(); err != nil {
 		return 0, err
 	}
+	markObsolete(events, pending)
 	output.Advise(events, c.texts.Load())
 	sent, err := c.out.Send(ctx, events)
 	if sent > 0 {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/detector/api"
 )
 
@@ -143,6 +144,24 @@ func putGarden(ctx context.Context, a Appliance, walled []string) error {
 		return err
 	}
 	return answer.Close()
+}
+
+// markObsolete marks the events [notice.Walled] of a batch whose release is pending too, as after an outage of the garden.
+// The batch is the beginning of the pending events.
+func markObsolete(batch []output.Event, pending []queued) {
+	isWall := func(e output.Event) bool { return e.Type == notice.Walled }
+	if !slices.ContainsFunc(batch, isWall) {
+		return
+	}
+	lastRelease := map[string]int{}
+	for i := range pending {
+		if pending[i].Type == notice.Freed {
+			lastRelease[pending[i].Incident] = i
+		}
+	}
+	for i, e := range batch {
+		batch[i].IsObsolete = isWall(e) && i < lastRelease[e.Incident]
+	}
 }
 
 // gardenOf returns what a ticket says of the garden, nil if its line cannot be walled.

@@ -57,6 +57,7 @@ func (s *State) expiryAt(v *View) time.Time { return cmp.Or(s.expiry, v.Now) }
 func (g *Garden) takeBack(corrected func(time.Time) time.Time) {
 	g.Since = corrected(g.Since)
 	g.Claimed = corrected(g.Claimed)
+	g.CheckDue = corrected(g.CheckDue)
 	g.ProbationEnd = corrected(g.ProbationEnd)
 	for _, w := range g.Warnings {
 		w.Delivered = corrected(w.Delivered)

@@ -8,9 +8,6 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// MaxProbations is how many claims free a line before its bot is seen to stop.
-const MaxProbations = 3
-
 // GardenRules say when a line is walled.
 type GardenRules struct {
 	Kinds     []string      // of the findings that wall
@@ -40,6 +37,9 @@ type Garden struct {
 	Claimed      time.Time `json:"claimed,omitzero"` // the time of the newest cleanup
 	Probations   int       `json:"probations,omitempty"`
 	ProbationEnd time.Time `json:"probation_end,omitzero"`
+	// CheckDue is when a line whose bot the garden hides is let out, because that cleanup may have worked.
+	CheckDue time.Time `json:"check_due,omitzero"`
+	Checks   int       `json:"checks,omitempty"` // that claims without a probation have earned
 	// LacksClaim says that the last view did not have that cleanup. One view may miss it while it is being proven.
 	LacksClaim bool `json:"lacks_claim,omitempty"`
 }
@@ -115,6 +115,9 @@ func (t *step) guard(name string, c *Customer) {
 	if why := l.whyFree(); why != "" {
 		l.free(why)
 	}
+	if l.isCheckDue() {
+		l.CheckDue = time.Time{}
+	}
 	l.wall()
 	if len(l.Warnings) == 0 {
 		c.Garden = nil
@@ -130,112 +133,6 @@ func (l line) awaitDelivery() {
 	if l.Last.Reason == Cleaned && !l.ProbationEnd.IsZero() {
 		l.ProbationEnd = l.view.Now.Add(l.rules.Garden.Probation)
 	}
-}
-
-// takeClaim begins a probation, if the customer has recorded a cleanup.
-func (l line) takeClaim() {
-	at := later(l.view.Cleanups[l.name], l.view.PresumedCleanups[l.name])
-	isMissing := at.Before(l.Claimed)
-	wasAnothers := isMissing && l.LacksClaim
-	l.LacksClaim = isMissing
-	if wasAnothers || l.view.isUndone(l.name, l.Claimed) {
-		l.ProbationEnd = time.Time{}
-		l.Probations = max(0, l.Probations-1)
-		l.Claimed = earlier(l.Claimed, at)
-	}
-	if !at.After(l.Claimed) {
-		return
-	}
-	l.Claimed = at
-	end := l.view.Now.Add(l.rules.Garden.Probation)
-	switch warningEnd := l.WarningEnd(); {
-	case warningEnd.IsZero() || warningEnd.After(end): // the line is free anyway
-	case l.isOnProbation(): // or a button that is pressed again and again would keep it so
-	case l.Probations < MaxProbations:
-		l.Probations++
-		l.ProbationEnd = end
-	}
-}
-
-func (l line) isOnProbation() bool { return l.view.Now.Before(l.ProbationEnd) }
-
-// whyFree returns why a walled line must leave the garden, "" if it stays or is not walled.
-func (l line) whyFree() Reason {
-	if !l.IsWalled() {
-		return ""
-	}
-	if l.isOnProbation() {
-		return Cleaned
-	}
-	has := map[sight]bool{}
-	for _, w := range l.Warnings {
-		if w.Walls {
-			has[l.sightOf(w)] = true
-		}
-	}
-	switch {
-	case len(has) == 0:
-		return Unfounded
-	case has[goesOn]:
-		return ""
-	case has[doubtful]:
-		return Check
-	case has[stopped] && has[hidden]:
-		return Check
-	case has[stopped]:
-		return BotStopped
-	}
-	return ""
-}
-
-// sight is what flows tell of the activity that a line is walled for.
-type sight int
-
-const (
-	goesOn sight = iota
-	stopped
-	hidden   // nothing, because of the garden
-	doubtful // too little to keep the line walled
-)
-
-func (l line) sightOf(w *Warning) sight {
-	p := l.in.paceOf(w.Kind)
-	hasLeftWindow := !w.isReport() && w.Last.Before(l.view.WindowStart)
-	switch {
-	case l.shows(w.Kind) && p.hasStopped():
-		return stopped
-	case hasLeftWindow: // the detector could no longer tell that the finding is withdrawn
-		return doubtful
-	case !l.shows(w.Kind) && l.Silence < l.rules.QuietAfter:
-		return hidden
-	case !l.shows(w.Kind) || l.Silence >= l.rules.longestRest():
-		return doubtful
-	case p != nil && l.rests(w, p):
-		return doubtful
-	}
-	return goesOn
-}
-
-// rests reports whether an active bot would have been seen again. Its ticket waits longer: for the end of a
-// night, and of traffic that convicts nobody.
-func (l line) rests(w *Warning, p *Pace) bool {
-	needed := p.neededByRate(l.rules)
-	return needed > 0 && max(p.Silence, p.Last.Sub(w.Last)) >= needed
-}
-
-func (l line) free(why Reason) {
-	l.tell(l.Last.Release(why, l.view.Now))
-	l.Addresses = nil
-	for _, w := range l.Warnings {
-		w.forgetActivity()
-	}
-}
-
-// Release returns the event that frees whom an event has walled.
-func (e *Event) Release(why Reason, now time.Time) Event {
-	r := Event{Type: Freed, Reason: why, Pseudonym: e.Pseudonym, Score: e.Score, Findings: e.Findings, Account: e.Account}
-	r.stamp(now, e)
-	return r
 }
 
 // wall walls each address at which the bot is active.
@@ -265,7 +162,8 @@ func (l line) wall() {
 // resumesAtOnce reports whether traffic that seemed to have stopped in the garden came back with the release.
 func (l line) resumesAtOnce(w *Warning) bool {
 	wasSilent := l.Last != nil && (l.Last.Reason == BotStopped || l.Last.Reason == Check)
-	return wasSilent && w.IsShown && w.First.Sub(l.Since) <= l.view.lag()
+	isVisible := w.IsShown || l.shownAttacks[w.Kind]
+	return wasSilent && isVisible && w.First.Sub(l.Since) <= l.view.lag()
 }
 
 // walled returns the event that walls the address of the first claim. All events of a stay have one incident.

@@ -451,6 +451,24 @@ func TestLateEvidenceOfABriefScan(t *testing.T) {
 	h.wait("1h", "")
 }
 
+func TestClaimsEarnEverRarerChecks(t *testing.T) {
+	h := walledHome(t, "scan")
+	h.Customers["a"].Garden.Probations = MaxProbations - 1
+	h.claim()
+	h.wait("3h", "2:00 quiet cleaned, 2:00 released cleaned, 2:05 returned, 3:05 walled, 4:00 released check, 4:05 walled")
+	h.claim()
+	h.wait("2h", "5:00 quiet cleaned, 6:00 released check, 6:05 returned, 6:05 walled")
+	h.claim()
+	h.does = nil
+	h.wait("6h", "7:00 quiet cleaned, 9:00 released check")
+}
+
+func TestOtherLinesTellWhatTheGardenShows(t *testing.T) {
+	h := walledHome(t, "scan")
+	h.Customers["b"] = walledHome(t).Customers["a"]
+	h.wait("30m", "2:15 released check")
+}
+
 func TestLongerWarningFrees(t *testing.T) {
 	h := walledHome(t)
 	h.rules.Garden.Warning = 1000 * time.Hour

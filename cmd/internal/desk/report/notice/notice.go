@@ -103,9 +103,10 @@ type step struct {
 	view  *View
 	rules Rules
 
-	sighted map[string][]score.Part // the listed findings, by the customer that they count for
-	awaited map[Subject]bool        // the kinds of those whose flow no record has proven yet
-	loose   map[string][]*Claim     // the claims that need an incident, by customer
+	sighted      map[string][]score.Part // the listed findings, by the customer that they count for
+	awaited      map[Subject]bool        // the kinds of those whose flow no record has proven yet
+	loose        map[string][]*Claim     // the claims that need an incident, by customer
+	shownAttacks map[string]bool         // see [State.attacksShown]
 	// These notices are subject to the limit. Events that end an incident never are.
 	opening, reminders []draft
 }
@@ -121,6 +122,7 @@ func (s *State) Step(v View, r Rules) Outcome {
 	})
 	t := &step{State: s, view: &v, rules: r, sighted: map[string][]score.Part{}, loose: map[string][]*Claim{}}
 	t.awaited = map[Subject]bool{}
+	t.shownAttacks = s.attacksShown()
 	t.attribute()
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
 		t.advance(name, s.Customers[name])

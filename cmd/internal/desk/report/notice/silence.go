@@ -29,7 +29,8 @@ func (t *step) watch(name string, in *Incident) {
 		if online == finding.AnswerYes {
 			p.Online += t.view.Watched
 		}
-		isOver := p.hasStopped() || p.Silence >= t.rules.longestWait()
+		wasInUse := p.Online == 0 || p.Online >= p.Needed // as far as accounting tells
+		isOver := p.hasStopped() && wasInUse || p.Silence >= t.rules.longestWait()
 		if isOver && !in.CleanedAt().IsZero() {
 			t.cure(in, p)
 		}

@@ -34,6 +34,8 @@ type Event struct {
 	Reported reportfile.Details
 	// SubscriberText is "" until [Advise] sets it.
 	SubscriberText string
+	// IsObsolete says that the event is to be skipped.
+	IsObsolete bool
 }
 
 // source returns the address that a finding's flow names by a pseudonym.
@@ -94,7 +96,7 @@ func (o *Output) Send(ctx context.Context, events []Event) (int, error) {
 	var places []int // of each message's event
 	for i := range events {
 		value := o.format(&events[i], o.reporter)
-		if value == nil {
+		if value == nil || events[i].IsObsolete {
 			continue
 		}
 		body, err := json.Marshal(value)
