@@ -37,9 +37,9 @@ type Garden struct {
 	Claimed      time.Time `json:"claimed,omitzero"` // the time of the newest cleanup
 	Probations   int       `json:"probations,omitempty"`
 	ProbationEnd time.Time `json:"probation_end,omitzero"`
-	// CheckDue is when a line whose bot the garden hides is let out, because that cleanup may have worked.
+	// CheckDue is when the line is let out if flows cannot tell whether it is clean. Checks counts those that double.
 	CheckDue time.Time `json:"check_due,omitzero"`
-	Checks   int       `json:"checks,omitempty"` // that claims without a probation have earned
+	Checks   int       `json:"checks,omitempty"`
 	// LacksClaim says that the last view did not have that cleanup. One view may miss it while it is being proven.
 	LacksClaim bool `json:"lacks_claim,omitempty"`
 }
@@ -154,9 +154,28 @@ func (l line) wall() {
 	for i, cl := range active {
 		if address := cl.Origin(l.name); !slices.Contains(l.Addresses, address) {
 			l.Addresses = append(l.Addresses, address)
+			l.replanCheck(cl)
 			l.tell(l.walled(active[i:]))
 		}
 	}
+}
+
+// replanCheck comes before a claim walls its address.
+func (l line) replanCheck(cl *Claim) {
+	switch {
+	case cl.isReport(): // flows cannot check on its bot
+		l.CheckDue = time.Time{}
+	case l.IsWalled() && l.holdsWalledAddress(cl.flowTime()): // so this is a second line, and no reconnect
+		l.planCheck()
+	}
+}
+
+// holdsWalledAddress reports whether the subscriber still has the address of the last event at some time.
+func (l line) holdsWalledAddress(at time.Time) bool {
+	p := l.Last.Findings[0]
+	p.Flow = new(*p.Flow)
+	p.Flow.Time = at
+	return l.proofOf(&Claim{Finding: p, Host: l.name}) != flow.Disputed
 }
 
 // resumesAtOnce reports whether traffic that seemed to have stopped in the garden came back with the release.

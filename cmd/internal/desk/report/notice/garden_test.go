@@ -469,6 +469,22 @@ func TestOtherLinesTellWhatTheGardenShows(t *testing.T) {
 	h.wait("30m", "2:15 released check")
 }
 
+func TestNoCheckThatTellsNothing(t *testing.T) {
+	f := func(want string, returns func(*home)) {
+		t.Helper()
+		h := newHome(t, "scan")
+		h.wait("75m", "0:05 infected, 1:15 walled")
+		h.incident().Paces[0].LongestPause = 3 * time.Hour
+		h.claim()
+		h.does = nil
+		h.wait("110m", "1:15 quiet cleaned, 1:15 released cleaned")
+		returns(h)
+		h.wait("2h", want)
+	}
+	f("3:10 returned, 3:10 walled", func(h *home) { h.does = []string{"scan"} })
+	f("3:05 returned, 3:10 walled", func(h *home) { h.show("listed", 0) })
+}
+
 func TestLongerWarningFrees(t *testing.T) {
 	h := walledHome(t)
 	h.rules.Garden.Warning = 1000 * time.Hour
@@ -478,9 +494,13 @@ func TestLongerWarningFrees(t *testing.T) {
 func TestSecondLineOfALogin(t *testing.T) {
 	h := walledHome(t)
 	h.address = "y"
-	h.wait("1h", "2:05 walled")
+	h.wait("20m", "2:05 walled")
 	h.address = "x"
-	h.wait("1h", "")
+	h.wait("20m", "")
+	h.wait("4h", "3:05 released check, 3:10 walled")
+	if got := h.Customers["a"].Garden.Addresses; !slices.Equal(got, []string{"x"}) {
+		t.Errorf("got %q walled, want only the line that goes on", got)
+	}
 }
 
 func TestCleanupTakesAWhile(t *testing.T) {

@@ -35,7 +35,13 @@ func (l line) takeClaim() {
 		l.Probations++
 		l.ProbationEnd = end
 		l.CheckDue = end.Add(firstCheck)
-	case l.CheckDue.IsZero():
+	default:
+		l.planCheck()
+	}
+}
+
+func (l line) planCheck() {
+	if l.CheckDue.IsZero() {
 		l.CheckDue = l.view.Now.Add(firstCheck << min(l.Checks, maxDoublings))
 		l.Checks++
 	}
@@ -43,4 +49,7 @@ func (l line) takeClaim() {
 
 func (l line) isOnProbation() bool { return l.view.Now.Before(l.ProbationEnd) }
 
-func (l line) isCheckDue() bool { return !l.CheckDue.IsZero() && !l.view.Now.Before(l.CheckDue) }
+func (l line) isCheckDue() bool {
+	mayShowSoon := l.IsWalled() && l.view.Now.Sub(l.Since) < 2*l.view.lag()
+	return !l.CheckDue.IsZero() && !l.view.Now.Before(l.CheckDue) && !mayShowSoon
+}

@@ -19,6 +19,8 @@ func (l line) whyFree() Reason {
 	switch {
 	case len(has) == 0:
 		return Unfounded
+	case len(l.Addresses) > 1 && l.isCheckDue(): // a finding does not tell which lines of a login go on
+		return Check
 	case has[goesOn]:
 		return ""
 	case has[doubtful] || has[hidden] && l.isCheckDue():
