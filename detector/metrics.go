@@ -73,7 +73,7 @@ var (
 	descCaseSign   = desc("case_sign", "Indicators for and against a botnet, for the same cases as case_hosts except those that are probably harmless. The value is always 1. Match on id, because the wording of sign can change.", "case", "speaks", "sign", "id")
 	descCaseAlarm  = desc("case_alarm_hosts", "Hosts in each case that raises an alert, by severity. Dismissed customers and the target of a flood or c2 case are not counted. The value is 0 once the case has a verdict, or while it has the other severity.", "case", "severity")
 	descConfirmed  = desc("confirmed_hosts", "Hosts in each case with the verdict botnet. The series ends when the case has been gone for a day.", "case")
-	descExpiring   = desc("confirmed_expiring", "Cases whose confirmation of a server expires within 3 days, while bots remain. The value is always 1.", "case")
+	descExpiring   = desc("confirmed_expiring", "Set to 1 for a confirmed case if the confirmation of a server expires within 3 days while bots remain, otherwise 0.", "case")
 	descJoined     = desc("confirmed_new_hosts", "Hosts that joined a confirmed botnet after the verdict and within the last 24 hours. The value is 0 once the case has another verdict.", "case")
 	descClusters   = desc("clusters", "Groups found in the last epoch, including benign and triaged ones. Kept for the dashboard of release 0.1.0.")
 	descLargest    = desc("largest_cluster_hosts", "Hosts in the largest open case whose confidence is above probably harmless. Kept for the alert rules of release 0.1.0.")
@@ -265,6 +265,8 @@ func collectConfirmed(out emitter, c *cases.Cases) {
 		}
 		if x := &c.All()[i]; x.Lapse > c.At { // afterwards the case itself alerts
 			out.gauge(descExpiring, 1, numberOf(x))
+		} else if c.Confirmed(x) {
+			out.gauge(descExpiring, 0, numberOf(x))
 		}
 	}
 }
