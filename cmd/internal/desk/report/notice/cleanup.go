@@ -53,24 +53,24 @@ func (t *step) settle(name string, in *Incident) {
 	if len(in.At(Accounting, Review, Released)) > 0 { // these would open the next ticket
 		return
 	}
-	var lastFlow time.Time
+	var stop time.Time // of the traffic that has stopped
+	end := in.Active
 	for _, p := range in.Paces {
-		switch {
-		case !p.Last.After(in.Cleaned): // the cleanup covers it
-		case p.First.After(in.Cleaned): // a new infection
+		if p.First.After(in.Cleaned) { // a new infection
 			return
-		case !p.hasStopped() && !in.isQuiet():
-			return
-		default:
-			lastFlow = later(lastFlow, p.Last)
 		}
+		if p.hasStopped() {
+			stop = later(stop, p.Last)
+		}
+		end = later(end, p.Last)
 	}
-	end := later(lastFlow, in.Active)
 	if end.Sub(in.Cleaned) > t.rules.cleanupTime() {
 		return
 	}
-	isReportedSince := end.Sub(lastFlow) > t.view.lag() // which may be another device
-	if isReportedSince && !in.isQuiet() {
+	// Reports and rarely sampled traffic take days to show a stop, so they count as ended with the rest. Later ones
+	// may be another device's.
+	hasEndedTogether := stop.After(in.Cleaned) && end.Sub(stop) <= t.view.lag()
+	if !hasEndedTogether && !in.isQuiet() {
 		return
 	}
 	in.Settled = end.Add(t.view.lag())

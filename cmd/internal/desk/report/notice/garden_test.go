@@ -537,6 +537,19 @@ func TestCleanupTakesAWhile(t *testing.T) {
 	})
 }
 
+func TestRareTrafficEndsWithTheScan(t *testing.T) {
+	h := newHome(t, "scan")
+	h.rules.Garden = nil
+	h.rules.Selected = nil
+	h.show("c2", 0)
+	h.wait("2h", "0:00 infected")
+	h.claim()
+	h.wait("30m", "2:00 quiet cleaned, 2:05 returned")
+	h.does = nil
+	h.show("c2", 10*time.Minute)
+	h.wait("2h", "3:30 quiet cleaned")
+}
+
 func TestDeviceThatWasOffIsNotCured(t *testing.T) {
 	h := newHome(t, "scan")
 	h.wait("1h", "0:05 infected")
