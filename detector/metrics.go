@@ -265,7 +265,7 @@ func collectConfirmed(out emitter, c *cases.Cases) {
 		}
 		if x := &c.All()[i]; x.Lapse > c.At { // afterwards the case itself alerts
 			out.gauge(descExpiring, 1, numberOf(x))
-		} else if c.Confirmed(x) {
+		} else if c.Confirmed(x) && shown < maxCaseSeries {
 			out.gauge(descExpiring, 0, numberOf(x))
 		}
 	}
