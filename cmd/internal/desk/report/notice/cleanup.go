@@ -88,6 +88,21 @@ func (t *step) cure(in *Incident, p *Pace) {
 	p.IsCured = true
 }
 
+// linkReturn gives the event of a return its thread and its cleanup. A bare address may have passed to somebody else,
+// so it gets a new thread, and a cleanup only if the same bot has gone on.
+func (t *step) linkReturn(d draft, e *Event) {
+	isSameSubscriber := d.Last.Pseudonym == d.customer && t.view.Holders.IsSubscriber(d.customer)
+	switch {
+	case d.reason == Undone: // it repeats the flows of the closed ticket
+		e.Continues = d.Last.Thread()
+	case isSameSubscriber:
+		e.Continues = d.Last.Thread()
+		e.Cleanup = Cleanup{Time: d.CleanedAt(), HasFailed: d.disprovesCleanup(t.rules)}
+	case d.disprovesCleanup(t.rules):
+		e.Cleanup = Cleanup{Time: d.CleanedAt(), HasFailed: true}
+	}
+}
+
 // noteReturn tells a false claim from a new infection, which gets a new warning time. It follows the event [Returned].
 func (t *step) noteReturn(d draft, isFalseClaim bool) {
 	c := t.Customers[d.customer]

@@ -1,6 +1,7 @@
 package notice
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"time"
@@ -51,7 +52,21 @@ type Event struct {
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.
 	Account Sealed `json:"account,omitzero"`
 	Kinds   Kinds  `json:"kinds,omitzero"`
+	// Continues is the first incident of the same customer, if this one is its return. See [Event.Thread].
+	Continues string `json:"continues,omitempty"`
+	// Cleanup is the recorded cleanup that the event [Returned] follows, zero if there was none.
+	Cleanup Cleanup `json:"cleanup,omitzero"`
 }
+
+// Cleanup is what a return says of the cleanup before it.
+type Cleanup struct {
+	Time time.Time `json:"time"`
+	// HasFailed says that the bot has outlasted it. Otherwise the return may be a new infection.
+	HasFailed bool `json:"failed,omitempty"`
+}
+
+// Thread returns the ID that an incident shares with its returns, as far as these are surely the same customer's.
+func (e *Event) Thread() string { return cmp.Or(e.Continues, e.Incident) }
 
 // Sealed is data that only a generation of the keys opens.
 type Sealed struct {
@@ -84,11 +99,14 @@ func (e *Event) stamp(now time.Time, last *Event) {
 	if last != nil {
 		previous = last.ID
 		e.Incident = last.Incident
+		e.Continues = last.Continues
 	}
 	sum := sha256.Sum256(fmt.Appendln(nil, e.Pseudonym, e.Type, e.Flow().Time.Unix(), previous))
 	e.ID = xarf.ID([16]byte(sum[:16]))
 	if e.Type == Infected || e.Type == Returned {
 		e.Incident = e.ID
+		e.Continues = ""
 	}
+	e.Cleanup = Cleanup{} // a retraction is a copy of the event before it
 	e.Created = now.UTC().Truncate(time.Second)
 }

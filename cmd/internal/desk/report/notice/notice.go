@@ -201,6 +201,9 @@ func (t *step) schedule(d draft) {
 func (t *step) send(d draft) {
 	e := d.event(t.view.Now)
 	e.Account = t.view.Holders.Seal(&e, d.Last)
+	if d.typ == Returned {
+		t.linkReturn(d, &e)
+	}
 	isFalseClaim := d.disprovesCleanup(t.rules)
 	d.markSent()
 	d.record(e)

@@ -36,6 +36,8 @@ type Event struct {
 	SubscriberText string
 	// IsObsolete says that the event is to be skipped.
 	IsObsolete bool
+	// IsTest marks an example, which is about no customer.
+	IsTest bool
 }
 
 // source returns the address that a finding's flow names by a pseudonym.
