@@ -69,6 +69,7 @@ type Report struct {
 	Server          string    `json:"c2_server,omitempty"`
 	ServerPort      uint16    `json:"c2_port,omitempty"`
 	ServerProtocol  string    `json:"c2_protocol,omitempty"`
+	Tags            []string  `json:"tags,omitempty"` // each is namespace:predicate
 	// FirstSeen and LastSeen are Time: at no other is the host known to have had the address.
 	FirstSeen time.Time `json:"first_seen"`
 	LastSeen  time.Time `json:"last_seen"`

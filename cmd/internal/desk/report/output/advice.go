@@ -13,7 +13,7 @@ func Advise(events []Event, texts *advice.Texts) {
 	for i := range events {
 		e := &events[i]
 		if e.Type.Accuses() || e.Type == notice.Walled { // for the garden's page
-			e.SubscriberText = texts.Render(e.infection())
+			e.SubscriberText = e.mark(texts.Render(e.infection()))
 		}
 	}
 }

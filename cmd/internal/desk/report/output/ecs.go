@@ -14,6 +14,7 @@ import (
 type ecsRecord struct {
 	Time    time.Time `json:"@timestamp"`
 	Message string    `json:"message"`
+	Tags    []string  `json:"tags,omitempty"`
 	ECS     struct {
 		Version string `json:"version"`
 	} `json:"ecs"`
@@ -84,7 +85,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	p, f := e.Findings[0], e.Flow()
 	m := e.malware()
 	r := ecsRecord{
-		Time: f.Time, Message: e.message(),
+		Time: f.Time, Message: e.message(), Tags: e.tags(),
 		Event: ecsEvent{ID: e.ID, Kind: "event", Category: []string{"intrusion_detection"}, Type: []string{"info"},
 			Module: "flowhound", Dataset: "flowhound.customers", Action: e.Type, Reason: e.Reason, Created: e.Created, Score: e.Score},
 		Source:      ecsEndpoint{Address: xarf.Name(e.Host), IP: e.Host.Addr(), Port: f.SrcPort},
@@ -100,7 +101,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	r.Threat.Indicator.IP = addressOf(m.server)
 	r.Threat.Indicator.Name = nameOf(m.server)
 	r.Threat.Indicator.Port = m.port
-	if e.Type.Accuses() {
+	if e.Type.Accuses() && !e.IsTest {
 		r.Event.Kind = "alert"
 	}
 	if public := e.public(); public.IsValid() {

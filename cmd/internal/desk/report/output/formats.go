@@ -19,6 +19,7 @@ type nativeEvent struct {
 	ID         string        `json:"id"`
 	Incident   string        `json:"incident"`
 	Type       notice.Type   `json:"type"`
+	IsTest     bool          `json:"test,omitempty"`
 	Reason     notice.Reason `json:"reason,omitempty"`
 	MergedInto string        `json:"merged_into,omitempty"`
 	Created    time.Time     `json:"created"`
@@ -45,6 +46,7 @@ func native(e *Event, _ xarf.Contact) any {
 		Message: e.message(), Pseudonym: e.Pseudonym, Score: e.Score, Subscriber: e.Subscriber, Session: e.Session,
 		Attribution: e.Attribution, MergedInto: e.MergedInto, Reported: e.Reported, SubscriberText: e.SubscriberText,
 	}
+	n.IsTest = e.IsTest
 	m := e.malware()
 	n.Family = m.family
 	n.Server = nameOf(m.server)
@@ -66,9 +68,34 @@ func native(e *Event, _ xarf.Contact) any {
 	return n
 }
 
-// message tells the event in words. It has only the finding of the evidence flow: at the time of
+// testMark begins each text of an example, and testTag marks it in the formats that have tags.
+const (
+	testMark = "TEST: "
+	testTag  = "flowhound:test"
+)
+
+// mark returns a text for people, with [testMark] if the event is an example.
+func (e *Event) mark(text string) string {
+	if e.IsTest {
+		return testMark + text
+	}
+	return text
+}
+
+// tags returns those of the event in ECS and XARF.
+func (e *Event) tags() []string {
+	if e.IsTest {
+		return []string{testTag}
+	}
+	return nil
+}
+
+// message tells the event in words.
+func (e *Event) message() string { return e.mark(e.summary()) }
+
+// summary says what happened. It has only the finding of the evidence flow: at the time of
 // another one the address may have been somebody else's.
-func (e *Event) message() string {
+func (e *Event) summary() string {
 	switch text := e.text(); {
 	case e.Type == notice.Walled:
 		return "This line belongs in the walled garden: its host " + text
@@ -118,10 +145,11 @@ func xarfReport(e *Event, reporter xarf.Contact) any {
 	}
 	p, m := e.Findings[0], e.malware()
 	r, err := xarf.New(xarf.Incident{ID: e.ID, Reporter: reporter, Host: e.Host, Server: m.server, ServerPort: m.port,
-		Findings: []xarf.Finding{{Kind: p.Kind, Text: e.text(), Family: m.family, Flow: p.Flow, Public: e.public()}}})
+		Findings: []xarf.Finding{{Kind: p.Kind, Text: e.mark(e.text()), Family: m.family, Flow: p.Flow, Public: e.public()}}})
 	if err != nil {
 		panic(fmt.Sprintf("BUG: event %s: %v", e.ID, err))
 	}
+	r.Tags = e.tags()
 	return r
 }
 

@@ -67,6 +67,9 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 		class = finding.Class{Taxonomy: "other", Type: "other"}
 		status = "offline"
 	}
+	if e.IsTest {
+		class = finding.Class{Taxonomy: "test", Type: "test"}
+	}
 	m := intelMQEvent{
 		Feed: "FlowHound", Time: utc(f.Time), Observed: utc(e.Created), Taxonomy: class.Taxonomy, Type: class.Type, Identifier: p.Kind, Status: status,
 		IP: e.Host.Addr(), Network: e.network(), SrcPort: f.SrcPort, DstPort: f.DstPort, Transport: transports[f.Proto], Text: e.message(),
