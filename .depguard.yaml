@@ -185,6 +185,14 @@ kafka:
 radius:
   files: ["!**/collector/subscribers/radius/*.go", "!**/testbench/exporter/*.go"]
   deny: {layeh.com/radius: see .depguard.yaml}
+mail:
+  files: ["!**/cmd/internal/desk/report/smtp/*.go"]
+  deny: {github.com/wneessen/go-mail: see .depguard.yaml}
+mail-server:
+  files: ["!**/cmd/internal/desk/report/smtp/smtptest/*.go"]
+  deny:
+    github.com/emersion: see .depguard.yaml
+    github.com/flowhound/flowhound/cmd/internal/desk/report/smtp/smtptest: it is only for tests
 ristretto:
   files: ["!**/collector/blind/*.go"]
   deny: {github.com/gtank/ristretto255: see .depguard.yaml}
