@@ -218,4 +218,6 @@ func TestBadConfig(t *testing.T) {
 	f(Config{Format: "ecs", URL: "desk.example/s3cr3t"}, "https://HOST/PATH")
 	f(Config{Format: "ecs", URL: "https://desk.example/", SecretFile: write(t, "s3cr3t")}, "base64")
 	f(Config{Format: "ecs", URL: "https://desk.example/", HTTPConfig: write(t, "tokens: 1")}, "http_config")
+	f(Config{Format: "ecs", File: "/a", Timeout: time.Second}, "timeout needs a url or mail")
+	f(Config{Format: "ecs", URL: "https://desk.example/", CAFile: "/a"}, "need mail")
 }
