@@ -51,7 +51,7 @@ export FLOWHOUND_REQUIRE_TOOLS := 1
 UNCACHED := -count=1
 endif
 
-.PHONY: help build run demo test test-changed test-long test-all race vet fuzz hostile bench cost figures pictures lint api generate check-generated units prometheus dashboards deps collectors kernel kernel-packages kernel-test check check-release packages check-packages check-debian13 install clean
+.PHONY: help build run demo test test-changed test-long test-all race vet fuzz hostile bench cost figures pictures lint api generate check-generated units prometheus dashboards deps collectors mail-servers kernel kernel-packages kernel-test check check-release packages check-packages check-debian13 install clean
 
 help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -161,6 +161,9 @@ deps: ## install the peers that the tests use, where root and apt are at hand
 collectors: ## install nfcapd, nfacctd and goflow2, which testbench measures beside FlowHound
 	@.ci/deps collectors
 
+mail-servers: ## install Postfix and Request Tracker, which the release checks of the mail output start
+	@.ci/deps mail
+
 kernel: ## build bin/kernel: ebpf_exporter, and programs that tell what Linux knows of FlowHound
 	@.ci/deps kernel
 	@mkdir -p bin/kernel
@@ -183,7 +186,7 @@ check-release: export FLOWHOUND_REQUIRE_TOOLS := 1
 check-release: export FLOWHOUND_RELEASE := 1
 check-release: TIMEOUT := 90m
 check-release: RACED := ./...
-check-release: kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
+check-release: mail-servers kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
 
 packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages
 	@VERSION='$(VERSION)' systemd/packages/build
