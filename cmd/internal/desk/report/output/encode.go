@@ -37,6 +37,9 @@ func (c Config) format() format {
 		if own.Event, isTaken = c.Take(e.Event); !isTaken {
 			return nil
 		}
+		if c.Mail != "" { // for a preview
+			return map[string]string{"subject": own.subject(), "body": own.letter()}
+		}
 		return formats[c.Format](&own, reporter)
 	}
 }

@@ -1,4 +1,4 @@
-// Package output writes events in the formats of abuse desks' tools, to files and webhooks. Its
+// Package output writes events in the formats of abuse desks' tools, to files, webhooks and mail. Its
 // errors never have a subscriber's address or name.
 package output
 
@@ -38,6 +38,9 @@ type Event struct {
 	IsObsolete bool
 	// IsTest marks an example, which is about no customer.
 	IsTest bool
+	// FirstMail is the ID of the event whose mail began the thread, "" if none has. Link is the URL of the
+	// customer's page in the console. Only a mail has them.
+	FirstMail, Link string
 }
 
 // source returns the address that a finding's flow names by a pseudonym.
@@ -72,9 +75,10 @@ type Output struct {
 	format   format
 	reporter xarf.Contact
 	sink     sink
+	mailer   *mailer // in place of the others
 }
 
-// New returns an output. It reads a webhook's secrets, and contacts nobody.
+// New returns an output. It reads its secrets, and contacts nobody.
 func New(c Config) (_ *Output, err error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -82,6 +86,8 @@ func New(c Config) (_ *Output, err error) {
 	o := &Output{format: c.format()}
 	o.reporter, _ = xarf.ParseContact(c.Reporter) // valid where the format uses it
 	switch {
+	case c.Mail != "":
+		o.mailer, err = newMailer(c)
 	case c.File != "":
 		o.sink = file(c.File)
 	case c.Directory != "":
@@ -94,6 +100,9 @@ func New(c Config) (_ *Output, err error) {
 
 // Send delivers events in their order, and returns how many of them need not be sent again.
 func (o *Output) Send(ctx context.Context, events []Event) (int, error) {
+	if o.mailer != nil {
+		return o.mailer.send(ctx, events)
+	}
 	var messages []message
 	var places []int // of each message's event
 	for i := range events {
@@ -113,4 +122,11 @@ func (o *Output) Send(ctx context.Context, events []Event) (int, error) {
 		}
 	}
 	return len(events), nil
+}
+
+// Close ends the connection that [Output.Send] keeps to an SMTP server. The output stays usable.
+func (o *Output) Close() {
+	if o.mailer != nil {
+		o.mailer.client.Close()
+	}
 }
