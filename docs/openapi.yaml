@@ -3012,6 +3012,9 @@ components:
         gone:
           description: True if the webhook answered 410. It is not tried again until the service restarts.
           type: boolean
+        refused:
+          description: The mails that the SMTP server has refused for good, and that the desk still lacks.
+          type: integer
 
     TicketState:
       description: |

@@ -445,6 +445,16 @@ groups:
             on disk, and are sent in order once the receiver accepts them. After status 410,
             repair the receiver or its URL, and restart flowhound-report.
 
+      - alert: FlowHoundReportRefused
+        expr: flowhound_report_refused_mails > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The SMTP server of output {{ $labels.output }} of {{ $labels.instance }} has refused {{ $value }} mails."
+          runbook: >-
+            These mails are set aside, and the others go on. `flowhound report status -c FILE` lists
+            them, and the server's log has the cause, such as a content filter. They are tried again
+            every hour. To give them up, run `flowhound report discard --refused`.
+
       - alert: FlowHoundReportBlind
         expr: increase(flowhound_report_watched_seconds_total[20m]) == 0
         for: 20m

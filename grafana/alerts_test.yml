@@ -410,3 +410,13 @@ tests:
       - expr: group by (output) (ALERTS{alertname="FlowHoundReportUndelivered", alertstate="firing"})
         eval_time: 55m
         exp_samples: [{labels: '{output="gone"}', value: 1}]
+
+  - name: a mail is set aside
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_report_refused_mails{job="flowhound-report", instance="a", output="desk"}', values: '0 1x5'}
+      - {series: 'flowhound_report_refused_mails{job="flowhound-report", instance="a", output="siem"}', values: '0x6'}
+    promql_expr_test:
+      - expr: group by (alertname, output) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="FlowHoundReportRefused", output="desk"}', value: 1}]

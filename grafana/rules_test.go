@@ -61,7 +61,7 @@ func TestRuleTestsBite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	running := `"DetectorBehind" "ConfirmationExpires"` // see alerts_test.yml
+	running := `"DetectorBehind" "ConfirmationExpires" "ReportRefused"` // see alerts_test.yml
 	for _, file := range []string{"alerts_test.go", "log_alerts_test.go", "mails_test.go", "report_test.go", "subscribers_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {

@@ -54,6 +54,8 @@ type ReportOutput struct {
 	Error string    `json:"error,omitempty"`
 	Since time.Time `json:"since,omitzero"`
 	Gone  bool      `json:"gone,omitempty"` // it answered 410, and is not tried again until a restart
+	// Refused counts the mails that its server has refused for good, and that it still lacks.
+	Refused int `json:"refused,omitempty"`
 }
 
 // The states of a ticket. If several apply, the first one counts.

@@ -107,3 +107,17 @@ func (c HTTPConfig) readWebConfig(stateDir string) (w web.Config, err error) {
 	}
 	return w, nil
 }
+
+// Scheme returns http or https. A file of web_config that this process cannot read, such as another unit's
+// credential, is taken to turn TLS on.
+func (c HTTPConfig) Scheme() string {
+	if c.webConfigFile() == "" {
+		return "http"
+	}
+	var w web.Config
+	text, err := smallfile.Read(c.webConfigFile(), smallfile.MaxSettings)
+	if err != nil || yaml.Unmarshal(text, &w) != nil || w.TLSConfig.IsEnabled() {
+		return "https"
+	}
+	return "http"
+}

@@ -8,7 +8,10 @@ import (
 	"io"
 	"log/slog"
 	"math"
+	"net"
 	"net/netip"
+	"net/url"
+	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -31,8 +34,8 @@ func NewReportCommand(newLogger func(io.Writer, app.LoggingConfig) *slog.Logger)
 		Long: `Follows the infected list and sends events with address, port and time. An event is sent
 when a customer becomes infected, is still infected a day later, becomes quiet, is infected
 again, or turns out to be a false positive. The report section of the configuration defines
-the outputs: files and webhooks, in IntelMQ, ECS or XARF format. Delivery is at least once,
-with a stable event id.
+the outputs: mail to your ticket system, or files and webhooks in IntelMQ, ECS or XARF format.
+Delivery is at least once, with a stable event id. A new destination gets the open incidents.
 
 The service needs the key file and collector.customers, and writes an audit line for each
 event. If new notices exceed report.max_per_hour, it holds them until you run
@@ -98,7 +101,26 @@ func ReportDeps(cfg app.Config, key, audit string) report.Deps {
 		Appliance: query.NewClient(cmp.Or(cfg.Report.Server, cfg.HTTP.Listen), cfg.Report.HTTPConfig).Beside(dir), Store: report.StoreIn(dir),
 		KeyFile: keys, AuditFile: cmp.Or(audit, filepath.Join(filepath.Dir(keys), "audit.jsonl")), User: cli.UserName(), Customers: customers,
 		SubscribersFile: cmp.Or(cfg.Collector.Subscribers.File, filepath.Join(dir, "subscribers")),
+		Console:         consoleURL(cfg),
 	}
+}
+
+// consoleURL returns report.console, or the best guess at it.
+func consoleURL(cfg app.Config) string {
+	address := cmp.Or(cfg.Report.Console, cfg.Report.Server, cfg.HTTP.Scheme()+"://"+cfg.HTTP.Listen)
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
+	}
+	u, err := url.Parse(strings.TrimRight(address, "/"))
+	if err != nil { // then no poll succeeds either
+		return ""
+	}
+	u.User = nil
+	if host := u.Hostname(); host == "" || net.ParseIP(host).IsUnspecified() {
+		host, _ = os.Hostname()
+		u.Host = net.JoinHostPort(host, u.Port())
+	}
+	return u.String()
 }
 
 // ReportProcess returns flowhound report as a process that runs until a signal. A reload calls load.
@@ -187,17 +209,26 @@ harmless by then. Later notices count towards the limit again.`,
 
 func newReportDiscardCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "discard --case N | --all",
-		Short: "drop held notices",
+		Use:   "discard --case N | --all | --refused",
+		Short: "drop held notices, or refused mails",
 		Long: `Drops held notices. Their findings cause no further notice while they stay on the infected
 list, but a new finding for the same customer does. Reporting stays stopped until you run
-flowhound report resume.`,
+flowhound report resume.
+
+--refused gives up the mails that the SMTP server has refused for good. Pass them on to the
+desk yourself first: they then count as delivered, also for a garden's warning time.`,
 		Args: cobra.NoArgs,
 	}
 	load := addReportFlags(cmd)
 	number := cmd.Flags().Uint32("case", 0, "drop the findings of case `N`")
 	all := cmd.Flags().Bool("all", false, "drop all held notices")
+	refused := cmd.Flags().Bool("refused", false, "drop the mails that are set aside")
+	cmd.MarkFlagsMutuallyExclusive("refused", "case")
+	cmd.MarkFlagsMutuallyExclusive("refused", "all")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *refused {
+			return discardRefused(cmd.OutOrStdout(), load)
+		}
 		if *all == (*number > 0) {
 			return errors.New("discard: want either --case N or --all")
 		}
@@ -213,4 +244,17 @@ flowhound report resume.`,
 		return err
 	}
 	return cmd
+}
+
+func discardRefused(w io.Writer, load reportLoader) error {
+	cfg, deps, err := load()
+	if err != nil {
+		return err
+	}
+	n, err := report.DiscardRefused(cfg.Report, deps)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(w, "discarded %s\n", finding.Plural(n, "refused mail"))
+	return err
 }

@@ -36,6 +36,9 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 		}
 	}
 	list.Outro = fmt.Sprintf("\ndry run: %s would be sent\n", finding.Plural(len(p.Events), "event"))
+	for _, name := range slices.Sorted(maps.Keys(p.Recaps)) {
+		list.Outro += fmt.Sprintf("output %s would also get %s that it lacks\n", name, finding.Plural(p.Recaps[name], "open incident"))
+	}
 	if len(p.Held) > 0 {
 		list.Outro += fmt.Sprintf("%s would be held until flowhound report resume: report.max_per_hour is %d\n", finding.Plural(len(p.Held), "notice"), cfg.MaxPerHour)
 	}
@@ -110,6 +113,7 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 		fmt.Fprintf(&b, "output %s: %s pending\n", name, finding.Plural(s.Pending[name], "event"))
 		b.WriteString(describeFailure(s.Service.Outputs, name))
 	}
+	b.WriteString(describeRefused(s.Refused))
 	var held [][]score.Part
 	for _, e := range s.Held {
 		held = append(held, e.Findings)
@@ -138,6 +142,29 @@ func describeFailure(outputs []api.ReportOutput, name string) string {
 		lines += "  no more attempts: repair the receiver or its url, and restart flowhound report\n"
 	}
 	return lines
+}
+
+// describeRefused returns the lines about the mails that are set aside, "" if none is.
+func describeRefused(mails []report.RefusedMail) string {
+	const most = 10
+	if len(mails) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "\nREFUSED and set aside: %s\n", finding.Plural(len(mails), "mail"))
+	for _, m := range mails[:min(len(mails), most)] {
+		what := fmt.Sprintf("%s %s", m.Type, m.Pseudonym)
+		if m.IsSuperseded {
+			what = "replaced by a later mail of its ticket"
+		}
+		fmt.Fprintf(&b, "  output %s, event %s: %s\n    %s: %s\n", m.Output, m.Event, what, cli.Minute(m.Time), escape.Line(m.Answer))
+	}
+	if len(mails) > most {
+		b.WriteString("  --output json lists the others\n")
+	}
+	b.WriteString("the SMTP server's log has the cause; a mail is tried again every hour and at a restart, unless it is replaced\n")
+	b.WriteString("to give them up: flowhound report discard --refused\n")
+	return b.String()
 }
 
 // printReviewQueue prints the queue by case.

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// output makes the deliveries to the desk or the garden fail, or lets them succeed again.
+// output makes the deliveries to the desk or the garden fail, lets them succeed again, or redirects them.
 func (w *world) output(c *call) error {
-	words, err := c.rest("desk|garden", "down|up")
+	words, err := c.rest("desk|garden", "down|up|new")
 	if err != nil {
 		return err
 	}
@@ -23,8 +23,24 @@ func (w *world) output(c *call) error {
 		return f.obstruct()
 	case state == "up" && f.isDown:
 		return w.endOutage(f)
+	case state == "new" && !f.isDown:
+		w.redirect(f)
+		return nil
 	}
 	return fmt.Errorf("%q: want down and up in turn", state)
+}
+
+// redirect gives an output another file from the next start on.
+func (w *world) redirect(f *eventFile) {
+	former := f.path
+	f.path += ".new"
+	f.offset = 0
+	for name, out := range w.appliance.outputs {
+		if out.File == former {
+			out.File = f.path
+			w.appliance.outputs[name] = out
+		}
+	}
 }
 
 // obstruct puts a folder in the place of the file, whose events have all been read.

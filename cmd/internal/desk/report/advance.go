@@ -14,6 +14,7 @@ type progress struct {
 	events  []notice.Event
 	skipped map[string]int // listed hosts without a notice, by reason
 	walled  []string
+	holders notice.Holders
 	watched time.Duration
 	blind   string // why no time counts as watched
 	stopped bool   // the limit was exceeded just now
@@ -62,6 +63,7 @@ func advance(ctx context.Context, st *state, keys *keyring, cfg Config, deps Dep
 	skipped[unconfirmed] = outcome.Awaited
 	skipped[disputed] = outcome.Disputed
 	p.events = outcome.Events
+	p.holders = h
 	p.walled = st.Walled()
 	p.skipped, p.watched, p.blind, p.stopped = skipped, v.Watched, st.Clock.Blind, running && !st.Stopped.IsZero()
 	return p, nil

@@ -1,9 +1,11 @@
 package report
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net"
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,6 +29,9 @@ type Config struct {
 	// Texts is the absolute path of a file that replaces the English texts for subscribers. See
 	// docs/manual/texts.md. Default: empty.
 	Texts string `yaml:"texts"`
+	// Console is the URL at which your desk opens the console, for the link in each mail. Empty means
+	// `server`, or else `http.listen`. Default: empty.
+	Console string `yaml:"console"`
 	// MaxPerHour is the maximum number of new incidents per hour. The return of a reported finding does
 	// not count. Above this limit, notices are held until you run `flowhound report resume`. Default: 100.
 	MaxPerHour int `yaml:"max_per_hour"`
@@ -79,6 +84,9 @@ func (c Config) Validate() error {
 	if c.Texts != "" && !filepath.IsAbs(c.Texts) {
 		return fmt.Errorf("texts %q: want an absolute path", c.Texts)
 	}
+	if c.Console != "" && !isBaseURL(c.Console) {
+		return errors.New("console: want a URL such as https://flowhound.isp.example:8470, without a login or a query")
+	}
 	times := map[string]time.Duration{"remind_after": c.RemindAfter, "quiet_after": c.QuietAfter, "forget_after": c.ForgetAfter, "interval": c.Interval}
 	for _, key := range slices.Sorted(maps.Keys(times)) {
 		if times[key] <= 0 {
@@ -97,6 +105,14 @@ func (c Config) Validate() error {
 		}
 	}
 	return c.checkGarden()
+}
+
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || strings.ContainsAny(text, "?#@ ") {
+		return false
+	}
+	return u.Hostname() != "" && (u.Scheme == "https" || u.Scheme == "http")
 }
 
 func (c Config) rules() notice.Rules {

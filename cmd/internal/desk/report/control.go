@@ -21,8 +21,9 @@ type Status struct {
 	Quiet    int               `json:"quiet"`            // customers who are remembered as quiet
 	Walled   int               `json:"walled"`           // subscribers in the garden
 	Pending  map[string]int    `json:"pending"`          // events that each output lacks
-	Held     []notice.Event    `json:"held"`             // notices that the limit holds back
-	Review   []api.Ticket      `json:"review"`           // customers who wait for a person
+	Refused  []RefusedMail     `json:"refused,omitempty"`
+	Held     []notice.Event    `json:"held"`   // notices that the limit holds back
+	Review   []api.Ticket      `json:"review"` // customers who wait for a person
 	Service  api.ReportService `json:"service"`
 }
 
@@ -63,6 +64,7 @@ func (s Store) Status(cfg Config) (*Status, error) {
 	for name := range cfg.Outputs {
 		status.Pending[name] = pending(name)
 	}
+	status.Refused = s.refusedMails(st, cfg)
 	h := s.health()
 	status.Service = h.describe(st.Stopped, st.Clock, time.Now())
 	status.Service.Outputs = h.outputs(pending)

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/ledger"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/internal/again"
 )
@@ -25,14 +26,35 @@ type courier struct {
 	name   string
 	out    *output.Output
 	cursor atomic.Uint64 // sequence number of the last event that was delivered
+	ledger *ledger.Ledger
 	wake   chan struct{}
+
+	// These belong to its goroutine.
+	retries []ledger.Entry // the refused mails that are due
+	retried time.Time
+	seldom  *again.Seldom // for the log of refusals
 }
 
-func (c *courier) pending() []queued { return after(*c.queue.Load(), c.cursor.Load()) }
+func newCourier(s *Service, name string, out *output.Output) *courier {
+	return &courier{Service: s, name: name, out: out, wake: make(chan struct{}, 1), seldom: again.Every(time.Minute)}
+}
+
+func (c *courier) audience() audience { return newAudience(c.name, c.cfg, c.ledger) }
+
+func (c *courier) pending() []queued { return after(c.backlog.Load().Queue, c.cursor.Load()) }
+
+// due returns the events to send next.
+func (c *courier) due() []queued {
+	if retries := c.nextRetries(); len(retries) > 0 {
+		return retries
+	}
+	return c.pending()
+}
 
 // notify says that the queue may have changed.
 func (c *courier) notify() {
 	c.metrics.pending.WithLabelValues(c.name).Set(float64(len(c.pending())))
+	c.metrics.refused.WithLabelValues(c.name).Set(float64(c.ledger.CountRefusals()))
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -41,7 +63,8 @@ func (c *courier) notify() {
 
 func (c *courier) run(ctx context.Context) error {
 	for {
-		for len(c.pending()) > 0 {
+		c.planRetries()
+		for len(c.due()) > 0 {
 			if err := c.insist(ctx); err != nil {
 				return err
 			}
@@ -103,26 +126,3 @@ func refusalOf(err error) *output.Refusal {
 // jitter returns a pause between half of d and d, so that the senders of a receiver that was down
 // do not all return at once.
 func jitter(d time.Duration) time.Duration { return d - rand.N(d/2+1) }
-
-// deliver sends one batch, and returns how many of its events arrived.
-func (c *courier) deliver(ctx context.Context) (int, error) {
-	keys, err := openKeyring(c.deps.KeyFile)
-	if err != nil {
-		return 0, err
-	}
-	pending := c.pending()
-	batch := pending[:min(len(pending), batchSize)]
-	events, err := keys.reveal(batch)
-	if keys.Wipe(); err != nil {
-		return 0, err
-	}
-	markObsolete(events, pending)
-	output.Advise(events, c.texts.Load())
-	sent, err := c.out.Send(ctx, events)
-	if sent > 0 {
-		c.cursor.Store(batch[sent-1].Seq)
-		err = errors.Join(err, c.deps.Store.setCursor(c.name, batch[sent-1].Seq))
-		c.notify()
-	}
-	return sent, err
-}

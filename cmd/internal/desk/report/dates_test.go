@@ -19,6 +19,7 @@ func TestForgetsAnHourAfterTheStart(t *testing.T) {
 		time.Sleep(40 * 24 * time.Hour)
 		s, err := New(b.cfg, b.deps)
 		b.must(err)
+		b.must(s.update(s.restoreCursors))
 		for _, want := range []int{1, 1, 0} {
 			b.must(s.poll(t.Context()))
 			st, _, err := b.deps.Store.load()

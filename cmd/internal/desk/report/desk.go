@@ -83,6 +83,9 @@ func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
 	}
 	page.Service = h.describe(x.stopped, x.clock, time.Now())
 	page.Service.Outputs = h.outputs(func(name string) int { return x.pending(cursors[name]) })
+	for i, o := range page.Service.Outputs {
+		page.Service.Outputs[i].Refused = x.refused[o.Name]
+	}
 
 	asked := d.translate(s.Pseudonyms, x.keys, x.generation)
 	for _, e := range x.choose(s, asked, cursors, &page) {
@@ -91,7 +94,7 @@ func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
 			return page, fmt.Errorf("%s: %w", file.Name(), err)
 		}
 		for _, o := range page.Service.Outputs {
-			if e.queued > cursors[o.Name] {
+			if e.queued > cursors[o.Name] || slices.Contains(x.refusedBy[e.name], o.Name) {
 				t.Undelivered = append(t.Undelivered, o.Name)
 			}
 		}
@@ -164,7 +167,7 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 		if !fitsName || !fitsCase {
 			continue
 		}
-		state := withDelivery(e.state, e.queued > delivered)
+		state := withDelivery(e.state, e.queued > delivered || len(x.refusedBy[e.name]) > 0)
 		page.Counts[state]++
 		if len(s.States) > 0 && !slices.Contains(s.States, state) {
 			continue

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -64,10 +63,13 @@ func (s Store) addToView(v *notice.View, st *state, cfg Config, h holders) error
 			awaits = v.AwaitsGarden
 		}
 		for _, q := range after(st.Queue, s.cursor(name, st.Seq)) {
-			if _, isTaken := out.Take(q.Event); isTaken {
+			if _, isTaken := out.Take(q.Event); isTaken && q.isFor(name) {
 				awaits[q.Pseudonym] = true
 			}
 		}
+	}
+	for _, m := range s.refusedMails(st, cfg) { // after the cursors, which pass a mail once its refusal is noted
+		v.AwaitsNotice[m.Pseudonym] = true
 	}
 	waiting := cleanup.Store{StateDir: filepath.Dir(string(s)), Keys: h.keys.Keys}
 	presumed, err := waiting.Presumed(h.table, v.Now)
@@ -81,17 +83,18 @@ func (s *Service) adoptGarden(st *state, keys *keyring) {
 	name, before := s.cfg.garden(), st.Garden
 	st.Garden = name
 	s.mustTellWalled = name != "" || before != ""
-	if name == "" || name == before {
+	if name == "" {
 		return
 	}
-	if _, err := os.Stat(s.deps.Store.path(name + cursorSuffix)); err != nil {
+	storedAs := s.deps.Store.storedName(name, s.cfg)
+	if storedAs == before || !s.deps.Store.hasCursor(storedAs) {
 		return
 	}
 	var releases []notice.Event
-	for _, e := range unfinished(st, s.deps.Store.cursor(name, st.Seq)) {
+	for _, e := range unfinished(st, s.deps.Store.cursor(storedAs, st.Seq)) {
 		releases = append(releases, e.Release(notice.Unfounded, time.Now()))
 	}
-	s.enqueue(st, keys, releases)
+	s.enqueue(st, keys, "", releases)
 }
 
 // unfinished returns the last event of each incident that is open for an output with a cursor.
@@ -160,7 +163,9 @@ func markObsolete(batch []output.Event, pending []queued) {
 		}
 	}
 	for i, e := range batch {
-		batch[i].IsObsolete = isWall(e) && i < lastRelease[e.Incident]
+		if isWall(e) && i < lastRelease[e.Incident] {
+			batch[i].IsObsolete = true
+		}
 	}
 }
 

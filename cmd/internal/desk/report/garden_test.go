@@ -39,11 +39,16 @@ func TestGardenConfig(t *testing.T) {
 // The output has walled at each notice, and still lacks the end of one incident.
 func TestPlainOutputBecomesTheGarden(t *testing.T) {
 	b := newBench(t)
+	late := b.cfg.Outputs["late"]
+	b.must(os.Mkdir(filepath.Dir(late.File), 0o700))
 	b.infect("198.51.100.7", "198.51.100.8")
 	b.must(b.poll(0, 1))
+	b.must(os.RemoveAll(filepath.Dir(late.File)))
 	b.list.Cleanups = []api.Cleanup{{Pseudonym: b.name("198.51.100.8"), Time: b.list.Epoch.End}}
 	b.must(b.poll(0, 0))
-	b.makeGarden("late")
+	b.must(os.Mkdir(filepath.Dir(late.File), 0o700))
+	late.Garden = &output.Garden{Warning: time.Hour}
+	b.cfg.Outputs["late"] = late
 	b.must(b.poll(0, 0))
 	b.must(b.poll(0, 0))
 	b.want("late", "released 198.51.100.7", "released 198.51.100.8")

@@ -26,8 +26,10 @@ type index struct {
 	stopped    time.Time
 	clock      clock
 	seq        uint64
-	queue      []uint64 // the sequence numbers of the queued events
-	entries    []entry  // in the order of [api.Tickets]
+	queue      []uint64            // the sequence numbers of the queued events
+	refused    map[string]int      // the mails that are set aside, by output
+	refusedBy  map[string][]string // the outputs that have refused a mail, by its customer
+	entries    []entry             // in the order of [api.Tickets]
 	courses    []course
 }
 
@@ -50,7 +52,7 @@ func (x *index) isOf(file fs.FileInfo) bool {
 
 // readIndex reads a state file customer by customer, so that the state is never in memory whole.
 func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
-	x := &index{file: file}
+	x := &index{file: file, refused: map[string]int{}, refusedBy: map[string][]string{}}
 	d := json.NewDecoder(r)
 	version := 0
 	newest := map[string]uint64{}
@@ -61,6 +63,8 @@ func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
 			return readObject(d, func(name string) error { return x.readCustomer(d, name) })
 		case key == "queue":
 			return readElements(d, '[', func() error { return x.readEvent(d, newest) })
+		case key == "set_aside":
+			return readElements(d, '[', func() error { return x.readRefused(d) })
 		case values[key] != nil:
 			return d.Decode(values[key])
 		}
@@ -147,6 +151,16 @@ func (x *index) readEvent(d *json.Decoder, newest map[string]uint64) error {
 	}
 	x.queue = append(x.queue, q.Seq)
 	newest[q.Pseudonym] = q.Seq
+	return nil
+}
+
+func (x *index) readRefused(d *json.Decoder) error {
+	var q queued
+	if err := d.Decode(&q); err != nil {
+		return err
+	}
+	x.refused[q.For]++
+	x.refusedBy[q.Pseudonym] = append(x.refusedBy[q.Pseudonym], q.For)
 	return nil
 }
 

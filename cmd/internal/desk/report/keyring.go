@@ -105,14 +105,10 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 	if st.Keys != "" && st.Keys != k.Fingerprint() {
 		return 0, errors.New("the state was made with another key file: restore that key file, or move the report directory away")
 	}
-	st.Keys, dropped = k.Fingerprint(), len(st.Queue)
-	var queue []queued
-	for _, q := range st.Queue {
-		if q.Rename(k.newest) {
-			k.reseal(&q.Event)
-			queue = append(queue, q)
-		}
-	}
+	st.Keys = k.Fingerprint()
+	events := len(st.Queue) + len(st.SetAside)
+	st.Queue = k.adoptEvents(st.Queue)
+	st.SetAside = k.adoptEvents(st.SetAside)
 	for _, c := range st.Customers {
 		if c.Garden != nil && c.Garden.Last != nil {
 			k.reseal(c.Garden.Last)
@@ -123,8 +119,18 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 			}
 		}
 	}
-	st.Queue = queue
-	return dropped - len(queue) + st.Rename(k.newest), k.err
+	dropped = events - len(st.Queue) - len(st.SetAside)
+	return dropped + st.Rename(k.newest), k.err
+}
+
+func (k *keyring) adoptEvents(events []queued) (kept []queued) {
+	for _, q := range events {
+		if q.Rename(k.newest) {
+			k.reseal(&q.Event)
+			kept = append(kept, q)
+		}
+	}
+	return kept
 }
 
 // Reasons why a listed host gets no notice.

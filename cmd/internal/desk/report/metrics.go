@@ -19,10 +19,10 @@ import (
 type Metrics struct {
 	all []prometheus.Collector
 
-	events, errors              *prometheus.CounterVec
-	watched, dropped            prometheus.Counter
-	customers, skipped, pending *prometheus.GaugeVec
-	stopped, held               prometheus.Gauge
+	events, errors                       *prometheus.CounterVec
+	watched, dropped                     prometheus.Counter
+	customers, skipped, pending, refused *prometheus.GaugeVec
+	stopped, held                        prometheus.Gauge
 }
 
 var skipReasons = []string{noFlow, outside, erasedKey, unconfirmed, disputed}
@@ -37,6 +37,7 @@ func NewMetrics(outputs ...string) *Metrics {
 	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet, those in the walled garden, and those with findings that wait for review.", "state")
 	m.skipped = m.gauge("skipped_hosts", "Hosts on the infected list that cannot be reported.", "reason")
 	m.pending = m.gauge("pending_events", "Events that an output has not accepted yet.", "output")
+	m.refused = m.gauge("refused_mails", "Mails that the SMTP server has refused for good, and that are set aside.", "output")
 	m.stopped = m.gauge("stopped", "Set to 1 if notices are stopped because report.max_per_hour was exceeded, otherwise 0.").WithLabelValues()
 	m.held = m.gauge("held_notices", "Notices held until you run flowhound report resume.").WithLabelValues()
 	for _, t := range notice.Types {
@@ -45,6 +46,7 @@ func NewMetrics(outputs ...string) *Metrics {
 	for _, name := range outputs {
 		m.errors.WithLabelValues(name)
 		m.pending.WithLabelValues(name)
+		m.refused.WithLabelValues(name)
 	}
 	m.count(progress{})
 	m.show(new(state), 0)

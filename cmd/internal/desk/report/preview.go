@@ -23,6 +23,8 @@ type Preview struct {
 	Held    []notice.Event `json:"held"`    // notices that the limit would hold back
 	Skipped map[string]int `json:"skipped"` // listed hosts without a notice, by reason
 	Review  []api.Ticket   `json:"review"`  // customers who would wait for a person
+	// Recaps counts, by output, the open incidents that it lacks and would get.
+	Recaps map[string]int `json:"recaps,omitempty"`
 	// Revealed has the events of all three lists, if a reason was given.
 	Revealed []RevealedEvent `json:"revealed,omitempty"`
 }
@@ -66,6 +68,9 @@ func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Prev
 	preview := &Preview{Skipped: p.skipped, Review: reviewQueue(st)}
 	preview.Events = append([]notice.Event{}, p.events...)
 	preview.Held = append([]notice.Event{}, st.Held()...)
+	if preview.Recaps, err = deps.Store.countRecaps(st, cfg, p); err != nil {
+		return nil, err
+	}
 	if reason == "" {
 		return preview, nil
 	}

@@ -15,12 +15,10 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
-	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -44,6 +42,8 @@ type Deps struct {
 	Logger    *slog.Logger
 	// SubscribersFile is the collector's table of subscribers, which need not exist.
 	SubscribersFile string
+	// Console is the URL at which people open the console, without a slash at its end.
+	Console string
 }
 
 // Service is flowhound report. It is safe for concurrent use.
@@ -52,7 +52,7 @@ type Service struct {
 	deps      Deps
 	customers atomic.Pointer[[]netip.Prefix]
 	automatic atomic.Pointer[[]string] // replaces that of cfg
-	queue     atomic.Pointer[[]queued] // as it is on disk; never changed
+	backlog   atomic.Pointer[backlog]  // as it is on disk; never changed
 	texts     atomic.Pointer[advice.Texts]
 	couriers  []*courier
 	metrics   *Metrics
@@ -88,7 +88,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		if err != nil {
 			return nil, fmt.Errorf("output %s: %w", name, err)
 		}
-		s.couriers = append(s.couriers, &courier{Service: s, name: name, out: out, wake: make(chan struct{}, 1)})
+		s.couriers = append(s.couriers, newCourier(s, name, out))
 	}
 	return s, s.SetCustomers(deps.Customers)
 }
@@ -131,18 +131,6 @@ func (s *Service) Start(ctx context.Context) (err error) {
 		s.group.Go("output "+c.name, c.run)
 	}
 	return s.serveMetrics()
-}
-
-// restoreCursors writes them back, since a cursor beyond the state would skip future events.
-func (s *Service) restoreCursors(st *state, keys *keyring) error {
-	s.adoptGarden(st, keys)
-	for _, c := range s.couriers {
-		c.cursor.Store(s.deps.Store.cursor(c.name, st.Seq))
-		if err := s.deps.Store.setCursor(c.name, c.cursor.Load()); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // Stop ends all work. What is not delivered stays in the store.
@@ -192,7 +180,8 @@ func (s *Service) poll(ctx context.Context) error {
 			return err
 		}
 		s.dropDelivered(st)
-		s.enqueue(st, keys, p.events)
+		s.enqueue(st, keys, "", p.events)
+		s.catchUp(st, keys, p.holders)
 		return nil
 	})
 	if err != nil {
@@ -237,46 +226,13 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 		s.deps.Logger.Warn("customers and events dropped: their key generation is erased", "dropped", dropped)
 	}
 	s.metrics.show(st, dropped)
-	s.queue.Store(&st.Queue)
+	s.backlog.Store(&st.backlog)
 	for _, c := range s.couriers {
-		c.notify()
-	}
-	return nil
-}
-
-// dropDelivered removes the events that all outputs have from the queue.
-func (s *Service) dropDelivered(st *state) {
-	delivered := st.Seq
-	for _, c := range s.couriers {
-		cursor := c.cursor.Load()
-		delivered, st.Seq = min(delivered, cursor), max(st.Seq, cursor) // somebody may have replaced the file
-	}
-	st.Queue = after(st.Queue, delivered)
-}
-
-// enqueue adds events to the queue, with their audit lines.
-func (s *Service) enqueue(st *state, keys *keyring, events []notice.Event) {
-	if len(events) > 0 {
-		st.audit = func() error { return s.audit(keys, events) }
-	}
-	for _, e := range events {
-		st.Seq++
-		st.Queue = append(st.Queue, queued{st.Seq, e})
-	}
-}
-
-// audit writes a line for each address and subscriber of each event, however often that will be sent.
-func (s *Service) audit(keys *keyring, events []notice.Event) error {
-	names := map[notice.Type][]string{}
-	for _, e := range events {
-		names[e.Type] = append(names[e.Type], slices.Compact(e.Pseudonyms())...)
-	}
-	outputs := strings.Join(slices.Sorted(maps.Keys(s.cfg.Outputs)), ", ")
-	for _, t := range slices.Sorted(maps.Keys(names)) {
-		r := pseudonym.Request{Time: time.Now(), User: s.deps.User, Case: auditCase, Reason: fmt.Sprintf("event %s for %s", t, outputs), Pseudonyms: names[t]}
-		if _, err := pseudonym.Reveal(keys.Keys, s.deps.AuditFile, r); err != nil {
-			return err
+		err := errors.Join(c.ledger.ForgetRefusals(st.isOverAt(c.name)), c.ledger.Compact(st.idsInUse))
+		if err != nil && s.news.Due(err.Error()) {
+			s.deps.Logger.Warn("cannot save the ledger", "output", c.name, "err", err)
 		}
+		c.notify()
 	}
 	return nil
 }

@@ -142,9 +142,19 @@ func (b *bench) poll(later int, contacts uint64) error {
 	}
 	err = s.poll(b.t.Context())
 	for _, c := range s.couriers {
-		_, _ = c.deliver(b.t.Context())
+		b.drain(c)
 	}
 	return err
+}
+
+// drain delivers until nothing is due, or the output fails.
+func (b *bench) drain(c *courier) {
+	c.planRetries()
+	for len(c.due()) > 0 {
+		if _, err := c.deliver(b.t.Context()); err != nil {
+			return
+		}
+	}
 }
 
 // events returns what an output has, each as "type address".

@@ -11,10 +11,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"sort"
+	"slices"
 	"syscall"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/ledger"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/atomicfile"
@@ -25,6 +26,7 @@ const (
 	stateName    = "state.json"
 	lockName     = "lock"       // held by the running service
 	cursorSuffix = ".delivered" // after an output's name: the sequence number of its last event
+	ledgerSuffix = ".ledger"    // likewise: what its destination has got
 )
 
 // stateVersion is that of the state file. Version 1 has customers without claims of their own, which are
@@ -50,29 +52,14 @@ type state struct {
 	Version int    `json:"version"`
 	Keys    string `json:"keys"` // fingerprint of the key file
 	notice.State
-	Clock  clock    `json:"clock"`
-	Seq    uint64   `json:"seq"`              // of the newest event
-	Queue  []queued `json:"queue"`            // events that some output lacks, by Seq
-	Garden string   `json:"garden,omitempty"` // the name of that output
+	Clock clock `json:"clock"`
+	backlog
+	Garden string `json:"garden,omitempty"` // the name of that output
 
 	// audit writes the audit lines of the change in hand, if it has any. The store calls it when the
 	// changed state is on disk but not yet in place: a full disk leaves no line about what did not
 	// happen, and nothing happens without its line.
 	audit func() error
-}
-
-type queued struct {
-	Seq uint64 `json:"seq"`
-	notice.Event
-}
-
-// after returns the events of a queue that follow a sequence number.
-func after(queue []queued, seq uint64) []queued {
-	i := sort.Search(len(queue), func(i int) bool { return queue[i].Seq > seq })
-	if i == len(queue) {
-		return nil
-	}
-	return queue[i:]
 }
 
 func (s Store) path(name string) string { return filepath.Join(string(s), name) }
@@ -102,7 +89,7 @@ func parseState(text []byte) (*state, error) {
 		return nil, err
 	}
 	st.Version = stateVersion
-	for _, q := range st.Queue {
+	for _, q := range slices.Concat(st.Queue, st.SetAside) {
 		if !notice.HasFlows(q.Findings) || q.Seq > st.Seq {
 			return nil, fmt.Errorf("event %d is damaged", q.Seq)
 		}
@@ -201,4 +188,13 @@ func (s Store) cursor(name string, newest uint64) (seq uint64) {
 
 func (s Store) setCursor(name string, seq uint64) error {
 	return s.write(name+cursorSuffix, fmt.Appendln(nil, seq))
+}
+
+func (s Store) hasCursor(name string) bool {
+	_, err := os.Stat(s.path(name + cursorSuffix))
+	return err == nil
+}
+
+func (s Store) ledger(name string) (*ledger.Ledger, error) {
+	return ledger.Read(s.path(name + ledgerSuffix))
 }

@@ -24,6 +24,7 @@ type GardenRules struct {
 //	                    └──────── probation ◄── claim ──┘
 type Garden struct {
 	Warnings []*Warning `json:"warnings,omitempty"`
+	Recap    Recap      `json:"recap,omitzero"`
 	// Last is the newest event [Walled] or [Freed], and Since is when the garden got it.
 	Last  *Event    `json:"last,omitempty"`
 	Since time.Time `json:"since,omitzero"`
@@ -109,6 +110,7 @@ func (t *step) guard(name string, c *Customer) {
 	}
 	l := line{t, c.Garden, name, cmp.Or(c.Current(), new(Incident))}
 	l.awaitDelivery()
+	l.awaitRecap()
 	l.warn()
 	l.takeClaim()
 	l.watchBot()

@@ -75,7 +75,7 @@ func (l line) warn() {
 			}
 		}
 		if !w.Delivered.IsZero() {
-			w.End = w.Delivered.Add(l.rules.Garden.Warning)
+			w.End = l.warnedAt(w).Add(l.rules.Garden.Warning)
 		}
 	}
 	lacksReminder := len(l.Warnings) == 0 && l.in.Active.Sub(l.in.lastFlow()) >= warningLasts
