@@ -3,11 +3,15 @@ package c2
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/wire"
 )
+
+// asAttack must not change: [ReportedAttack] looks for it in stored findings.
+const asAttack = " as the source of an attack"
 
 // Reported returns the finding of the kind [Listed] that an outside report gives. It needs no traffic.
 func Reported(r wire.Report) finding.Finding {
@@ -16,7 +20,7 @@ func Reported(r wire.Report) finding.Finding {
 	case r.Family != "":
 		text += " as infected with " + r.Family
 	case r.IsAttack:
-		text += " as the source of an attack"
+		text += asAttack
 	default:
 		text += " as infected"
 	}
@@ -26,6 +30,14 @@ func Reported(r wire.Report) finding.Finding {
 		Last:    time.Unix(int64(r.Time), 0).UTC(),
 		Listing: &finding.Listing{Feeds: []string{r.Feed}, Family: r.Family, Since: r.Time},
 	}
+}
+
+// ReportedAttack reports whether a text of [Reported] is about an attack, and not an infection. It returns
+// the type of the report, or its time if it has none. Stored events and a case's members have only the text.
+func ReportedAttack(text string) (reportType string, ok bool) {
+	_, row, ok := strings.Cut(text, asAttack+" (")
+	reportType, _, _ = strings.Cut(row, ",")
+	return reportType, ok
 }
 
 // quote returns what the row states: "sinkhole, 2026-01-02 03:04:05 UTC, TCP, from port 40000, to port 80".

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -40,7 +40,7 @@ type Incident struct {
 
 // Finding is one reason to report a host.
 type Finding struct {
-	Kind   string // see [all.KindOf]
+	Kind   string // see [attack.ReportOf]
 	Text   string
 	Family string         // of malware, "" if nobody named one
 	Flow   *flow.Evidence // nil if none is known
@@ -60,10 +60,11 @@ type Report struct {
 	SourcePort      uint16    `json:"source_port,omitempty"`
 	Category        string    `json:"category"`
 	Type            string    `json:"type"`
+	ThreatType      string    `json:"threat_type,omitempty"`
 	Protocol        string    `json:"protocol,omitempty"`
 	DestinationPort uint16    `json:"destination_port,omitempty"`
 	Description     string    `json:"description"` // the beginning of Evidence
-	EvidenceSource  string    `json:"evidence_source"`
+	EvidenceSource  string    `json:"evidence_source,omitempty"`
 	Evidence        string    `json:"compromise_evidence"`
 	Family          string    `json:"malware_family,omitempty"`
 	Server          string    `json:"c2_server,omitempty"`
@@ -98,7 +99,10 @@ func New(in Incident) (Report, error) {
 		r.Server, r.ServerPort = Name(in.Server), in.ServerPort
 	}
 	r.describe(in.Findings)
-	r.classify(all.KindOf(lead.Kind).Report)
+	r.classify(attack.ReportOf(lead.Kind, lead.Text))
+	if reported := attack.Of(lead.Text); reported != attack.None {
+		r.relay(reported)
+	}
 	return r, nil
 }
 
@@ -137,6 +141,20 @@ func (r *Report) classify(as finding.Report) {
 	if as.Category == "messaging" {
 		// The protocol "smtp" requires the envelope sender, which no flow has.
 		r.Protocol, r.EvidenceSource = "other", "automated_filter"
+	}
+}
+
+// relay corrects a classified report for an attack that somebody else has seen.
+func (r *Report) relay(reported attack.Type) {
+	switch r.Type {
+	case "botnet": // no type of attack fits what the reporter has stated, and nobody saw a bot
+		r.Category = "reputation"
+		r.Type = "threat_intelligence"
+		r.ThreatType = string(reported)
+	case "spam":
+		r.EvidenceSource = "reputation_feed"
+	case "ddos": // its schema allows only sensors, and the reporter's is not known
+		r.EvidenceSource = ""
 	}
 }
 

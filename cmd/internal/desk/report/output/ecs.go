@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/internal/reportfile"
@@ -72,6 +73,7 @@ type ecsOwn struct {
 	MergedInto  string             `json:"merged_into,omitempty"`
 	Pseudonym   string             `json:"pseudonym"`
 	Family      string             `json:"family,omitempty"`
+	Attack      attack.Type        `json:"reported_attack,omitempty"`
 	Session     string             `json:"session,omitempty"`
 	Attribution string             `json:"attribution,omitempty"`
 	Reported    reportfile.Details `json:"reported,omitzero"`
@@ -95,6 +97,7 @@ func ecs(e *Event, _ xarf.Contact) any {
 	r.ECS.Version, r.Rule.Name, r.FlowHound.Case.Number = "8.11.0", p.Kind, p.Case
 	r.Network.Number, r.Network.Transport = strconv.Itoa(int(f.Proto)), transports[f.Proto]
 	r.User.Name = e.Subscriber
+	r.FlowHound.Attack = attack.Of(p.Text)
 	r.FlowHound.Reported = e.Reported
 	r.FlowHound.SubscriberText = e.SubscriberText
 	r.Threat.Software.Name = m.family

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
@@ -61,7 +61,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 	const layout = "2006-01-02T15:04:05-07:00" // IntelMQ writes UTC as +00:00
 	utc := func(t time.Time) string { return t.UTC().Format(layout) }
 	p, f := e.Findings[0], e.Flow()
-	class := cmp.Or(all.KindOf(p.Kind).Report.Class, infectedSystem)
+	class := cmp.Or(attack.ReportOf(p.Kind, p.Text).Class, infectedSystem)
 	status := "online"
 	if !e.Type.Accuses() { // a pipeline that goes by the type must not notify the customer again
 		class = finding.Class{Taxonomy: "other", Type: "other"}
