@@ -19,6 +19,21 @@ const (
 // client to link a domain. The exclamation mark is that of FRITZ!Box.
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9]+([-_!][A-Za-z0-9]+)*$`)
 
+// dialable matches a telephone number that has few digits, because it is short or spelled in letters.
+var dialable = []*regexp.Regexp{
+	// A trunk or international prefix: 0800-FLOWERS.
+	regexp.MustCompile(`(^|\D)00?[1-9]\d\d` + spelledNumber),
+	// A North American free or premium prefix: 1-800-FLOWERS, 888-FIX-MY-PC. An AX1800 is a router.
+	regexp.MustCompile(`(^1?|(^|[-_! ])1[-_! ]|[-_!]1)` + servicePrefix + spelledNumber),
+	// A request to use a short code: Call-118118, Text-STOP-to-80080.
+	regexp.MustCompile(`(?i)(^|[-_! ])(call|dial|tel|text|txt|sms|hotline|helpline)([-_! ].*)?\d{3}`),
+}
+
+const (
+	servicePrefix = `(800|833|844|855|866|877|888|900)`
+	spelledNumber = `([-_! ]?[A-Za-z0-9]){5}`
+)
+
 // quote returns the sentences that name a reported device. No other outside text reaches a subscriber.
 func (f *file) quote(r reportfile.Details) (sentences []string) {
 	if isPlain(r.Device, maxModelWords) {
@@ -34,6 +49,11 @@ func (f *file) quote(r reportfile.Details) (sentences []string) {
 func isPlain(text string, maxWords int) bool {
 	if len(text) > maxQuoted {
 		return false
+	}
+	for _, number := range dialable {
+		if number.MatchString(text) {
+			return false
+		}
 	}
 	words := strings.Split(text, " ")
 	for _, word := range words {
