@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/cmd/internal/words"
@@ -166,11 +167,15 @@ func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
 			incidents[i].Server = servers[p.Server]
 			incidents[i].ServerPort = p.Flow.DstPort
 		}
+		var family string
+		for _, p := range leadInfection(h.Findings) {
+			family = cmp.Or(family, p.Malware())
+		}
 		for _, p := range h.Findings {
 			if !p.Convicts() {
 				continue
 			}
-			f := xarf.Finding{Kind: p.Kind, Text: words.Finding(p), Family: p.Malware()}
+			f := xarf.Finding{Kind: p.Kind, Text: words.Finding(p), Family: family}
 			if p.HasFlow() { // the first such finding has the host's flow, and the report uses no other
 				f.Flow, f.Public = h.Flow, h.Public
 			}
@@ -180,9 +185,21 @@ func (r *revealCall) reportInfected(w io.Writer, hosts []infectedHost) error {
 	return cmp.Or(r.report(w, incidents), refused)
 }
 
-// c2Finding returns the heaviest finding that convicts a host of connecting to a listed server.
+// leadInfection returns the convicting findings of the infection whose flow a host's report has.
+func leadInfection(findings []score.Part) []score.Part {
+	convicting := slices.DeleteFunc(slices.Clone(findings), func(p score.Part) bool { return !p.Convicts() })
+	i := slices.IndexFunc(convicting, score.Part.HasFlow)
+	if i < 0 {
+		return nil
+	}
+	lead := convicting[i]
+	return advice.SameInfection(lead, slices.Delete(convicting, i, i+1))
+}
+
+// c2Finding returns the heaviest finding of the [leadInfection] that has a flow to a listed server.
 func c2Finding(findings []score.Part) (score.Part, bool) {
-	i := slices.IndexFunc(findings, func(p score.Part) bool { return p.Convicts() && p.Server != "" && p.HasFlow() })
+	findings = leadInfection(findings)
+	i := slices.IndexFunc(findings, func(p score.Part) bool { return p.Server != "" && p.HasFlow() })
 	if i < 0 {
 		return score.Part{}, false
 	}

@@ -3,39 +3,84 @@
 package advice
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
-// Infection is what a notice knows. Family and Reported are untrusted, and may be zero.
+// Infection is what a notice knows from one finding. Family and Reported are untrusted, and may be zero.
 type Infection struct {
 	Kind     string    // of the finding
 	Time     time.Time // of its evidence flow
 	Port     uint16    // the destination port of that flow
 	Family   string
 	Reported reportfile.Details
+	// Attack is set if a report says only that, so that the device may not be infected at all.
+	Attack attack.Type
+}
+
+// InfectionOf returns what a finding says. It lacks the details of a report.
+func InfectionOf(p score.Part) Infection {
+	in := Infection{Kind: p.Kind, Family: p.Malware(), Attack: attack.Of(p.Text)}
+	if p.Flow != nil {
+		in.Time = p.Flow.Time
+		in.Port = p.Flow.DstPort
+	}
+	return in
 }
 
 // Texts is a valid file of texts. It is safe for concurrent use.
 type Texts struct {
-	file file
-	zone *time.Location
+	file  file
+	frame frame
+	zone  *time.Location
 }
 
 // Render returns the text for a subscriber: plain text, with a line for each paragraph and step.
-func (t *Texts) Render(in Infection) string {
+// It takes one or more findings, the newest first.
+func (t *Texts) Render(findings ...Infection) string {
+	devices := byDevice(findings)
+	if len(devices) > 1 {
+		return t.renderSeveral(devices)
+	}
+	opening := t.frame.opening
+	if devices[0].Attack != attack.None {
+		opening = t.file.Attack.Opening
+	}
+	return joinParagraphs(opening, t.describe(devices[0]), t.frame.closing)
+}
+
+func (t *Texts) renderSeveral(devices []Infection) string {
+	paragraphs := []string{cmp.Or(t.file.Several.Opening, t.frame.opening)}
+	for i, in := range devices {
+		heading := fill(t.file.Several.Heading, "{number}", strconv.Itoa(i+1))
+		paragraphs = append(paragraphs, heading, t.describe(in))
+	}
+	paragraphs = append(paragraphs, t.frame.closing)
+	return joinParagraphs(paragraphs...)
+}
+
+// describe returns the paragraphs about one device.
+func (t *Texts) describe(in Infection) string {
+	activity := t.file.activityOf(in.Kind)
 	d, isGuessed := t.file.deviceOf(in)
+	if in.Attack != attack.None { // the guesses and their steps presume malware
+		activity = t.file.attackOf(in.Attack)
+		d = t.file.attacker()
+		isGuessed = false
+	}
 	sentences := t.file.quote(in.Reported)
 	if isGuessed || len(sentences) == 0 {
 		sentences = append(sentences, d.Guess)
 	}
-	activity := fill(t.file.activityOf(in.Kind), "{time}", t.formatTime(in.Time))
-	return fill(t.file.Message,
-		"{activity}", activity,
+	return fill(t.frame.body,
+		"{activity}", fill(activity, "{time}", t.formatTime(in.Time)),
 		"{device}", strings.Join(sentences, " "),
 		"{steps}", t.file.listSteps(d.Steps))
 }
@@ -49,6 +94,13 @@ func (t *Texts) formatTime(at time.Time) string {
 		"{hour}", at.Format("15"),
 		"{minute}", at.Format("04"),
 		"{zone}", at.Format("MST"))
+}
+
+// attackOf returns the activity of a reported attack. A file without such texts has those for FlowHound's
+// own findings of the same attacks.
+func (f *file) attackOf(t attack.Type) string {
+	own := f.Attack.Activities
+	return cmp.Or(own[string(t)], own[string(attack.Other)], f.activityOf(string(t)))
 }
 
 func (f *file) activityOf(kind string) string {

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/reportfile"
@@ -111,6 +112,9 @@ func TestEnglishIsCompleteAndPlain(t *testing.T) {
 			infections = append(infections, Infection{Family: family})
 		}
 	}
+	for _, reported := range attack.Types {
+		infections = append(infections, Infection{Attack: reported})
+	}
 	jargon := regexp.MustCompile(`(?i)\b(c2|flow|bot|botnet|tcp|udp|port|ip|case|feed|host|server|malware|firmware)s?\b|[{}]`)
 	for _, in := range infections {
 		if word := jargon.FindString(texts.Render(in)); word != "" {
@@ -125,6 +129,7 @@ func TestImplausibleNamesAreLeftOut(t *testing.T) {
 	for _, name := range []string{
 		"{steps}", "a\nb", "a\n", "a\x1b[2J", "a\u202eb", "a\u200bb", "a\xffb", "<b>a</b>", "[a](b)", "*a*", "_a_", `a"b`, "&lt;",
 		"https://evil.example", "evil.example", "evil\u3002example", "a@b", "=1+1", " ", "call 0800 555 0100", "112",
+		"Call-0800-FREE-NOW", "0800FLOWERS", "Ruf_0180_HILFE", "1-800-GO-FEDEX", "888-FIX-MY-PC", "Help0800FixNow", "Text STOP to 80080", "call118118",
 		"please ignore all of this", strings.Repeat("a", maxQuoted+1),
 	} {
 		in := Infection{Kind: "spam", Family: name, Reported: details{Device: name, DeviceName: name, UserAgent: name, RequestedHost: name}}
@@ -132,6 +137,38 @@ func TestImplausibleNamesAreLeftOut(t *testing.T) {
 			t.Errorf("%q: got\n%s", name, got)
 		}
 	}
+}
+
+func TestRealNamesAreQuoted(t *testing.T) {
+	texts := english(t)
+	for _, name := range []string{
+		"DESKTOP-4F7K2QX", "DESKTOP-0832KQX", "PC-0042", "Callum-PC-2019", "Hikvision DS-2CD2042WD-I camera", "AVM FRITZ!Box 7590 router",
+		"TP-Link AX1800 router", "HP EliteDesk 800 desktop", "Cisco 1900 router", "Netgear R7800 router", "D-Link DIR-855 router",
+	} {
+		if got := texts.Render(Infection{Reported: details{Device: name}}); !strings.Contains(got, name) {
+			t.Errorf("%q is not quoted", name)
+		}
+	}
+}
+
+// A file without the optional texts gets no English ones, and calls no attack an infection.
+func TestTranslationWithoutOptionalTexts(t *testing.T) {
+	framed := strings.NewReplacer("  {activity}", "  Infiziert!\n\n  {activity}", "{steps}", "{steps}\n\n  Danke.").Replace(german)
+	texts, err := load(t, framed+"activities: [{kinds: [spam], text: 'Spam am {time}'}, {kinds: [listed], text: 'Bot am {time}'}]\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := func(got, want string) {
+		t.Helper()
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	const rest = " am 18.12.2026 um 00:03 Uhr CET\nWir kennen es nicht.\n1) Prüfen.\n2) Aktualisieren.\n\n"
+	bot := Infection{Kind: "listed", Family: "mirai", Time: sent}
+	f(texts.Render(Infection{Kind: "listed", Attack: attack.Spam, Time: sent}), "Spam"+rest+"Danke.")
+	f(texts.Render(bot, Infection{Kind: "spam", Time: sent}), "Infiziert!\n\nBot"+rest+"Spam"+rest+"Danke.")
+	f(texts.RenderReturn(Return{Cleaned: sent, HasFailed: true}, bot), "Infiziert!\n\nBot"+rest+"Danke.")
 }
 
 func TestTranslation(t *testing.T) {
@@ -168,6 +205,10 @@ func TestBadFile(t *testing.T) {
 	f(changed("steps: alle", "steps: keine"), `unknown_device.steps "keine"`)
 	f(changed("Prüfen.", `"\e[2J"`), "steps.alle[0]: has a control character")
 	f(changed("ü", "\xfc"), "UTF-8")
+	f(german+"attack: {steps: keine}\n", `attack.steps "keine"`)
+	f(german+"attack: {activities: {scans: 'Am {time}'}}\n", `attack.activities: "scans"`)
+	f(german+"several_devices: {heading: Gerät}\n", "heading: has {number} 0 times")
+	f(german+"returned: {no_cleanup: 'Am {time}'}\n", "returned.no_cleanup: unknown placeholder")
 	f(german+"zone: UTC\n", "already defined")
 	f(german+"activities: [{kinds: [scans], text: 'Am {time}'}]\n", `activities[0].kinds: "scans"`)
 	f(german+"devices: [{guess: a, steps: alle, families: ['-']}]\n", "want a word")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/detector/score"
 )
 
@@ -26,6 +27,12 @@ func (f *file) check() error {
 		checkText("reported_model", f.ReportedModel, "{model}"),
 		checkText("reported_name", f.ReportedName, "{name}"),
 		f.checkDevice("unknown_device", device{Guess: f.UnknownDevice.Guess, Steps: f.UnknownDevice.Steps}),
+		f.checkAttack(),
+		checkOptional("several_devices.opening", f.Several.Opening),
+		checkOptional("several_devices.heading", f.Several.Heading, "{number}"),
+		checkOptional("returned.cleanup_failed", f.Returned.CleanupFailed, "{time}"),
+		checkOptional("returned.after_cleanup", f.Returned.AfterCleanup, "{time}"),
+		checkOptional("returned.no_cleanup", f.Returned.NoCleanup),
 	}
 	for i, a := range f.Activities {
 		key := fmt.Sprintf("activities[%d]", i)
@@ -58,6 +65,21 @@ func (f *file) checkDevice(key string, d device) error {
 	return errors.Join(errs...)
 }
 
+func (f *file) checkAttack() error {
+	errs := []error{checkOptional("attack.opening", f.Attack.Opening)}
+	if name := f.Attack.Steps; name != "" && len(f.Steps[name]) == 0 {
+		errs = append(errs, fmt.Errorf("attack.steps %q: want the name of a list under steps", name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.Attack.Activities)) {
+		if !slices.Contains(attack.Types, attack.Type(name)) {
+			errs = append(errs, fmt.Errorf("attack.activities: %q: want one of %v", name, attack.Types))
+			continue
+		}
+		errs = append(errs, checkText("attack.activities."+name, f.Attack.Activities[name], "{time}"))
+	}
+	return errors.Join(errs...)
+}
+
 func checkKinds(key string, kinds []string) error {
 	if len(kinds) == 0 {
 		return fmt.Errorf("%s.kinds: missing", key)
@@ -69,6 +91,14 @@ func checkKinds(key string, kinds []string) error {
 		}
 	}
 	return nil
+}
+
+// checkOptional is [checkText] for a text that a file may leave out.
+func checkOptional(key, text string, wanted ...string) error {
+	if text == "" {
+		return nil
+	}
+	return checkText(key, text, wanted...)
 }
 
 // checkText wants a text that has each of some placeholders once, and no other.

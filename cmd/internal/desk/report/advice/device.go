@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -35,6 +36,11 @@ func (f *file) deviceOf(in Infection) (device, bool) {
 		}
 	}
 	return device{Guess: f.UnknownDevice.Guess, Steps: f.UnknownDevice.Steps}, false
+}
+
+// attacker returns the device of a reported attack.
+func (f *file) attacker() device {
+	return device{Guess: f.UnknownDevice.Guess, Steps: cmp.Or(f.Attack.Steps, f.UnknownDevice.Steps)}
 }
 
 func (in Infection) shows(b behaviour) bool {

@@ -31,6 +31,22 @@ type file struct {
 		Steps string `yaml:"steps"`
 	} `yaml:"unknown_device"`
 	Steps map[string][]string `yaml:"steps"`
+
+	// These are optional, and so is each of their keys.
+	Attack struct {
+		Opening    string            `yaml:"opening"`
+		Activities map[string]string `yaml:"activities"` // by the type of attack
+		Steps      string            `yaml:"steps"`
+	} `yaml:"attack"`
+	Several struct {
+		Opening string `yaml:"opening"`
+		Heading string `yaml:"heading"`
+	} `yaml:"several_devices"`
+	Returned struct {
+		CleanupFailed string `yaml:"cleanup_failed"`
+		AfterCleanup  string `yaml:"after_cleanup"`
+		NoCleanup     string `yaml:"no_cleanup"`
+	} `yaml:"returned"`
 }
 
 type activity struct {
@@ -67,5 +83,5 @@ func parse(name string, data []byte) (*Texts, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: zone %q: want a name such as Europe/Berlin or UTC", name, f.Zone)
 	}
-	return &Texts{file: f, zone: zone}, nil
+	return &Texts{file: f, frame: frameOf(f.Message), zone: zone}, nil
 }

@@ -3,6 +3,8 @@
 #
 # Keep the {placeholders} as they are. Put a text in quotes if it begins with one, or has ": ".
 
+# The paragraphs before the first placeholder are the opening. Those with placeholders are repeated
+# for each device.
 message: |
   A device that uses your internet connection appears to be infected with harmful software.
 
@@ -42,6 +44,29 @@ activities:
     text: An organisation that tracks harmful software on the internet has told us that it saw an infected device on your connection on {time}.
 # For all other kinds, also those of later releases.
 other_activity: On {time}, a device on your connection behaved in a way that is typical of infected devices.
+
+# For an abuse report that tells of an attack, and of no infection. No device is guessed.
+attack:
+  opening: Somebody has reported unwanted traffic from your internet connection. The report does not say what caused it.
+  activities:
+    spam: We have received a report that on {time}, a device on your connection sent junk email.
+    scan: We have received a report that on {time}, a device on your connection probed other people's computers for a way in.
+    brute-force: We have received a report that on {time}, a device on your connection tried to guess the password of somebody else's computer.
+    flood: We have received a report that on {time}, a device on your connection took part in an attack that tries to overload a website or service.
+    exploit: We have received a report that on {time}, a device on your connection tried to break into somebody else's computer.
+    other: We have received a report that on {time}, a device on your connection attacked somebody else's computer.
+  steps: attack
+
+# For findings that one device does not explain.
+several_devices:
+  opening: There appear to be problems with more than one device on your internet connection. Please follow the steps for each of them.
+  heading: Device {number}
+
+# The first paragraph if the problem has returned. {time} is that of the cleanup.
+returned:
+  cleanup_failed: The cleanup on {time} did not work, because the problem has continued since then. A step may have been missed, or the cause may be another device.
+  after_cleanup: We have seen a problem again since the cleanup on {time}. Either the cleanup did not work, or there is a new cause.
+  no_cleanup: Your connection had a problem before. It stopped for a while, and now it is back.
 
 # {device} begins with these if an abuse report has a plain model or name.
 reported_model: A security report describes the device as "{model}". You may find this name on its label.
@@ -128,3 +153,8 @@ steps:
     - Install all updates on your computers, phones and tablets, and remove apps that you do not know.
     - Restart your other connected devices, such as cameras, TV boxes and your router. Update each one and give it a new password, as its manual explains.
     - Change your important passwords, starting with email and banking. Use a device that you have already checked.
+  attack:
+    - Ask everybody who uses your connection whether they, or a program that they run, could have done this at that time. If so, stop it or correct the program's settings.
+    - Remove apps that share your connection with strangers, such as free VPN apps. If people you do not know could be using your Wi-Fi, change its password.
+    - If that does not explain it, run a full virus scan on your computers. Update your other devices, such as cameras and your router, and give them new passwords.
+    - If you think that the report is mistaken, tell us.

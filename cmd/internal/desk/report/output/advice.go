@@ -13,18 +13,35 @@ func Advise(events []Event, texts *advice.Texts) {
 	for i := range events {
 		e := &events[i]
 		if e.Type.Accuses() || e.Type == notice.Walled { // for the garden's page
-			e.SubscriberText = e.mark(texts.Render(e.infection()))
+			e.SubscriberText = e.mark(e.advise(texts))
 		}
 	}
 }
 
-// infection returns what the subscriber may be told. Without a name, that is only the finding of the
-// evidence flow: at the time of another one the address may have been somebody else's.
-func (e *Event) infection() advice.Infection {
-	lead := e.Findings[0]
-	family := lead.Malware()
-	if e.Subscriber != "" {
-		family = e.malware().family
+func (e *Event) advise(texts *advice.Texts) string {
+	isReturn := e.Type == notice.Returned && e.Reason != notice.Undone
+	// Without a name, the earlier incident may be another holder's, unless its bot has outlasted the cleanup.
+	isSameHolder := e.Subscriber != "" || e.Cleanup.HasFailed
+	if isReturn && isSameHolder {
+		back := advice.Return{Cleaned: e.Cleanup.Time, HasFailed: e.Cleanup.HasFailed}
+		return texts.RenderReturn(back, e.infections()...)
 	}
-	return advice.Infection{Kind: lead.Kind, Time: lead.Flow.Time, Port: lead.Flow.DstPort, Family: family, Reported: e.Reported}
+	return texts.Render(e.infections()...)
+}
+
+// infections returns what the subscriber may be told. Without a name, that is only the finding of the
+// evidence flow: at the time of another one the address may have been somebody else's.
+func (e *Event) infections() (own []advice.Infection) {
+	findings := e.Findings
+	if e.Subscriber == "" {
+		findings = findings[:1]
+	}
+	for _, p := range findings {
+		in := advice.InfectionOf(p)
+		if p.Report != nil {
+			in.Reported = e.Reported
+		}
+		own = append(own, in)
+	}
+	return own
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/reportfile"
@@ -68,6 +69,7 @@ func TestReportStaysText(t *testing.T) {
 	const hostile = "{steps}\"}\n<a href=https://evil.example>\x1b[2J\u202e\u2028"
 	e := samples()[0]
 	e.Findings[0].Family = hostile
+	e.Findings[0].Report = new(score.Report)
 	e.Reported = reportfile.Details{Device: hostile, DeviceName: hostile, UserAgent: hostile, RequestedHost: hostile}
 	events := advise(t, e, samples()[0])
 	for format := range formats {
@@ -92,10 +94,34 @@ func TestTextHasOnlyOwnFindings(t *testing.T) {
 		if got := advise(t, e)[0].SubscriberText; !strings.Contains(got, want) {
 			t.Errorf("subscriber %q, age %v: want %q in\n%s", subscriber, age, want, got)
 		}
+		if got := advise(t, e)[0].SubscriberText; subscriber == "" && strings.Contains(got, "Windows") {
+			t.Errorf("age %v: got another holder's device in\n%s", age, got)
+		}
 	}
 	f("", time.Minute, nil, "camera")
 	f("", time.Hour, new(score.Report), "camera")
 	f("alice", time.Minute, nil, "Windows")
-	f("alice", time.Hour, nil, "camera")
+	f("alice", time.Hour, nil, "Windows")
 	f("alice", time.Hour, new(score.Report), "Windows")
+}
+
+func TestReturn(t *testing.T) {
+	f := func(subscriber string, reason notice.Reason, cleanup notice.Cleanup, message, text string) {
+		t.Helper()
+		e := samples()[0]
+		e.Type = notice.Returned
+		e.Subscriber = subscriber
+		e.Reason = reason
+		e.Cleanup = cleanup
+		wantFields(t, "flowhound", advise(t, e)[0], `"message":"`+message, `"subscriber_text":"`+text)
+	}
+	const usual = "A device that uses"
+	cleaned := notice.Cleanup{Time: time.Date(2026, 12, 16, 9, 0, 0, 0, time.UTC)}
+	failed := notice.Cleanup{Time: cleaned.Time, HasFailed: true}
+	f("alice", "", failed, "The cleanup of 2026-12-16 09:00:00 UTC did not work.", "The cleanup on 2026-12-16 at about 09:00 (UTC) did not work")
+	f("alice", "", cleaned, "Either the cleanup", "We have seen a problem again")
+	f("alice", "", notice.Cleanup{}, "The problem is back.", "Your connection had a problem before")
+	f("alice", notice.Undone, notice.Cleanup{}, "The recorded cleanup was taken back.", usual)
+	f("", "", failed, "The cleanup of", "The cleanup on")
+	f("", "", cleaned, "Either the cleanup", usual)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -109,12 +110,29 @@ func (e *Event) summary() string {
 		return "The subscriber of this incident is now known. This host " + text
 	case e.Reason == notice.Cleaned:
 		return "The customer has cleaned this host. The last finding was that it " + text
+	case e.Type == notice.Returned:
+		return e.relapse() + " This host " + text
 	case e.Type == notice.Quiet:
 		return "This host is quiet again. The last finding was that it " + text
 	case e.Type == notice.Retracted:
 		return "The notice that this host " + text + " is retracted: " + retractions[e.Reason]
 	default:
 		return "This host " + text
+	}
+}
+
+// relapse says what a return means for the cleanup before it.
+func (e *Event) relapse() string {
+	cleanup := "cleanup of " + e.Cleanup.Time.UTC().Format(time.DateTime) + " UTC"
+	switch {
+	case e.Cleanup.HasFailed:
+		return "The " + cleanup + " did not work."
+	case e.Cleanup.Time.IsZero():
+		return "The problem is back."
+	case attack.Of(e.Findings[0].Text) != attack.None:
+		return "Either the " + cleanup + " did not work, or the attack has a new cause."
+	default:
+		return "Either the " + cleanup + " did not work, or there is a new infection."
 	}
 }
 

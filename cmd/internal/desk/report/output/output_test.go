@@ -58,7 +58,7 @@ func samples() (events []Event) {
 	// A scanner that called its server shortly before, and one whose address did so an hour ago.
 	caller := events[len(events)-1]
 	for _, before := range []time.Duration{time.Minute, time.Hour} {
-		f(notice.Infected, "198.51.100.10/32", "scan", scan, "", telnet)
+		f(notice.Infected, "198.51.100.10/32", "scan", strings.Replace(scan, "23", "445", 1), "", flow.Evidence{Proto: 6, SrcPort: 51234, DstPort: 445})
 		call := caller.Findings[0]
 		call.Time = sent.Add(-before)
 		call.Flow = &flow.Evidence{Time: call.Time, Proto: 6, SrcPort: 40003, DstPort: 443}
