@@ -203,6 +203,23 @@ func TestGardenWithoutDatabaseLocksNobodyOut(t *testing.T) {
 	g.wantLogin("alice", "internet")
 }
 
+func TestGardenWallsNobodyForAnExample(t *testing.T) {
+	t.Parallel()
+	g := newGarden(t)
+	g.startReceiver()
+	cfg := output.Config{
+		Format: "flowhound", URL: "http://" + g.listen, SecretFile: filepath.Join(g.dir, "webhook"), Timeout: hangTimeout,
+		Garden: &output.Garden{Warning: time.Hour},
+	}
+	if _, err := (output.Example{}).Send(t.Context(), cfg); err != nil {
+		t.Fatal(err)
+	}
+	g.receiver.awaitLog("walled ignored: ")
+	g.receiver.awaitLog("released ignored: ")
+	g.bngs[0].want()
+	g.bngs[1].want()
+}
+
 // Standard Webhooks 1.0.0, "Verifying signatures".
 func TestGardenWantsAFreshSignature(t *testing.T) {
 	t.Parallel()

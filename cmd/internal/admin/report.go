@@ -71,7 +71,7 @@ report.texts.`,
 		}
 		return service.Run(cmd.Context())
 	}
-	cmd.AddCommand(newReportStatusCommand(), newReportResumeCommand(), newReportDiscardCommand())
+	cmd.AddCommand(newReportStatusCommand(), newReportTestCommand(), newReportResumeCommand(), newReportDiscardCommand())
 	return cmd
 }
 

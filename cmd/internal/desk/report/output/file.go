@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/atomicfile"
@@ -61,17 +63,42 @@ func appendTo(f *os.File, messages []message) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
+// prepareFile returns the file for an [Example], which is path unless root would lock the service out of
+// it. Root creates a missing file for the directory's owner. If others may write there too, the
+// service's user is unknown, and the example goes to a file beside path.
+func prepareFile(path string) (string, error) {
+	_, err := os.Stat(path)
+	isMissing := errors.Is(err, fs.ErrNotExist)
+	if !isMissing || os.Geteuid() != 0 {
+		return path, nil
+	}
+	dir := filepath.Dir(path)
+	info, err := os.Stat(dir)
+	if err != nil {
+		return "", err
+	}
+	if isShared := info.Mode()&0o022 != 0; isShared {
+		return path + ".example", nil
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, fileMode)
+	if err != nil {
+		return "", err
+	}
+	return path, errors.Join(atomicfile.Give(f, dir), f.Close())
+}
+
 // directory is the path of a spool directory. A file appears whole, and names sort by time.
 type directory string
 
 func (dir directory) store(_ context.Context, messages []message) (int, error) {
 	// The name is the same for each attempt, so that failures leave one file at most.
 	temp := filepath.Join(string(dir), "."+messages[0].id+atomicfile.TempSuffix)
-	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, fileMode)
+	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC|syscall.O_NOFOLLOW, fileMode)
 	if err != nil {
 		return 0, err
 	}
 	_, err = f.Write(appendLines(nil, messages))
+	err = errors.Join(err, atomicfile.Give(f, string(dir))) // the consumer cannot read a file of root
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
 		name := time.Now().UTC().Format("20060102T150405.000000Z") + "-" + messages[0].id + ".jsonl"
 		err = atomicfile.Rename(temp, filepath.Join(string(dir), name))
