@@ -84,6 +84,10 @@ func repairs(s api.ReportService) (steps []step) {
 		steps = append(steps, step{Title: "Repair flowhound report", Text: s.Says})
 	}
 	for _, o := range s.Outputs {
+		if o.Refused > 0 {
+			text := "Its SMTP server has refused " + finding.Plural(o.Refused, "mail") + ". To see which, run:"
+			steps = append(steps, step{Title: "Check the refused mails of the output " + o.Name, Text: text, Command: "flowhound report status"})
+		}
 		if o.Error == "" {
 			continue
 		}

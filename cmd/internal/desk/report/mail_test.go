@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/smtp/smtptest"
@@ -168,6 +170,7 @@ func TestRefusedMailsArriveLater(t *testing.T) {
 	b.settle()
 	b.wantTickets(desk, "infected")
 	b.wantRefused(notice.Infected, notice.Quiet)
+	b.ticket(b.desk(), b.name("198.51.100.1"), api.TicketUndelivered)
 	_, err := b.keys.Rotate()
 	b.must(err)
 	b.settle()
@@ -207,6 +210,26 @@ func TestRefusedNoticeWarnsNobody(t *testing.T) {
 	}
 	b.wantRefused()
 	b.wantTickets(desk, "infected")
+}
+
+func TestRefusedMailIsRetriedHourly(t *testing.T) {
+	b := newTrial(t)
+	desk := b.mailTo()
+	refuse(desk, "198.51.100.1")
+	s, err := New(b.cfg, b.deps)
+	b.must(err)
+	b.must(s.update(s.restoreCursors))
+	c := s.couriers[0]
+	for i, want := range []float64{1, 1, 0} {
+		b.must(s.poll(t.Context()))
+		b.drain(c)
+		if got := testutil.ToFloat64(s.metrics.refused.WithLabelValues("desk")); got != want {
+			t.Errorf("after %d minutes: got %v refused mails, want %v", 30*i, got, want)
+		}
+		desk.SetAnswer(nil)
+		c.retried = c.retried.Add(-30 * time.Minute)
+	}
+	b.wantTickets(desk, "infected", "infected")
 }
 
 func TestStalledServerDelaysNoOtherOutput(t *testing.T) {

@@ -16,7 +16,7 @@ type mailer struct {
 }
 
 func newMailer(c Config) (*mailer, error) {
-	client, err := smtp.New(smtp.Server{Address: c.SMTP, User: c.User, PasswordFile: c.PasswordFile, CAFile: c.CAFile, Timeout: c.Timeout})
+	client, err := smtp.New(c.smtpServer())
 	return &mailer{c, client}, err
 }
 
