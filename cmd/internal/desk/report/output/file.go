@@ -98,7 +98,7 @@ func (dir directory) store(_ context.Context, messages []message) (int, error) {
 		return 0, err
 	}
 	_, err = f.Write(appendLines(nil, messages))
-	err = errors.Join(err, atomicfile.Give(f, string(dir))) // the consumer cannot read a file of root
+	_ = atomicfile.Give(f, string(dir)) // for a consumer that cannot read a file of root; not every file system allows it
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
 		name := time.Now().UTC().Format("20060102T150405.000000Z") + "-" + messages[0].id + ".jsonl"
 		err = atomicfile.Rename(temp, filepath.Join(string(dir), name))

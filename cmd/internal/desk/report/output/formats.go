@@ -161,7 +161,7 @@ func xarfReport(e *Event, reporter xarf.Contact) any {
 	if !e.Type.Accuses() || e.Reason == notice.Named {
 		return nil
 	}
-	p, m := e.Findings[0], e.malware()
+	p, m := e.Findings[0], e.malwareOfFlow()
 	r, err := xarf.New(xarf.Incident{ID: e.ID, Reporter: reporter, Host: e.Host, Server: m.server, ServerPort: m.port,
 		Findings: []xarf.Finding{{Kind: p.Kind, Text: e.mark(e.text()), Family: m.family, Flow: p.Flow, Public: e.public()}}})
 	if err != nil {

@@ -84,7 +84,7 @@ func intelMQ(e *Event, _ xarf.Contact) any {
 	} else {
 		m.DstNetwork = server
 	}
-	infection := e.malware()
+	infection := e.malwareOfFlow()
 	m.Server = nameOf(infection.server)
 	m.ServerPort = infection.port
 	if name := strings.ToLower(strings.TrimSpace(infection.family)); malwareName.MatchString(name) {

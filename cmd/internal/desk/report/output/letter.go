@@ -48,7 +48,7 @@ func (e *Event) letter() string {
 	l.heading("For the desk")
 	l.field("Console", e.Link)
 	l.field("Incident", e.Incident)
-	l.line("FlowHound finds infected customers in the network's traffic. It writes only to the desk, and reads no replies.")
+	l.line("FlowHound watches the network's traffic and abuse reports. It writes only to the desk, and reads no replies.")
 	return l.String()
 }
 
@@ -82,11 +82,12 @@ func (e *Event) writeEvidence(l *letter) {
 	default:
 		l.heading("Evidence")
 	}
-	for _, p := range e.Findings {
-		mayBeAnothers := e.Subscriber == "" && e.Flow().Time.Sub(p.Flow.Time) > sameSubscriber
-		if !mayBeAnothers {
-			e.writeFinding(l, p)
-		}
+	findings := e.Findings
+	if e.Subscriber == "" {
+		findings = e.recentFindings()
+	}
+	for _, p := range findings {
+		e.writeFinding(l, p)
 	}
 	l.field("Reported device", untrusted(e.Reported.Device))
 	l.field("Reported device name", untrusted(e.Reported.DeviceName))

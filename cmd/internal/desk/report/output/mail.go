@@ -46,8 +46,9 @@ func (c Config) compose(e *Event) smtp.Mail {
 
 func (e *Event) isFollowUp() bool { return e.FirstMail != "" && e.FirstMail != e.ID }
 
-// subject is the same in a whole thread, since some ticket systems join only such mails.
-func (e *Event) subject() string { return e.mark("Infected customer " + tagOf(e.Thread())) }
+// subject is the same in a whole thread, since some ticket systems join only such mails. It claims no
+// infection, which a reported attack is not, and which may be retracted.
+func (e *Event) subject() string { return e.mark("Abuse incident " + tagOf(e.Thread())) }
 
 // tagOf returns what people search for to find a thread or an incident.
 func tagOf(id string) string {

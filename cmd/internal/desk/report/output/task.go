@@ -15,7 +15,7 @@ const (
 	stepSend   = "Send the subscriber the text below."
 	stepReopen = "Reopen this ticket if it is closed."
 	stepClose  = "Close this ticket."
-	stepRecord = "When the subscriber says that the device is clean, press \"Record cleanup\" in the console (link below)."
+	stepRecord = "When the subscriber says that the cause is removed, press \"Record cleanup\" in the console (link below)."
 	stepWait   = "Keep this ticket open. A later mail says when to close it."
 )
 
@@ -91,7 +91,7 @@ func (e *Event) notification() string {
 func (e *Event) closing() task {
 	steps := []string{stepClose + " The subscriber needs no message. If the problem comes back, you get another mail."}
 	if e.Reason == notice.Cleaned {
-		return task{"A cleanup is recorded: the customer says that the device is clean.", steps}
+		return task{"A cleanup is recorded: the customer says that the cause is removed.", steps}
 	}
 	return task{"The problem has not been seen for a long time, and seems to be over.", steps}
 }
