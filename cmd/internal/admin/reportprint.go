@@ -37,7 +37,7 @@ func printPreview(w io.Writer, p *report.Preview, cfg report.Config, output cli.
 	}
 	list.Outro = fmt.Sprintf("\ndry run: %s would be sent\n", finding.Plural(len(p.Events), "event"))
 	for _, name := range slices.Sorted(maps.Keys(p.Recaps)) {
-		list.Outro += fmt.Sprintf("output %s would also get %s that it lacks\n", name, finding.Plural(p.Recaps[name], "open incident"))
+		list.Outro += fmt.Sprintf("output %s would catch up on %s\n", name, finding.Plural(p.Recaps[name], "earlier incident"))
 	}
 	if len(p.Held) > 0 {
 		list.Outro += fmt.Sprintf("%s would be held until flowhound report resume: report.max_per_hour is %d\n", finding.Plural(len(p.Held), "notice"), cfg.MaxPerHour)

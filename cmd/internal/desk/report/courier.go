@@ -32,11 +32,10 @@ type courier struct {
 	// These belong to its goroutine.
 	retries []ledger.Entry // the refused mails that are due
 	retried time.Time
-	seldom  *again.Seldom // for the log of refusals
 }
 
 func newCourier(s *Service, name string, out *output.Output) *courier {
-	return &courier{Service: s, name: name, out: out, wake: make(chan struct{}, 1), seldom: again.Every(time.Minute)}
+	return &courier{Service: s, name: name, out: out, wake: make(chan struct{}, 1)}
 }
 
 func (c *courier) audience() audience { return newAudience(c.name, c.cfg, c.ledger) }

@@ -51,7 +51,7 @@ func (c *courier) sendLines(ctx context.Context, pending []queued, events []outp
 	entries := make([]ledger.Entry, len(events))
 	for i, e := range events {
 		if !e.IsObsolete {
-			entries[i].Incident = e.Incident
+			entries[i] = entryOf(&e.Event)
 		}
 	}
 	markObsolete(events, pending)
@@ -63,33 +63,37 @@ func (c *courier) sendLines(ctx context.Context, pending []queued, events []outp
 }
 
 // sendMails commits each mail by itself: the next may answer it, and few ticket systems drop a duplicate.
-func (c *courier) sendMails(ctx context.Context, batch []queued, events []output.Event) (int, error) {
+func (c *courier) sendMails(ctx context.Context, batch []queued, events []output.Event) (done int, _ error) {
 	defer c.out.Close()
 	for i, e := range events {
 		if e.IsObsolete && i < len(events)-1 {
 			continue // a later commit covers it
 		}
-		entry, err := c.sendMail(ctx, e)
-		if err != nil {
-			return i, err
+		entry, err := c.sendMail(ctx, e, batch[i].Seq)
+		if _, isDeferred := errors.AsType[*smtp.Deferral](err); isDeferred {
+			c.retries = nil // a mail that is set aside must not hold up the others this way either
 		}
-		entry.Seq = batch[i].Seq
-		if err := c.commit(entry.Seq, entry); err != nil {
-			return i + 1, err
+		if err != nil {
+			return done, err
+		}
+		done = i + 1
+		if err := c.commit(batch[i].Seq, entry); err != nil {
+			return done, err
 		}
 	}
-	return len(events), nil
+	return done, nil
 }
 
 // sendMail returns no error for a mail that is refused for good.
-func (c *courier) sendMail(ctx context.Context, e output.Event) (ledger.Entry, error) {
+func (c *courier) sendMail(ctx context.Context, e output.Event, seq uint64) (ledger.Entry, error) {
 	if e.IsObsolete {
 		return ledger.Entry{}, nil
 	}
 	e.FirstMail = c.ledger.FirstMail(e.Thread())
 	e.Link = c.deps.Console + "/host?pseudonym=" + url.QueryEscape(e.Pseudonym)
-	entry := ledger.Entry{Incident: e.Incident, Thread: e.Thread(), Event: e.ID}
+	e.Warning = c.cfg.warningFor(e.FindingKinds())
 	_, err := c.out.Send(ctx, []output.Event{e})
+	entry := c.mailEntry(&e, seq)
 	rejection, isRefused := errors.AsType[*smtp.Rejection](err)
 	if !isRefused {
 		return entry, err
@@ -97,10 +101,26 @@ func (c *courier) sendMail(ctx context.Context, e output.Event) (ledger.Entry, e
 	entry.Refusal = rejection.Error()
 	entry.Time = time.Now().UTC()
 	c.metrics.errors.WithLabelValues(c.name).Inc()
-	if c.seldom.Due() {
+	if !c.isRetry(seq) {
 		c.deps.Logger.Error("mail refused and set aside: see flowhound report status", "output", c.name, "id", e.ID, "type", e.Type, "err", err)
 	}
 	return entry, nil
+}
+
+func (c *courier) isRetry(seq uint64) bool { return seq <= c.cursor.Load() }
+
+func (c *courier) mailEntry(e *output.Event, seq uint64) ledger.Entry {
+	entry := entryOf(&e.Event)
+	entry.Thread = e.Thread()
+	entry.Event = e.ID
+	entry.Seq = seq
+	if e.Type.Accuses() {
+		entry.Kinds = e.FindingKinds()
+	}
+	if c.isRetry(seq) { // it may not be the incident's last event
+		entry.End, _ = c.ledger.Lookup(e.Incident)
+	}
+	return entry
 }
 
 // commit notes that the events up to a sequence number are done. The ledger goes first, so that it has all that

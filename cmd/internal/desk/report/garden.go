@@ -27,6 +27,16 @@ func (c Config) garden() string {
 	return ""
 }
 
+// warningFor returns the garden's warning time if one of some kinds can wall a line, or else 0.
+func (c Config) warningFor(kinds []string) time.Duration {
+	out, hasGarden := c.Outputs[c.garden()]
+	walls := func(kind string) bool { return slices.Contains(out.TakenKinds(), kind) }
+	if !hasGarden || !slices.ContainsFunc(kinds, walls) {
+		return 0
+	}
+	return out.Garden.Warning
+}
+
 // checkGarden refuses a second garden, and one that would wall a line whose notice nobody gets.
 func (c Config) checkGarden() error {
 	garden := c.garden()

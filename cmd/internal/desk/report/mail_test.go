@@ -216,9 +216,7 @@ func TestRefusedMailIsRetriedHourly(t *testing.T) {
 	b := newTrial(t)
 	desk := b.mailTo()
 	refuse(desk, "198.51.100.1")
-	s, err := New(b.cfg, b.deps)
-	b.must(err)
-	b.must(s.update(s.restoreCursors))
+	s := b.restored()
 	c := s.couriers[0]
 	for i, want := range []float64{1, 1, 0} {
 		b.must(s.poll(t.Context()))
@@ -230,6 +228,61 @@ func TestRefusedMailIsRetriedHourly(t *testing.T) {
 		c.retried = c.retried.Add(-30 * time.Minute)
 	}
 	b.wantTickets(desk, "infected", "infected")
+}
+
+func TestNoticeOfAnotherKindSupersedesNone(t *testing.T) {
+	b := newTrial(t)
+	b.cfg.RemindAfter = 1
+	desk := b.mailTo()
+	refuse(desk, "shows signs")
+	b.settle()
+	b.addFlood()
+	b.settle()
+	b.wantTickets(desk, "still_infected")
+	b.wantRefused(notice.Infected, notice.Infected)
+}
+
+func TestDeferredRetryBlocksNoRetraction(t *testing.T) {
+	b := newTrial(t)
+	desk := b.mailTo()
+	refuse(desk, "198.51.100.1")
+	b.settle()
+	desk.SetAnswer(func(m smtptest.Mail) error {
+		if m.Header.Get("X-FlowHound-Event") == "infected" {
+			return smtptest.Reply(451, "4.7.1 later")
+		}
+		return nil
+	})
+	b.harmless = []uint32{1}
+	b.serve()
+	b.awaitStatus(func(s *Status) bool { return s.Infected == 0 && s.Pending["desk"] == 0 })
+	b.wantTickets(desk, "infected retracted", "retracted")
+}
+
+func TestRefusedEndOfAFormerDeskIsLogged(t *testing.T) {
+	b := newTrial(t)
+	refuse(b.mailTo(), "retracted")
+	b.settle()
+	b.harmless = []uint32{1}
+	b.settle()
+	b.redirect("desk")
+	said := b.listenToLog()
+	b.settle()
+	if got := strings.Count(said.String(), "close it there"); got != 2 {
+		t.Errorf("got the log %q, want two incidents", said)
+	}
+}
+
+// Progress resets the pause between attempts, and a wrong password could then lock the account.
+func TestSkippedEventIsNoProgress(t *testing.T) {
+	b := newTrial(t)
+	b.redirect("added") // its recaps precede the desk's
+	b.mailTo().SetAnswer(func(smtptest.Mail) error { return smtptest.Reply(451, "4.3.0 later") })
+	s := b.restored()
+	b.must(s.poll(t.Context()))
+	if done, err := s.couriers[1].deliver(t.Context()); done != 0 || err == nil {
+		t.Errorf("got %d, %v, want 0 and an error", done, err)
+	}
 }
 
 func TestStalledServerDelaysNoOtherOutput(t *testing.T) {
@@ -255,9 +308,7 @@ func BenchmarkBacklog(t *testing.B) {
 				b.cfg.MaxPerHour = n
 				b.serveOutbreak(n)
 				desk := b.mailTo()
-				s, err := New(b.cfg, b.deps)
-				b.must(err)
-				b.must(s.update(s.restoreCursors))
+				s := b.restored()
 				b.must(s.poll(t.Context()))
 				t.StartTimer()
 				b.drain(s.couriers[0])

@@ -23,7 +23,7 @@ type Preview struct {
 	Held    []notice.Event `json:"held"`    // notices that the limit would hold back
 	Skipped map[string]int `json:"skipped"` // listed hosts without a notice, by reason
 	Review  []api.Ticket   `json:"review"`  // customers who would wait for a person
-	// Recaps counts, by output, the open incidents that it lacks and would get.
+	// Recaps counts, by output, the open incidents and the ends that it has missed and would get.
 	Recaps map[string]int `json:"recaps,omitempty"`
 	// Revealed has the events of all three lists, if a reason was given.
 	Revealed []RevealedEvent `json:"revealed,omitempty"`

@@ -2,14 +2,13 @@ package report
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/flowhound/flowhound/cmd/internal/desk/report/ledger"
-	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/detector/api"
 )
@@ -30,6 +29,20 @@ func (b *bench) settle() {
 	b.t.Helper()
 	b.must(b.poll(0, 0))
 	b.must(b.poll(0, 0))
+}
+
+// restored returns a service that is ready to poll.
+func (b *bench) restored() *Service {
+	s, err := New(b.cfg, b.deps)
+	b.must(err)
+	b.must(s.update(s.restoreCursors))
+	return s
+}
+
+func (b *bench) listenToLog() *strings.Builder {
+	said := new(strings.Builder)
+	b.deps.Logger = slog.New(slog.NewTextHandler(said, nil))
+	return said
 }
 
 func (b *bench) clean(address string) {
@@ -179,13 +192,41 @@ func TestWebhookAfterTrial(t *testing.T) {
 	}
 }
 
-func TestMovedGardenGetsEveryRelease(t *testing.T) {
-	garden := output.Config{Format: "flowhound", URL: "https://garden.isp.example/", Garden: &output.Garden{}}
-	cfg := Config{Outputs: map[string]output.Config{"garden": garden}}
-	for former, want := range map[string]bool{"": false, output.Config{File: "/trial"}.Destination(): false, garden.Destination(): true} {
-		a := newAudience("garden", cfg, ledger.New(ledger.Header{Former: former}))
-		if got := a.admit(queued{Event: notice.Event{Type: notice.Freed, Incident: "unseen"}}); got != want {
-			t.Errorf("former destination %q: got %v, want %v", former, got, want)
-		}
+func TestRenameOntoAUsedName(t *testing.T) {
+	b := newTrial(t)
+	b.redirect("real")
+	b.settle()
+	trial := b.text("prompt")
+	b.cfg.Outputs = map[string]output.Config{"prompt": b.cfg.Outputs["real"], "real": b.cfg.Outputs["prompt"]}
+	b.settle()
+	b.want("prompt", "infected 198.51.100.1", "infected 198.51.100.2")
+	if b.text("real") != trial {
+		t.Error("the trial's file has got events again")
 	}
+}
+
+func TestFewerKindsKeepTheirEnds(t *testing.T) {
+	b := newTrial(t)
+	b.redirect("noc")
+	b.settle()
+	b.cfg.Outputs["noc"] = output.Config{Format: "flowhound", File: b.cfg.Outputs["noc"].File, Kinds: []string{"flood"}}
+	b.clean("198.51.100.1")
+	b.settle()
+	b.harmless = []uint32{1}
+	b.settle()
+	b.want("noc", "infected 198.51.100.1", "infected 198.51.100.2", "quiet 198.51.100.1", "retracted 198.51.100.1", "retracted 198.51.100.2")
+}
+
+func TestOutputThatComesBackGetsWhatItMissed(t *testing.T) {
+	b := newTrial(t)
+	desk := b.mailTo()
+	b.settle()
+	out := b.cfg.Outputs["desk"]
+	delete(b.cfg.Outputs, "desk")
+	b.clean("198.51.100.1")
+	b.infect("198.51.100.4")
+	b.settle()
+	b.cfg.Outputs["desk"] = out
+	b.settle()
+	b.wantTickets(desk, "infected", "infected", "infected quiet")
 }

@@ -95,7 +95,7 @@ func (c *courier) nextRetries() (batch []queued) {
 	b := c.backlog.Load()
 	for _, refusal := range c.retries {
 		// After a crash, a mail may be pending too.
-		if q, isAwaited := b.awaited(c.name, refusal); isAwaited && q.Seq <= c.cursor.Load() {
+		if q, isAwaited := b.awaited(c.name, refusal); isAwaited && c.isRetry(q.Seq) {
 			batch = append(batch, q)
 		}
 		if len(batch) == batchSize {

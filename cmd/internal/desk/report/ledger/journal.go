@@ -62,9 +62,6 @@ func (l *Ledger) Save(path string) error {
 
 func (l *Ledger) rewrite() error {
 	lines := []any{l.Header}
-	for incident := range l.incidents {
-		lines = append(lines, Entry{Incident: incident})
-	}
 	for thread, event := range l.firstMails {
 		lines = append(lines, Entry{Thread: thread, Event: event})
 	}
@@ -72,6 +69,9 @@ func (l *Ledger) rewrite() error {
 		for _, e := range refusals {
 			lines = append(lines, e)
 		}
+	}
+	for incident, end := range l.incidents { // last, since a refusal has an older end
+		lines = append(lines, Entry{Incident: incident, End: end})
 	}
 	err := atomicfile.Write(l.path, func(w io.Writer) error { return writeLines(w, lines) })
 	l.lines = len(lines)

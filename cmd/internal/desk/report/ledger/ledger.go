@@ -16,27 +16,40 @@ import (
 type Header struct {
 	Destination string `json:"destination,omitempty"`
 	Former      string `json:"former,omitempty"` // the output's destination before this one
+	Since       uint64 `json:"since,omitempty"`  // the sequence number of the last event before it was set
 }
 
-// Entry is one delivery. Only that of a mail has more than its incident, and an empty one is ignored.
+// Entry is one delivery. Only that of a mail has more than Incident and End, and an empty one is ignored.
 type Entry struct {
-	Incident string `json:"incident,omitempty"`
-	Thread   string `json:"thread,omitempty"`
-	Event    string `json:"event,omitempty"`
-	Seq      uint64 `json:"seq,omitempty"` // of the event in the queue
+	Incident string   `json:"incident,omitempty"`
+	End      string   `json:"end,omitempty"` // the type of the event if it ends the incident
+	Thread   string   `json:"thread,omitempty"`
+	Event    string   `json:"event,omitempty"`
+	Seq      uint64   `json:"seq,omitempty"`   // of the event in the queue
+	Kinds    []string `json:"kinds,omitempty"` // of a notice's findings, nil for an end
 	// Refusal has the server's codes if it has refused the mail for good, and Time is when it last did.
 	Refusal string    `json:"refusal,omitempty"`
 	Time    time.Time `json:"time,omitzero"`
-	// IsSuperseded says that a later mail of the thread has arrived. After it, this one would mislead the desk.
+	// IsSuperseded says that a later mail of the thread has replaced it. After that, this one would mislead the desk.
 	IsSuperseded bool `json:"superseded,omitempty"`
+}
+
+// supersedes reports whether an accepted mail replaces a refused one of its thread. A notice of other findings does not.
+func (e Entry) supersedes(refused Entry) bool {
+	if refused.Seq >= e.Seq {
+		return false
+	}
+	hasEnded := e.Kinds == nil || e.Incident != refused.Incident
+	isUntold := func(kind string) bool { return !slices.Contains(e.Kinds, kind) }
+	return hasEnded || !slices.ContainsFunc(refused.Kinds, isUntold)
 }
 
 // Ledger is that of one destination. It is safe for concurrent use.
 type Ledger struct {
-	Header // never changed
+	Header // not changed once it is saved
 
-	mu         sync.Mutex // guards the rest, and the file
-	incidents  map[string]bool
+	mu         sync.Mutex         // guards the rest, and the file
+	incidents  map[string]string  // the [Entry.End] of the last event
 	firstMails map[string]string  // the ID of the first accepted event, by thread
 	refusals   map[string][]Entry // by thread
 	journal
@@ -44,14 +57,16 @@ type Ledger struct {
 
 // New returns an empty ledger. It is only in memory until [Ledger.Save].
 func New(h Header) *Ledger {
-	return &Ledger{Header: h, incidents: map[string]bool{}, firstMails: map[string]string{}, refusals: map[string][]Entry{}}
+	return &Ledger{Header: h, incidents: map[string]string{}, firstMails: map[string]string{}, refusals: map[string][]Entry{}}
 }
 
-// Has reports whether the destination was sent an event of an incident, even one that it refused.
-func (l *Ledger) Has(incident string) bool {
+// Lookup reports whether the destination was sent an event of an incident, even one that it refused, and returns
+// the [Entry.End] of the last.
+func (l *Ledger) Lookup(incident string) (end string, isKnown bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.incidents[incident]
+	end, isKnown = l.incidents[incident]
+	return end, isKnown
 }
 
 // FirstMail returns the ID of the event whose mail began a thread, "" if none has.
@@ -80,11 +95,11 @@ func (l *Ledger) CountRefusals() (n int) {
 	return n
 }
 
-// Assume adds an incident to a ledger that is not saved yet.
-func (l *Ledger) Assume(incident string) {
+// Assume adds a delivery to a ledger that is not saved yet.
+func (l *Ledger) Assume(e Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.incidents[incident] = true
+	l.apply(e)
 }
 
 // Record adds deliveries, and returns when they are on disk. After an error they still count, and the next call saves them.
@@ -93,8 +108,9 @@ func (l *Ledger) Record(entries ...Entry) error {
 	defer l.mu.Unlock()
 	var news []Entry
 	for _, e := range entries {
-		isNewIncident := e.Incident != "" && !l.incidents[e.Incident]
-		if isNewIncident || e.Thread != "" {
+		end, isKnown := l.incidents[e.Incident]
+		isRepetition := isKnown && end == e.End && e.Thread == ""
+		if e.Incident != "" && !isRepetition {
 			l.apply(e)
 			news = append(news, e)
 		}
@@ -107,7 +123,7 @@ func (l *Ledger) Record(entries ...Entry) error {
 
 func (l *Ledger) apply(e Entry) {
 	if e.Incident != "" {
-		l.incidents[e.Incident] = true
+		l.incidents[e.Incident] = e.End
 	}
 	if e.Thread == "" {
 		return
@@ -119,7 +135,7 @@ func (l *Ledger) apply(e Entry) {
 	}
 	l.firstMails[e.Thread] = cmp.Or(l.firstMails[e.Thread], e.Event)
 	for i, refused := range l.refusals[e.Thread] {
-		if refused.Seq < e.Seq {
+		if e.supersedes(refused) {
 			l.refusals[e.Thread][i].IsSuperseded = true
 		}
 	}
@@ -156,7 +172,7 @@ func (l *Ledger) Compact(inUse func() map[string]bool) error {
 		return nil
 	}
 	ids := inUse()
-	maps.DeleteFunc(l.incidents, func(incident string, _ bool) bool { return !ids[incident] })
+	maps.DeleteFunc(l.incidents, func(incident, _ string) bool { return !ids[incident] })
 	maps.DeleteFunc(l.firstMails, func(thread, _ string) bool { return !ids[thread] })
 	err := l.rewrite()
 	l.compacted = l.lines

@@ -36,9 +36,9 @@ func TestCompactKeepsWhatIsInUse(t *testing.T) {
 	}
 	must(t, l.Record(entries...))
 	must(t, l.Compact(func() map[string]bool { return map[string]bool{"7": true} }))
-	must(t, l.Record(Entry{Incident: "7", Thread: "7", Event: "second", Seq: 3}))
+	must(t, l.Record(Entry{Incident: "7", Thread: "7", End: "quiet", Event: "second", Seq: 3}))
 	l = reread(t, l)
-	if got := fmt.Sprint(l.incidents, l.firstMails); got != "map[7:true] map[7:first]" {
+	if got := fmt.Sprint(l.incidents, l.firstMails); got != "map[7:quiet] map[7:first]" {
 		t.Errorf("got %s, want only incident 7", got)
 	}
 	if got := l.Refusals(); len(got) != 1 || !got[0].IsSuperseded {
@@ -53,7 +53,7 @@ func TestFailedWriteIsMadeUpFor(t *testing.T) {
 		t.Error("got no error")
 	}
 	must(t, l.Record())
-	if !reread(t, l).Has("a") {
+	if _, isKnown := reread(t, l).Lookup("a"); !isKnown {
 		t.Error("the incident is lost")
 	}
 }
@@ -62,7 +62,7 @@ const sample = `{"destination":"mail:1"}` + "\n" + `{"incident":"a","thread":"a"
 
 func TestDamage(t *testing.T) {
 	for end, want := range map[string]error{`{"inci`: nil, "\x00\n": ErrDamaged} {
-		if l, err := parse([]byte(sample + end)); !errors.Is(err, want) || !l.Has("a") {
+		if l, err := parse([]byte(sample + end)); !errors.Is(err, want) || len(l.incidents) != 1 {
 			t.Errorf("%q: got %v and %v, want %v and incident a", end, err, l.incidents, want)
 		}
 	}

@@ -47,8 +47,9 @@ type Event struct {
 	// Findings are at least one. Each has an evidence flow, and the newest comes first.
 	Findings []score.Part `json:"findings"`
 	Reason   Reason       `json:"reason,omitempty"`
-	// MergedInto is the incident that goes on, if the reason is [Merged].
-	MergedInto string `json:"merged_into,omitempty"`
+	// MergedInto is the incident that goes on if the reason is [Merged], and MergedThread is its thread.
+	MergedInto   string `json:"merged_into,omitempty"`
+	MergedThread string `json:"merged_thread,omitempty"`
 	// Account is what the table of subscribers said when the event was made. It is zero for an address.
 	Account Sealed `json:"account,omitzero"`
 	Kinds   Kinds  `json:"kinds,omitzero"`
@@ -56,6 +57,8 @@ type Event struct {
 	Continues string `json:"continues,omitempty"`
 	// Cleanup is the recorded cleanup that the event [Returned] follows, zero if there was none.
 	Cleanup Cleanup `json:"cleanup,omitzero"`
+	// IsRecap says that other outputs had this before. See [State.Recaps].
+	IsRecap bool `json:"recap,omitempty"`
 }
 
 // Cleanup is what a return says of the cleanup before it.

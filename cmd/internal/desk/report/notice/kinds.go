@@ -30,6 +30,8 @@ func (e Event) For(kinds []string) (_ Event, ok bool) {
 	switch {
 	case e.Kinds.Before == nil && e.Kinds.After == nil: // an earlier release has queued it, and its end must arrive
 		return e, isAbout || !e.Type.Accuses()
+	case e.IsRecap && !e.Type.Accuses(): // the output has the incident, whatever kinds it takes now
+		return e, true
 	case !e.Type.Accuses():
 		return e, had && !has
 	case !had && e.Type == StillInfected:
@@ -39,6 +41,9 @@ func (e Event) For(kinds []string) (_ Event, ok bool) {
 	}
 	return e, isAbout || has && e.Reason == Named
 }
+
+// FindingKinds returns the kinds of the event's own findings, ascending.
+func (e *Event) FindingKinds() []string { return kindsOf(e.Findings) }
 
 // kindsOf returns the kinds of some findings, ascending.
 func kindsOf(findings []score.Part) (kinds []string) {

@@ -60,7 +60,7 @@ func (t *step) handOver(lead *entry, entries []*entry, subscriber string) {
 	target := to.Current()
 	merges := in.IsOpen() && target.IsOpen()
 	if merges {
-		t.retract(in, Merged, target.Last.Incident)
+		t.retract(in, Merged, target.Last)
 		target.noteActivity(in.Active)
 	} else {
 		target = in

@@ -149,7 +149,7 @@ func (t *step) advance(name string, c *Customer) {
 	for _, in := range c.Incidents {
 		t.observe(name, in, isSubscriber)
 		if why := in.retraction(); why != "" {
-			t.retract(in, why, "")
+			t.retract(in, why, nil)
 		}
 		t.retractKinds(in)
 		t.undoCleanup(name, in)
@@ -215,11 +215,14 @@ func (t *step) send(d draft) {
 }
 
 // retract ends an incident. The event repeats the last one, so that it reaches the customer who was named.
-func (t *step) retract(in *Incident, why Reason, mergedInto string) {
+func (t *step) retract(in *Incident, why Reason, mergedInto *Event) {
 	e := *in.Last
 	e.Type = Retracted
 	e.Reason = why
-	e.MergedInto = mergedInto
+	if mergedInto != nil {
+		e.MergedInto = mergedInto.Incident
+		e.MergedThread = mergedInto.Thread()
+	}
 	e.Kinds = in.kindsAround(&e)
 	e.stamp(t.view.Now, in.Last)
 	if e.Account.Data == nil {

@@ -10,7 +10,10 @@ import (
 // Opens reports whether the type is that of the first event that an output gets of an incident.
 func (t Type) Opens() bool { return t == Infected || t == Returned || t == Walled }
 
-// Recaps returns the events that tell an output of the open incidents and the walled lines that it lacks.
+// Ends reports whether the type closes a ticket or frees a line.
+func (t Type) Ends() bool { return t == Quiet || t == Retracted || t == Freed }
+
+// Recaps returns the events that tell an output what it lacks of open incidents, their ends, and walled lines.
 func (s *State) Recaps(lacks func(Event) bool, h Holders, now time.Time) (events []Event) {
 	for _, name := range slices.Sorted(maps.Keys(s.Customers)) {
 		c := s.Customers[name]
@@ -18,7 +21,7 @@ func (s *State) Recaps(lacks func(Event) bool, h Holders, now time.Time) (events
 			events = append(events, *c.Garden.Last)
 		}
 		for _, in := range c.Incidents {
-			if !in.IsOpen() {
+			if in.Last == nil {
 				continue
 			}
 			if e := in.recap(name, now); lacks(e) {
@@ -32,8 +35,13 @@ func (s *State) Recaps(lacks func(Event) bool, h Holders, now time.Time) (events
 
 // recap returns the notice that opens a customer's incident as it stands. It has only findings that were sent, so
 // none that waits for a review or the limit. It has the ID of the incident's first event, which it replaces.
+// For a closed incident, it returns the end.
 func (in *Incident) recap(customer string, now time.Time) Event {
 	e := *in.Last
+	e.IsRecap = true
+	if !in.IsOpen() {
+		return e
+	}
 	e.ID = e.Incident
 	e.Type = Infected
 	e.Reason = ""
@@ -63,6 +71,20 @@ func (in *Incident) accountOf(recap *Event, h Holders) Sealed {
 func (s *State) WarnAgain(customer string, now time.Time) {
 	if c := s.Customers[customer]; c != nil && c.Garden != nil {
 		c.Garden.Recap = Recap{Time: now.UTC().Truncate(time.Second), IsPending: true}
+	}
+}
+
+// WarnClosedAgain is [State.WarnAgain] for the lines whose ticket a claim has closed, and that get no recap. The
+// notice of their return begins a new warning time.
+func (s *State) WarnClosedAgain(now time.Time) {
+	for name, c := range s.Customers {
+		switch {
+		case c.Current().IsOpen():
+		case c.Garden.IsWalled():
+			s.WarnAgain(name, now)
+		default:
+			c.Garden = nil
+		}
 	}
 }
 

@@ -35,6 +35,9 @@ func (e *Event) letter() string {
 	}
 	task := e.task()
 	l.line(task.headline)
+	if e.Type.Ends() && !e.isFollowUp() {
+		l.line("The earlier mails about this have not reached you, because the mail server refused them.")
+	}
 	l.heading("What to do now")
 	for i, step := range task.steps {
 		l.line(fmt.Sprintf("%d. %s", i+1, step))

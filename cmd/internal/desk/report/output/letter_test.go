@@ -49,7 +49,8 @@ func TestLetter(t *testing.T) {
 	})
 	f("Close this ticket", "text below", func(e *Event) { e.Type = notice.Quiet })
 	f("tell them that it is withdrawn", "EVIDENCE", func(e *Event) { e.Type = notice.Retracted })
-	f("Incident: other", "withdrawn", func(e *Event) { e.Type, e.Reason, e.MergedInto = notice.Retracted, notice.Merged, "other" })
+	f("have not reached you", "text below", func(e *Event) { e.Type, e.FirstMail = notice.Quiet, "" })
+	f("[FlowHound other]", "withdrawn", func(e *Event) { e.Type, e.Reason, e.MergedInto = notice.Retracted, notice.Merged, "other" })
 	f("bad[.]example", "bad.example", func(e *Event) { e.Reported.RequestedHost = "bad.example" })
 }
 

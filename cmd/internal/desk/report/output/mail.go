@@ -50,7 +50,7 @@ func (e *Event) isFollowUp() bool { return e.FirstMail != "" && e.FirstMail != e
 // infection, which a reported attack is not, and which may be retracted.
 func (e *Event) subject() string { return e.mark("Abuse incident " + tagOf(e.Thread())) }
 
-// tagOf returns what people search for to find a thread or an incident.
+// tagOf returns what people search for to find a thread.
 func tagOf(id string) string {
 	return fmt.Sprintf("[FlowHound %.12s]", strings.ReplaceAll(id, "-", ""))
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
@@ -41,6 +42,8 @@ type Event struct {
 	// FirstMail is the ID of the event whose mail began the thread, "" if none has. Link is the URL of the
 	// customer's page in the console. Only a mail has them.
 	FirstMail, Link string
+	// Warning is that of a garden which walls for these findings, 0 for none. Only a mail has it.
+	Warning time.Duration
 }
 
 // source returns the address that a finding's flow names by a pseudonym.

@@ -1,8 +1,12 @@
 package output
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 // task is what an event asks of the desk.
@@ -36,8 +40,22 @@ func (e *Event) task() task {
 	if !e.isNamed() {
 		t.steps = append(t.steps, e.identification())
 	}
-	t.steps = append(t.steps, e.notification(), stepRecord, stepWait)
+	t.steps = append(t.steps, e.notification())
+	if e.Warning > 0 && e.isNamed() {
+		t.steps = append(t.steps, e.gardenStep())
+	}
+	t.steps = append(t.steps, stepRecord, stepWait)
 	return t
+}
+
+// gardenStep does not say where the line stands, which changes without a mail.
+func (e *Event) gardenStep() string {
+	warning := e.Warning.String()
+	if e.Warning%time.Hour == 0 {
+		warning = finding.Plural(int(e.Warning/time.Hour), "hour")
+	}
+	return "Warn the subscriber: if this goes on " + warning + " after the first notice, the line is restricted automatically " +
+		"(walled garden). The console says whether it is, and whether a cleanup frees it."
 }
 
 // news returns the headline of a notice.
@@ -78,11 +96,9 @@ func (e *Event) identification() string {
 
 func (e *Event) notification() string {
 	switch {
-	case !e.isFollowUp():
-		return stepSend
-	case e.Reason == notice.Named || e.Reason == notice.Undone:
+	case e.IsRecap || e.Reason == notice.Named || e.Reason == notice.Undone:
 		return "Send the subscriber the text below, unless they have it already."
-	case e.Type == notice.StillInfected && e.Reason == "":
+	case e.Type == notice.StillInfected && e.Reason == "" && e.isFollowUp():
 		return "Remind the subscriber, with the text below."
 	}
 	return stepSend
@@ -98,7 +114,7 @@ func (e *Event) closing() task {
 
 func (e *Event) retraction() task {
 	if e.Reason == notice.Merged {
-		find := "Go on in the ticket whose mails have the line \"Incident: " + e.MergedInto + "\"."
+		find := "Go on in the ticket whose subject has " + tagOf(cmp.Or(e.MergedThread, e.MergedInto)) + "."
 		return task{"This ticket is a duplicate: its address belongs to a subscriber who has an open ticket.", []string{stepClose, find}}
 	}
 	what := "The notice is retracted: "

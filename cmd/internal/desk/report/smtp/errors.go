@@ -63,6 +63,7 @@ var (
 	loginStep     = step{"login", "user and password_file"}
 	senderStep    = step{"sender", "from, and whether the server wants user and password_file"}
 	recipientStep = step{"recipient", "mail and from, and whether the server wants user and password_file"} // Postfix delays its refusals until here
+	dataStep      = step{"data", "the server's log"}
 )
 
 func (s step) explain(err error) error {

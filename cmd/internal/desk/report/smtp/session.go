@@ -33,10 +33,10 @@ func (s *session) sendEnvelope(ctx context.Context, msg message) error {
 	if err := s.run(ctx, senderStep, func() error { return s.client.Mail(msg.sender) }); err != nil {
 		return err
 	}
-	return s.run(ctx, recipientStep, func() (err error) {
-		if err := s.client.Rcpt(msg.recipient); err != nil {
-			return err
-		}
+	if err := s.run(ctx, recipientStep, func() error { return s.client.Rcpt(msg.recipient) }); err != nil {
+		return err
+	}
+	return s.run(ctx, dataStep, func() (err error) {
 		s.data, err = s.client.Data()
 		return err
 	})
