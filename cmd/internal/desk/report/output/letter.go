@@ -38,20 +38,21 @@ func (e *Event) letter() string {
 	if e.Type.Ends() && !e.isFollowUp() {
 		l.line("The earlier mails about this have not reached you, because the mail server refused them.")
 	}
+	l.line("Written " + moment(e.Created) + ". Act on the newest mail of this ticket.") // a mail server may reorder a backlog
 	l.heading("What to do now")
 	for i, step := range task.steps {
 		l.line(fmt.Sprintf("%d. %s", i+1, step))
 	}
 	e.writeCustomer(l)
 	e.writeEvidence(l)
-	if e.SubscriberText != "" {
-		l.heading("Text for the subscriber")
-		l.WriteString(escape.Lines(strings.TrimSpace(e.SubscriberText)) + "\n")
-	}
 	l.heading("For the desk")
 	l.field("Console", e.Link)
 	l.field("Incident", e.Incident)
 	l.line("FlowHound watches the network's traffic and abuse reports. It writes only to the desk, and reads no replies.")
+	if e.SubscriberText != "" { // last, so that nothing of the desk is copied with it
+		l.heading("Text for the subscriber")
+		l.WriteString(escape.Lines(strings.TrimSpace(e.SubscriberText)) + "\n")
+	}
 	return l.String()
 }
 

@@ -107,6 +107,7 @@ func (e *Event) notification() string {
 func (e *Event) closing() task {
 	steps := []string{stepClose + " The subscriber needs no message. If the problem comes back, you get another mail."}
 	if e.Reason == notice.Cleaned {
+		steps = append(steps, "If the subscriber asks whether the cleanup has worked, the console says so (link below).")
 		return task{"A cleanup is recorded: the customer says that the cause is removed.", steps}
 	}
 	return task{"The problem has not been seen for a long time, and seems to be over.", steps}
