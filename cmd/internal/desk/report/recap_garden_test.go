@@ -67,6 +67,20 @@ func TestQueuedWallOfATrialWallsNobody(t *testing.T) {
 	}
 }
 
+// The notice is still queued, as behind a garden that is down. So the new destination needs no recap.
+func TestQueuedNoticeOfATrialWarnsAgain(t *testing.T) {
+	n := newOverdueScanner(t)
+	_, err := n.deps.Store.update(func(st *state) error {
+		st.Queue = []queued{{Seq: st.Seq, Event: *st.Customers[n.list.Hosts[0].Pseudonym].Current().Last}}
+		return nil
+	})
+	n.must(err)
+	n.redirect("desk")
+	n.wall()
+	n.want("desk", "infected 198.51.100.1")
+	n.want("garden")
+}
+
 func TestReturnAfterATrialIsWarned(t *testing.T) {
 	n := newOverdueScanner(t)
 	n.list.Cleanups = []api.Cleanup{{Pseudonym: n.list.Hosts[0].Pseudonym, Time: n.at(356)}}

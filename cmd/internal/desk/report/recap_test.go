@@ -129,6 +129,7 @@ func TestRecapHasOnlyWhatStands(t *testing.T) {
 			b.addFlood()
 			change(b)
 			b.redirect("added")
+			b.settle()
 			b.redirect("noc", "flood")
 			b.settle()
 			b.want("added", "infected 198.51.100.1", "infected 198.51.100.2")
