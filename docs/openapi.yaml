@@ -1504,6 +1504,29 @@ components:
         report:
           description: Present if `flow` is the row of an outside report.
           allOf: [{$ref: "#/components/schemas/Report"}]
+        earlier:
+          description: The newest row of up to four other families that reports name for a subscriber, the newest first.
+          type: array
+          items: {$ref: "#/components/schemas/ReportRow"}
+
+    ReportRow:
+      description: A row of an outside report that is not the finding's flow.
+      type: object
+      required: [text, time]
+      properties:
+        text:
+          description: What the row says, to be read after "This host".
+          type: string
+        time:
+          description: The time of the row.
+          type: string
+          format: date-time
+        family:
+          description: The malware family that the row names.
+          type: string
+        dst_port:
+          description: The destination port of its connection.
+          type: integer
 
     Report:
       description: Where the row of an outside report comes from.

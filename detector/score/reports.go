@@ -3,6 +3,7 @@ package score
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/federation/wire"
@@ -15,6 +16,17 @@ type Report struct {
 	Reporter string `json:"reporter,omitempty"`
 	Type     string `json:"type,omitempty"` // such as sinkhole
 }
+
+// Row is a row of a report that is not a part's flow.
+type Row struct {
+	Text    string    `json:"text"` // to be read after "This host"
+	Time    time.Time `json:"time"`
+	Family  string    `json:"family,omitempty"`
+	DstPort uint16    `json:"dst_port,omitempty"`
+}
+
+// maxEarlier bounds [Part.Earlier].
+const maxEarlier = 4
 
 // addReports gives each reported customer a part with its newest row, whether or not the window has its traffic.
 func (s *scorer) addReports() {
@@ -59,11 +71,24 @@ func (ev *evidence) reportedPart() sourced {
 	p.Flow = &flow.Evidence{Time: f.Last, Proto: r.Proto, SrcPort: r.SrcPort, DstPort: r.DstPort}
 	if r.Source != r.Host.Pseudonym {
 		p.Flow.Public = r.Source.Text(r.Generation)
+		p.Earlier = ev.earlierRows() // those of a bare address may be other holders'
 	}
 	for _, other := range ev.reports {
 		p.Feeds = append(p.Feeds, other.Feed)
 	}
 	return sourced{Part: p, key: f.Key, name: r.Host.Pseudonym}
+}
+
+func (ev *evidence) earlierRows() (rows []Row) {
+	families := []string{ev.reports[0].Family}
+	for _, r := range ev.reports[1:] {
+		if len(rows) < maxEarlier && !slices.Contains(families, r.Family) {
+			families = append(families, r.Family)
+			f := c2.Reported(r)
+			rows = append(rows, Row{Text: f.Text, Time: f.Last, Family: r.Family, DstPort: r.DstPort})
+		}
+	}
+	return rows
 }
 
 // takeListed removes what the rule has made of the same reports, and gives p its feeds. It reports whether

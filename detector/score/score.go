@@ -49,6 +49,8 @@ type Part struct {
 	Reviewed bool `json:"reviewed,omitempty"`
 	// Report is nil unless Flow is the row of an outside report.
 	Report *Report `json:"report,omitempty"`
+	// Earlier has the newest row of each other family that reports name for a subscriber, the newest first.
+	Earlier []Row `json:"earlier,omitempty"`
 }
 
 // Malware returns the family that a person named, or else a feed.

@@ -76,6 +76,9 @@ func (d draft) event(now time.Time) Event {
 	}
 	e.Kinds = d.kindsAround(&e)
 	e.stamp(now, d.Last)
+	if e.Type.Accuses() {
+		e.Others = d.othersOf(&e, d.claims)
+	}
 	return e
 }
 

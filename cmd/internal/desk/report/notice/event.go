@@ -57,6 +57,9 @@ type Event struct {
 	Continues string `json:"continues,omitempty"`
 	// Cleanup is the recorded cleanup that the event [Returned] follows, zero if there was none.
 	Cleanup Cleanup `json:"cleanup,omitzero"`
+	// Others is what else stands against the subscriber of a notice, so that its text has all devices. These findings
+	// have no pseudonyms.
+	Others []score.Part `json:"others,omitempty"`
 	// IsRecap says that other outputs had this before. See [State.Recaps].
 	IsRecap bool `json:"recap,omitempty"`
 }
@@ -110,6 +113,8 @@ func (e *Event) stamp(now time.Time, last *Event) {
 		e.Incident = e.ID
 		e.Continues = ""
 	}
-	e.Cleanup = Cleanup{} // a retraction is a copy of the event before it
+	// A retraction is a copy of the event before it.
+	e.Cleanup = Cleanup{}
+	e.Others = nil
 	e.Created = now.UTC().Truncate(time.Second)
 }

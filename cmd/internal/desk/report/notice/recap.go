@@ -45,14 +45,13 @@ func (in *Incident) recap(customer string, now time.Time) Event {
 	e.ID = e.Incident
 	e.Type = Infected
 	e.Reason = ""
-	e.Cleanup = Cleanup{}
 	e.Created = now.UTC().Truncate(time.Second)
 	e.Kinds = Kinds{After: in.Kinds}
-	isUntold := func(cl *Claim) bool { return !cl.stands() || !slices.Contains(in.Kinds, cl.Finding.Kind) }
-	findings := Findings(slices.DeleteFunc(in.At(Sent), isUntold))
+	claims := in.standing()
 	awaitsName := e.Pseudonym != customer // its claims are the subscriber's already
-	if len(findings) > 0 && !awaitsName {
-		e.Findings = findings
+	if len(claims) > 0 && !awaitsName {
+		e.Findings = Findings(claims)
+		e.Others = in.othersOf(&e, claims)
 	}
 	return e
 }

@@ -22,6 +22,7 @@ func (t *step) screen(name string, in *Incident) (isListed bool) {
 		case convicts:
 			cl.Finding.Confirmed = p.Confirmed
 			cl.Finding.Family = p.Family
+			cl.Finding.Earlier = p.Earlier
 			// A verdict covers the subscriber that it showed, and not another who turns out to have sent the flow.
 			cl.Finding.Reviewed = p.Reviewed && (cl.Host == name || !t.view.Holders.IsSubscriber(cl.Host))
 			cl.Stage = t.stageOf(cl, in, decided)

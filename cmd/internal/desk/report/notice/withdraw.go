@@ -104,6 +104,7 @@ func (cl *Claim) renew(p score.Part, v *View) {
 		return
 	}
 	cl.follow(p)
+	cl.Finding.Earlier = p.Earlier
 	cl.Withdrawn = ""
 }
 

@@ -1,6 +1,8 @@
 package output
 
 import (
+	"slices"
+
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 )
@@ -22,7 +24,8 @@ func (e *Event) advise(texts *advice.Texts) string {
 	isReturn := e.Type == notice.Returned && e.Reason != notice.Undone
 	// Without a name, the earlier incident may be another holder's, unless its bot has outlasted the cleanup.
 	isSameHolder := e.Subscriber != "" || e.Cleanup.HasFailed
-	if isReturn && isSameHolder {
+	followsCleanup := !e.Cleanup.Time.IsZero() // also as a recap
+	if (isReturn || followsCleanup) && isSameHolder {
 		back := advice.Return{Cleaned: e.Cleanup.Time, HasFailed: e.Cleanup.HasFailed}
 		return texts.RenderReturn(back, e.infections()...)
 	}
@@ -32,7 +35,7 @@ func (e *Event) advise(texts *advice.Texts) string {
 // infections returns what the subscriber may be told. Without a name, that is only the finding of the
 // evidence flow: at the time of another one the address may have been somebody else's.
 func (e *Event) infections() (own []advice.Infection) {
-	findings := e.Findings
+	findings := slices.Concat(e.Findings, e.Others)
 	if e.Subscriber == "" {
 		findings = findings[:1]
 	}

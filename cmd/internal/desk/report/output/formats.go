@@ -54,6 +54,7 @@ func native(e *Event, _ xarf.Contact) any {
 	n.ServerPort = m.port
 	for _, p := range e.Findings {
 		p.Family = p.Malware()
+		p.Earlier = nil // unlike its flow, these rows may be from before a cleanup
 		p.Server = nameOf(e.Servers[p.Server])
 		revealed := *p.Flow
 		if revealed.Public != "" {

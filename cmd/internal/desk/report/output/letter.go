@@ -97,6 +97,12 @@ func (e *Event) writeEvidence(l *letter) {
 	l.field("Reported device name", untrusted(e.Reported.DeviceName))
 	l.field("Reported user agent", untrusted(e.Reported.UserAgent))
 	l.field("Reported host in its request", untrusted(e.Reported.RequestedHost))
+	for _, p := range e.Others {
+		if e.Subscriber != "" {
+			l.line("- Earlier, this host " + p.Text + ".")
+			l.field("  Seen", moment(p.Time))
+		}
+	}
 }
 
 func (e *Event) writeFinding(l *letter, p score.Part) {

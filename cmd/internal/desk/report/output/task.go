@@ -74,7 +74,7 @@ func (e *Event) news() string {
 	case e.Type == notice.Returned && e.Continues != "":
 		return "The problem is back, after a time without a sign of it."
 	case e.Type == notice.StillInfected:
-		return "The problem is not solved: it was seen again."
+		return "The problem is not solved: there is new evidence."
 	case e.Findings[0].Report != nil:
 		return "An outside organisation has reported a customer's traffic."
 	}
