@@ -47,6 +47,8 @@ func Browse(t testing.TB) *Browser {
 		"--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-extensions",
 		"--enable-bfcache", // Back restores a page as a user's browser does
 		"--remote-debugging-pipe", "--user-data-dir="+t.TempDir())
+	// Chromium sets this while its threads run. A new variable moves the environment, which can crash a getenv.
+	cmd.Env = append(os.Environ(), "FC_FONTATIONS=1")
 	cmd.ExtraFiles = []*os.File{theirIn, theirOut} // 3 and 4, where Chromium expects them
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
