@@ -37,6 +37,9 @@ const MaxFileSize = 1 << 20
 // `window: 10m0s, want a multiple of the slice`.
 type Validator interface{ Validate() error }
 
+// Expander is a configuration whose values refer to each other. [Load] calls Expand before it validates.
+type Expander interface{ Expand() }
+
 // Load merges the file at path, then the environment that lookup shows
 // ([os.LookupEnv]; nil: none), over the defaults in into, a pointer to a
 // struct, and validates the result from the leaves up. An empty path skips the
@@ -57,6 +60,9 @@ func Load(path string, into any, lookup func(string) (string, bool)) error {
 		if err := environment(into, lookup); err != nil {
 			return err
 		}
+	}
+	if e, ok := into.(Expander); ok {
+		e.Expand()
 	}
 	return w.validate("", reflect.ValueOf(into).Elem())
 }

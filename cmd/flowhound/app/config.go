@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,7 +18,6 @@ import (
 	"github.com/flowhound/flowhound/detector"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/federation/log"
-	"github.com/flowhound/flowhound/internal/config"
 )
 
 // DefaultHTTPAddress is where the appliance serves HTTP unless told otherwise.
@@ -39,8 +37,13 @@ type Config struct {
 	// StateDir is the directory for persistent state: keys, contact log, snapshots and events. If
 	// it is empty, FlowHound uses $STATE_DIRECTORY (set by systemd) or else
 	// $XDG_STATE_HOME/flowhound. Without either, it uses /var/lib/flowhound for root and
-	// ~/.local/state/flowhound for other users. Default: empty.
+	// ~/.local/state/flowhound for other users. Any other path in this file may start with
+	// `$STATE_DIR/`, which stands for this directory. Default: empty.
 	StateDir string `yaml:"state_dir" env:"FLOWHOUND_STATE_DIR"`
+	// Services lists what the appliance does in its own process: `report` sends the notices, and
+	// `feeds` downloads the feeds. `flowhound setup` lists both. What is not listed is left to
+	// `flowhound report` and `flowhound feeds update`. Default: empty.
+	Services []string `yaml:"services"`
 	// Slice is the analysis interval: the detector analyses the traffic at the end of each slice.
 	// You cannot change it for an existing state directory. Default: 5m.
 	Slice time.Duration `yaml:"slice"`
@@ -63,12 +66,16 @@ type Config struct {
 	Detector detector.Config `yaml:"detector"`
 	// Log configures the contact log, the durable queue between collectors and detectors.
 	Log LogConfig `yaml:"log"`
-	// Report configures `flowhound report`, a separate service that sends infected customers to a
-	// ticket system or SIEM. The main FlowHound service ignores this section.
+	// Report configures the notices about infected customers for a ticket system or SIEM. The
+	// appliance sends them if `services` lists `report`, and otherwise `flowhound report` does.
 	Report report.Config `yaml:"report"`
 
 	// Warnings say what of the file is out of date.
 	Warnings []string `yaml:"-"`
+	// File is the absolute path from which [LoadConfig] read it, "" for none.
+	File string `yaml:"-"`
+
+	stateDirFlag string // overrides StateDir once the file is validated
 }
 
 // HTTPConfig is the HTTP port.
@@ -147,22 +154,6 @@ func DefaultConfig() Config {
 	return c
 }
 
-// LoadConfig merges the file at path (none if empty), the environment, and what
-// override sets (nil: nothing), over the defaults, and validates the result.
-func LoadConfig(path string, override func(*Config)) (Config, error) {
-	c := DefaultConfig()
-	if err := config.Load(path, &c, os.LookupEnv); err != nil {
-		return Config{}, err
-	}
-	if override != nil {
-		override(&c)
-	}
-	if missing := c.HTTP.unguarded(); missing != "" {
-		c.Outdated(missing)
-	}
-	return c, c.Validate()
-}
-
 // settle finds the paths that were left empty and passes the settings on that
 // several components share.
 func (c *Config) settle() {
@@ -188,6 +179,9 @@ func (c Config) Validate() error {
 	c.settle()
 	if c.StateDir == "" {
 		return errors.New("state_dir: empty, and neither $STATE_DIRECTORY nor a home directory is known")
+	}
+	if err := c.checkServices(); err != nil {
+		return err
 	}
 	if err := c.HTTP.check(); err != nil {
 		return err
