@@ -159,7 +159,7 @@ template. JSON always has every key.`,
 		}
 		switch hasFeeds := len(cfg.Collector.Feeds)+len(cfg.Collector.Seeds) > 0; {
 		case *reload && hasFeeds:
-			return errors.Join(cfg.CheckFiles(), admin.CheckFeeds(cmd, cfg.Collector, *output))
+			return errors.Join(cfg.CheckFiles(), admin.CheckFeeds(cmd, cfg, *output))
 		case *reload:
 			return cfg.CheckFiles()
 		}

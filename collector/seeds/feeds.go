@@ -1,6 +1,7 @@
 package seeds
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -26,15 +27,18 @@ type Feed struct {
 	// `shared`, the hosts are servers of many sites, such as a CDN, and other feeds cannot flag anybody
 	// for them. Default: empty.
 	Role wire.Role `yaml:"role"`
-	// URL is the address from which `flowhound feeds update` downloads the file. The collector
-	// itself downloads nothing. Default: empty.
+	// URL is the address from which the file is downloaded, by `services: [feeds]` or by
+	// `flowhound feeds update`. With a `source`, it replaces the base URL of the API. Default: empty.
 	URL string `yaml:"url"`
-	// KeyFile is a file with your API key for the feed. The key replaces `{key}` in `url`. Default:
-	// empty.
+	// KeyFile is a file with your API key for the feed. The key replaces `{key}` in `url`. For
+	// Shadowserver, the file has the key and then its secret. Default: empty.
 	KeyFile string `yaml:"key_file"`
 	// Timezone is the zone of the times in abuse reports that state none, such as `Europe/Amsterdam` or
 	// `+02:00`. It needs the role `infected`. Shadowserver's times are always UTC. Empty means UTC. Default: empty.
 	Timezone string `yaml:"timezone"`
+	// Source is `shadowserver` to download Shadowserver's daily reports into the folder at `path`. It
+	// needs the role `infected` and a `key_file`. Default: empty.
+	Source string `yaml:"source"`
 }
 
 // KeyMark stands in a URL for a secret, which the configuration must not hold: others read it.
@@ -42,9 +46,6 @@ const KeyMark = "{key}"
 
 // validateURL reports a URL that cannot be downloaded. The error does not quote it.
 func (f Feed) validateURL() error {
-	if strings.Contains(f.URL, KeyMark) != (f.KeyFile != "") {
-		return fmt.Errorf("want both key_file and %s in url, or neither", KeyMark)
-	}
 	u, err := url.Parse(strings.ReplaceAll(f.URL, KeyMark, "key"))
 	if f.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http") {
 		return errors.New("url: want https://HOST/PATH or http://HOST/PATH")
@@ -78,7 +79,7 @@ func (f Feeds) Validate() error {
 		case x.Timezone != "" && x.zone() == nil:
 			return fmt.Errorf("%q: timezone %q: not a zone that this machine knows: want a name such as Europe/Berlin, or an offset such as +05:30", name, x.Timezone)
 		}
-		if err := f[name].validateURL(); err != nil {
+		if err := cmp.Or(f[name].validateSource(), f[name].validateURL()); err != nil {
 			return fmt.Errorf("%q: %w", name, err)
 		}
 	}

@@ -54,6 +54,9 @@ func (l Loader) isInbox(name string, f Feed) bool {
 	if f.Role != wire.Infected {
 		return false
 	}
+	if f.Source != "" {
+		return true
+	}
 	info, err := os.Stat(f.Path)
 	if err != nil {
 		return l.Previous.state(name).Inbox
@@ -62,7 +65,10 @@ func (l Loader) isInbox(name string, f Feed) bool {
 }
 
 func (l Loader) reader(f Feed) inbox.Reader {
-	return inbox.Reader{Now: l.Now, Zone: f.zone(), Settle: l.Settle, AnyAge: l.AnyAge, Warn: l.Warn, Names: l.Names, Discredited: l.Discredited}
+	return inbox.Reader{
+		Now: l.Now, Zone: f.zone(), Settle: l.Settle, AnyAge: l.AnyAge, Warn: l.Warn,
+		Names: l.Names, Discredited: l.Discredited, HasManifest: f.Source != "",
+	}
 }
 
 // LoadLists is [Loader.Load], but leaves the inboxes as they were. It takes no longer for what they hold.
@@ -90,7 +96,7 @@ func (l Loader) LoadInboxes(ctx context.Context, feeds Feeds) (loaded Loaded, ha
 		}
 		folders[name], errs[name] = folder, err
 		if problem := l.Previous.state(name).Problem; err != nil {
-			stays[name] = problem == inbox.EndOf(err.Error()) && l.Previous.errs[name] != nil
+			stays[name] = problem == inbox.EndOf(f.explain(err).Error()) && l.Previous.errs[name] != nil
 		} else {
 			stays[name] = problem == "" && folder.Same(previous)
 		}

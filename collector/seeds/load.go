@@ -95,6 +95,7 @@ func (l Loader) load(feeds Feeds, read func(name string) (revision, wire.Feed, e
 		if err == nil {
 			ended[name] = l.ended(name, f.Role, r)
 		} else {
+			err = f.explain(err)
 			loaded.errs[name] = fmt.Errorf("feed %s: %w", name, err)
 			entries, state = l.Previous.kept(name, f.Role)
 			state.Problem = inbox.EndOf(err.Error())
@@ -117,7 +118,7 @@ func (l Loader) load(feeds Feeds, read func(name string) (revision, wire.Feed, e
 		state := states[name]
 		state.Name = name
 		state.Role = feeds[name].Role
-		state.Downloaded = feeds[name].URL != ""
+		state.Downloaded = feeds[name].IsDownloaded()
 		if !stays[name] {
 			doubtShared(loaded.Lists[name], shared)
 			count(&state, loaded.Lists[name], l.Now)

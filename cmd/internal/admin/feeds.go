@@ -12,8 +12,8 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/desk/download"
 	"github.com/flowhound/flowhound/cmd/internal/query"
-	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -33,7 +33,7 @@ Entries that are set aside put nobody on that list. STATE is one of:
   ok          the feed is in use
   empty       it has no entries
   stale       it has had no new entry, or an inbox no new file, for 7 days
-  unreadable  its file is invalid, so it keeps its previous entries
+  unreadable  its file is invalid or not downloaded yet, so it keeps its previous entries
 
 For a feed of abuse reports, it counts the rows by outcome, and ends with the scoreboard: the
 infected customers that only the reports have, those that only FlowHound found, and both.
@@ -54,71 +54,84 @@ With --config, it reads the files of a configuration instead of asking an applia
 		if err != nil {
 			return err
 		}
-		return CheckFeeds(cmd, cfg.Collector, *output)
+		return CheckFeeds(cmd, cfg, *output)
 	}
 	cmd.AddCommand(newUpdateCommand())
 	return cmd
 }
 
 // CheckFeeds reads the feeds of a collector and prints their states. The error names the files that
-// cannot be read.
-func CheckFeeds(cmd *cobra.Command, cfg collector.Config, output cli.Format) error {
+// cannot be read, except those that the next download brings.
+func CheckFeeds(cmd *cobra.Command, cfg app.Config, output cli.Format) error {
 	loaded := loadFeeds(cmd, cfg)
-	answer := api.NewFeeds(map[string][]wire.Feed{cfg.Name: loaded.States}, new(score.Lists), time.Now())
-	if output == cli.JSON {
-		return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), answer), loaded.Err)
+	var unread error
+	for _, state := range loaded.States {
+		err := loaded.ErrOf(state.Name)
+		mendsItself := state.Downloaded && cfg.Runs(app.FeedsService)
+		if !mendsItself && !errors.Is(err, seeds.ErrNotDownloaded) {
+			unread = errors.Join(unread, err)
+		}
 	}
-	return cmp.Or(query.ListFeeds(&answer, false).Print(cmd.OutOrStdout(), output), loaded.Err)
+	answer := api.NewFeeds(map[string][]wire.Feed{cfg.Collector.Name: loaded.States}, new(score.Lists), time.Now())
+	if output == cli.JSON {
+		return cmp.Or(cli.PrintJSON(cmd.OutOrStdout(), answer), unread)
+	}
+	return cmp.Or(query.ListFeeds(&answer, false).Print(cmd.OutOrStdout(), output), unread)
 }
 
-func loadFeeds(cmd *cobra.Command, cfg collector.Config) seeds.Loaded {
-	return cfg.LoadFeeds(time.Now(), seeds.Loaded{}, func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning) })
+func loadFeeds(cmd *cobra.Command, cfg app.Config) seeds.Loaded {
+	warn := func(warning error) { fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning) }
+	return cfg.Collector.LoadFeeds(time.Now(), seeds.Loaded{}, warn)
 }
 
 func newUpdateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "update --config FILE",
-		Short: "download the feeds that have a url",
+		Short: "download the feeds that have a url or a source",
 		Long: `Downloads each feed in collector.feeds that has a url, and replaces the file at its path
 atomically. The old file stays if the download fails, is an error page, looks cut off, or
 has lost half of the entries. The other feeds are still updated, and the exit status is 1.
-A feed that was never downloaded gets an empty file.
+A feed with "source: shadowserver" gets the reports of the last week that its folder lacks.
 
-A running collector reads the files at its next reload. flowhound-feeds.timer runs the
-download and the reload every hour.`,
+A running collector reads the files at its next reload. With "services: [feeds]", it
+downloads them itself every hour. Otherwise flowhound-feeds.timer runs this command.`,
 		Example: "  flowhound feeds update --config /etc/flowhound/flowhound.yaml && systemctl reload flowhound",
 		Args:    cobra.NoArgs,
 	}
 	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML)")
 	_ = cmd.MarkFlagRequired("config")
-	var u updater
-	cmd.Flags().DurationVar(&u.timeout, "timeout", 5*time.Minute, "`time` limit for each download")
-	cmd.Flags().BoolVar(&u.force, "force", false, "accept a download that looks cut off or has lost half of the entries")
+	var u download.Updater
+	cmd.Flags().DurationVar(&u.Timeout, "timeout", download.DefaultTimeout, "`time` limit for each download")
+	cmd.Flags().BoolVar(&u.Force, "force", false, "accept a download that looks cut off or has lost half of the entries")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if u.timeout <= 0 {
-			return fmt.Errorf("--timeout %v: want more than 0", u.timeout)
+		if u.Timeout <= 0 {
+			return fmt.Errorf("--timeout %v: want more than 0", u.Timeout)
 		}
 		cfg, err := app.LoadConfig(*file, nil)
 		if err != nil {
 			return err
 		}
-		return u.updateAll(cmd, cfg.Collector)
+		u.StateDir = cfg.StateDir
+		return updateAll(cmd, u, cfg)
 	}
 	return cmd
 }
 
-func (u updater) updateAll(cmd *cobra.Command, cfg collector.Config) (failed error) {
-	feeds := maps.Clone(cfg.Feeds)
-	maps.DeleteFunc(feeds, func(_ string, f seeds.Feed) bool { return f.URL == "" })
+func updateAll(cmd *cobra.Command, u download.Updater, cfg app.Config) (failed error) {
+	feeds := maps.Clone(cfg.Collector.Feeds)
+	maps.DeleteFunc(feeds, func(_ string, f seeds.Feed) bool { return !f.IsDownloaded() })
 	if len(feeds) == 0 {
-		return errors.New("collector.feeds: no feed has a url")
+		return errors.New("collector.feeds: no feed has a url or a source")
 	}
 	updated := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(feeds)) {
-		err := u.update(cmd.Context(), feeds[name])
-		updated[name] = err == nil
-		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("feed %s not updated, the old file stays: %w", name, err), ensureFeed(feeds[name].Path))
+		switch err := u.Update(cmd.Context(), feeds[name]); {
+		case err == nil:
+			updated[name] = true
+		case feeds[name].Source != "":
+			failed = errors.Join(failed, fmt.Errorf("feed %s lacks reports: %w", name, err))
+		default:
+			failed = errors.Join(failed, fmt.Errorf("feed %s not updated, the old file stays: %w", name, err))
 		}
 	}
 	for _, state := range loadFeeds(cmd, cfg).States {

@@ -101,6 +101,20 @@ func NamedType(name string) string {
 	return strings.ReplaceAll(numbering.ReplaceAllString(m[1], "")+m[2]+m[3], "_", "-")
 }
 
+// iotReportName matches the one type about bots that is not a report of events.
+var iotReportName = regexp.MustCompile(`^\d{4}-\d\d-\d\d-compromised_iot6?[-.]`)
+
+// NamedBotType returns the type of Shadowserver's report that a file's name states, "" unless it is about bots.
+func NamedBotType(name string) string {
+	if iotReportName.MatchString(name) {
+		return "compromised-iot"
+	}
+	if kind := NamedType(name); isAboutBots(kind) {
+		return kind
+	}
+	return ""
+}
+
 // shadowserver reads a row. named is the type that the file's name states.
 func shadowserver(r Record, named string) Event {
 	e := Event{Reporter: "shadowserver", Family: r.get("family", "malwarefamily", "infection"), isUTC: true}

@@ -2,6 +2,7 @@
 // contact log who is reported.
 //
 //	folder.go, list.go, file.go   which files there are, and when each is read
+//	downloads.go                  which files there should be, if FlowHound downloads them
 //	reports.go                    each row to its holder
 //	reported.go                   the counts and the newest rows, for the log and for the report file
 //	teller.go                     what has changed, into the log
@@ -19,6 +20,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/manifest"
 )
 
 // Folder has the files of one feed, as they were read last. It does not change. The nil Folder has no files.
@@ -32,6 +34,8 @@ type Folder struct {
 	changing map[string]time.Time
 	// missing has the files that the last listing lacked for the first time.
 	missing map[string]bool
+	// manifest is nil unless FlowHound downloads the reports.
+	manifest *manifest.Manifest
 }
 
 // Reader reads the reports of one feed.
@@ -47,6 +51,8 @@ type Reader struct {
 	Names  Names
 	// Discredited may be nil.
 	Discredited *Discredited
+	// HasManifest says that FlowHound downloads the reports, so that a missing one is not taken back.
+	HasManifest bool
 }
 
 // Waiting times, in multiples of [Reader.Settle].
@@ -69,6 +75,11 @@ func (r Reader) Read(ctx context.Context, path string, previous *Folder) (*Folde
 	listed, err := r.list(path)
 	if err != nil {
 		return nil, err
+	}
+	if r.HasManifest {
+		published := manifest.Read(path) // after the listing, since it is written before its reports
+		next.manifest = &published
+		r.keepAwaited(next, previous, listed)
 	}
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
 		known, entry := previous.files[name], listed[name]
@@ -156,6 +167,9 @@ func (f *Folder) Same(other *Folder) bool {
 	if f == nil || other == nil {
 		return f == other
 	}
+	if f.awaitsDownloads() != other.awaitsDownloads() || !f.published().Newest.Equal(other.published().Newest) {
+		return false
+	}
 	return maps.EqualFunc(f.files, other.files, func(a, b *file) bool { return a.content == b.content && a.problem == b.problem })
 }
 
@@ -192,6 +206,7 @@ func (f *Folder) Accused() (rows []*abuse.Row) {
 
 // Newest returns when the last file arrived that could be read, zero if there is none.
 func (f *Folder) Newest(now time.Time) (newest time.Time) {
+	newest = f.published().Newest // a network without bots gets only reports that are not downloaded
 	for _, x := range f.all() {
 		if x.isRead && x.arrived.After(newest) {
 			newest = x.arrived

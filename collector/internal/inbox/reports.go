@@ -51,7 +51,7 @@ type feedRows struct {
 	fixed  wire.Rows // the counts that no accounting changes
 	rows   []followed
 	unread []*file // the newest ones, the newest first
-	// isPartial says that a read error has kept some of the files from ever being read.
+	// isPartial says that a read error or a failed download has kept some of the files from ever being read.
 	isPartial bool
 }
 
@@ -127,6 +127,10 @@ func (r *Reports) newFeedRows(name string, folder *Folder) *feedRows {
 				f.rows = append(f.rows, followed{row: x, file: file})
 			}
 		}
+	}
+	if folder.awaitsDownloads() {
+		f.isPartial = true
+		f.fixed.Issues = nil // the missing report may name a customer that the others lack
 	}
 	all := len(f.rows)
 	slices.SortFunc(f.rows, compareRows)

@@ -1,10 +1,9 @@
-package admin
+package download
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/netip"
 	"os"
 	"slices"
@@ -13,52 +12,69 @@ import (
 
 	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/collector/seeds/feed"
-	"github.com/flowhound/flowhound/internal/atomicfile"
 )
 
-// updater replaces the files of feeds by downloads that can do no harm.
-type updater struct {
-	timeout time.Duration // of each download
-	force   bool          // a download need not resemble the old file
+// maxFeedBytes is as much as a feed may have unpacked.
+const maxFeedBytes = 1 << 30
+
+var errCutOff = errors.New("the download looks cut off")
+
+// updateList replaces the file of one feed. Everybody can read it: the collector may be another user.
+func (u Updater) updateList(ctx context.Context, f seeds.Feed) error {
+	ctx, cancel := context.WithTimeout(ctx, u.Timeout)
+	defer cancel()
+	return u.replace(f.Path, 0o644, func(temp *os.File) error {
+		var delimited bool
+		err := getList(ctx, f, func(b body) error {
+			delimited = b.delimited
+			_, err := u.store(temp, b, maxFeedBytes)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return u.acceptList(f, temp.Name(), delimited)
+	})
 }
 
-// update replaces the file of one feed. After an error the old file stays.
-func (u updater) update(ctx context.Context, f seeds.Feed) error {
-	ctx, cancel := context.WithTimeout(ctx, u.timeout)
-	defer cancel()
-	temp := seeds.Feed{Path: f.Path + atomicfile.TempSuffix, Role: f.Role, URL: f.URL}
-	_ = os.Remove(temp.Path) // left by a crash
-	defer os.Remove(temp.Path)
-	var next version
-	err := createFeed(temp.Path, func(w io.Writer) (err error) {
-		next.delimited, err = download(ctx, f, w)
-		return err
-	})
+// getList passes the content at a feed's URL to read.
+func getList(ctx context.Context, f seeds.Feed, read func(body) error) error {
+	key, err := readURLKey(f.KeyFile)
 	if err != nil {
 		return err
 	}
-	now := time.Now()
-	if next.Feed, err = temp.Content(now); err != nil {
-		return errors.New("the download, line " + strings.TrimPrefix(err.Error(), temp.Path+":"))
+	err = get(ctx, strings.ReplaceAll(f.URL, seeds.KeyMark, key), read)
+	if status, _ := errors.AsType[statusError](err); status.isRefusal() && key != "" {
+		return fmt.Errorf("%w: %w", ErrRefused, status)
 	}
+	return redactError(err, key)
+}
+
+// acceptList readies the download at path to replace a feed's file, or returns why it must not.
+func (u Updater) acceptList(f seeds.Feed, path string, delimited bool) error {
+	now := time.Now()
+	temp := f
+	temp.Path = path
+	content, err := temp.Content(now)
+	if err != nil {
+		return errors.New("the download, line " + strings.TrimPrefix(err.Error(), path+":"))
+	}
+	next := version{content, delimited}
 	old, _ := f.Content(now) // an old file that cannot be read is worth no more than none
-	if err := next.checkAgainst(old); err != nil && !u.force {
-		return fmt.Errorf("%w; if it is right, run the command once with --force", err)
+	if err := next.checkAgainst(old); err != nil && !u.Force {
+		return fmt.Errorf("%w; %w", err, ErrSuspect)
 	}
 	// For a feed without dates, the time of the file tells when it last gained an entry.
 	if info, err := os.Stat(f.Path); err == nil && !next.addsTo(old) {
-		if err := os.Chtimes(temp.Path, time.Time{}, info.ModTime()); err != nil {
-			return err
-		}
+		return os.Chtimes(path, time.Time{}, info.ModTime())
 	}
-	return atomicfile.Rename(temp.Path, f.Path)
+	return nil
 }
 
 // version is a downloaded feed.
 type version struct {
 	feed.Feed
-	// delimited says that HTTP marked the end of the body, so that a broken connection is an error.
-	delimited bool
+	delimited bool // see [body]
 }
 
 // leastToCollapse is the size from which a feed does not lose half of its entries by chance.
@@ -74,7 +90,7 @@ func (v version) checkAgainst(old feed.Feed) error {
 	endsInPartOfOld := endsMidLine && v.lastEntryIsCut(old)
 	switch {
 	case lostItsEnd || endsInPartOfOld || !v.delimited && (endsMidLine || isBeginning):
-		return errors.New("the download looks cut off")
+		return errCutOff
 	case before >= leastToCollapse && 2*after <= before:
 		return fmt.Errorf("the download has only %d entries, and the old file %d", after, before)
 	}
