@@ -1,8 +1,6 @@
 package main
 
 import (
-	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -12,7 +10,6 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/admin"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
-	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/crash"
 )
 
@@ -111,82 +108,4 @@ func newLogger(stderr io.Writer, cfg app.LoggingConfig) *slog.Logger {
 // newInfoLogger is newLogger for a command without a configuration.
 func newInfoLogger(stderr io.Writer) *slog.Logger {
 	return newLogger(stderr, app.LoggingConfig{Level: slog.LevelInfo})
-}
-
-func newCheckCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "check [FILE]",
-		Short: "validate a configuration and print what differs from the defaults",
-		Long: `Validates a configuration, merges in the environment variables, and prints the settings that
-differ from the defaults. An unknown or invalid key is reported with its file, line and column.
-A missing or damaged asn_database is an error too.
-
-With --all, it prints every key with its meaning. So it does without FILE, which gives you a
-template. JSON always has every key.`,
-		Example: "  flowhound check flowhound.yaml\n  flowhound check --all flowhound.yaml\n  flowhound check > template.yaml",
-		Args:    cobra.MaximumNArgs(1),
-	}
-	output := cli.AddOutputFlag(cmd)
-	file := cmd.Flags().StringP("config", "c", "", "the configuration `file`, in place of FILE")
-	all := cmd.Flags().Bool("all", false, "print every key with its meaning, also those that have their default")
-	reload := cmd.Flags().Bool("reload", false, "also read the feeds and certificates, as a reload does, and print only problems and the state of each feed")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path := *file
-		if len(args) == 1 && path != "" {
-			return errors.New("check: want either FILE or --config")
-		}
-		if len(args) == 1 {
-			path = args[0]
-		}
-		cfg, err := app.LoadConfig(path, nil)
-		if err != nil {
-			return err
-		}
-		for _, w := range cfg.Warnings {
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
-		}
-		_, textsErr := cfg.Report.LoadTexts()
-		if err := errors.Join(cfg.CheckASNDatabase(), textsErr); err != nil {
-			if !*reload {
-				return err
-			}
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err) // a reload succeeds without them
-		}
-		if *reload {
-			for _, w := range cfg.Collector.Subscribers.LineWarnings() {
-				fmt.Fprintln(cmd.ErrOrStderr(), "warning:", w)
-			}
-		}
-		switch hasFeeds := len(cfg.Collector.Feeds)+len(cfg.Collector.Seeds) > 0; {
-		case *reload && hasFeeds:
-			return errors.Join(cfg.CheckFiles(), admin.CheckFeeds(cmd, cfg, *output))
-		case *reload:
-			return cfg.CheckFiles()
-		}
-		switch {
-		case *output == cli.JSON: // programs read the defaults from it
-			return config.DumpJSON(cmd.OutOrStdout(), cfg)
-		case *all:
-			return config.Dump(cmd.OutOrStdout(), cfg, app.ConfigDocs())
-		case path == "":
-			return printTemplate(cmd, cfg)
-		}
-		return printChanges(cmd.OutOrStdout(), cfg)
-	}
-	return cmd
-}
-
-// printTemplate prints every key, and then says that no file was checked.
-func printTemplate(cmd *cobra.Command, cfg app.Config) error {
-	if err := config.Dump(cmd.OutOrStdout(), cfg, app.ConfigDocs()); err != nil {
-		return err
-	}
-	fmt.Fprintln(cmd.ErrOrStderr(), "no file was given, so these are the defaults; flowhound check FILE validates yours")
-	return nil
-}
-
-// printChanges prints the shortest configuration file that means the same as cfg.
-func printChanges(w io.Writer, cfg app.Config) error {
-	fmt.Fprintln(w, "# The configuration is valid. Keys with their default are left out; --all prints them.")
-	return config.DumpChanges(w, cfg, app.DefaultConfig())
 }

@@ -48,6 +48,9 @@ func (w *walker) node(path string, n ast.Node, v reflect.Value) {
 		return
 	case *ast.NullNode:
 		// A section whose every line is commented out keeps its defaults.
+		if staysOff := v.Kind() == reflect.Pointer && v.IsNil() && !isScalar(v.Type().Elem()); staysOff && w.heir != nil {
+			w.outdated(n, Retired{Key: path, Why: "it has no keys"})
+		}
 		return
 	}
 	n = w.renew(path, n)

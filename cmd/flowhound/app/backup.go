@@ -30,15 +30,22 @@ func (c Config) Machine() backup.Machine {
 // fits reports the settings for which a start would refuse the files of a backup in dir. A file that
 // is missing or damaged is no fault of the configuration.
 func (c Config) fits(dir string) error {
-	var misfits []error
-	if slice := state.SliceIn(dir); slice != 0 && slice.Milliseconds() != c.Slice.Milliseconds() {
-		misfits = append(misfits, fmt.Errorf("slice is %v, but the backup has %v", c.Slice, slice))
+	if err := errors.Join(c.misfits(dir, KeyFileIn(dir), "the backup")...); err != nil {
+		return fmt.Errorf("the configuration does not fit the backup: %w", err)
 	}
-	if keys, err := pseudonym.ReadKeyFile(KeyFileIn(dir)); err == nil {
+	return nil
+}
+
+// misfits returns the settings that contradict the state in dir, which they call what. Some are nil.
+func (c Config) misfits(dir, keyFile, what string) (misfits []error) {
+	if slice := state.SliceIn(dir); slice != 0 && slice.Milliseconds() != c.Slice.Milliseconds() {
+		misfits = append(misfits, fmt.Errorf("slice is %v, but %s has %v", c.Slice, what, slice))
+	}
+	if keys, err := pseudonym.ReadKeyFile(keyFile); err == nil {
 		defer keys.Wipe()
 		if want := c.Collector.Keys; keys.Realm() != want.Realm || keys.IPv6Prefix() != want.IPv6Prefix {
-			misfits = append(misfits, fmt.Errorf("collector.keys has realm %q and IPv6 prefix %d, but the backup has %q and %d",
-				want.Realm, want.IPv6Prefix, keys.Realm(), keys.IPv6Prefix()))
+			misfits = append(misfits, fmt.Errorf("collector.keys has realm %q and IPv6 prefix %d, but %s has %q and %d",
+				want.Realm, want.IPv6Prefix, what, keys.Realm(), keys.IPv6Prefix()))
 		}
 	}
 	if own, err := identity.Open(dir, slog.New(slog.DiscardHandler)); err == nil {
@@ -46,12 +53,9 @@ func (c Config) fits(dir string) error {
 	}
 	_, err := os.Stat(filepath.Join(dir, "cluster"))
 	if isReplica := err == nil; isReplica && len(c.Log.Cluster) == 0 && c.Log.URL == "" {
-		misfits = append(misfits, errors.New("log.cluster is empty, but the backup is of a node of a cluster"))
+		misfits = append(misfits, fmt.Errorf("log.cluster is empty, but %s is of a node of a cluster", what))
 	}
-	if err := errors.Join(misfits...); err != nil {
-		return fmt.Errorf("the configuration does not fit the backup: %w", err)
-	}
-	return nil
+	return misfits
 }
 
 // offerBackups lets flowhound backup read the log, unless this machine is a collector or was

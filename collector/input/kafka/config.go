@@ -86,6 +86,13 @@ func (c Config) Validate() error {
 	return fmt.Errorf("sasl.mechanism: %q, want plain, scram-sha-256 or scram-sha-512", c.SASL.Mechanism)
 }
 
+// CheckFiles reads the certificates and the password, and returns what is wrong with them.
+func (c Config) CheckFiles() error {
+	_, tlsErr := c.TLS.load()
+	_, saslErr := c.SASL.load()
+	return errors.Join(tlsErr, saslErr)
+}
+
 // membership returns the options of a client that reads the topic as a member of the
 // group, but for its callbacks.
 func (c Config) membership() []kgo.Opt {
