@@ -74,7 +74,7 @@ func newRoleCommand(role app.Role, cmd *cobra.Command) *cobra.Command {
 		if rebuild != nil {
 			cfg.Detector.Rebuild = *rebuild
 		}
-		deps := app.Deps{Logger: newLogger(cmd.ErrOrStderr(), cfg.Logging), Load: load}
+		deps := app.Deps{Logger: newLogger(cmd.ErrOrStderr(), cfg.Logging), Load: load, ReportClient: admin.ReportClient}
 		if role != app.DetectorOnly {
 			if deps.Sockets, err = app.ActivatedSockets(); err != nil {
 				return err

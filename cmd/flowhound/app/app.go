@@ -52,6 +52,8 @@ type Deps struct {
 	Load func() (Config, error)
 	// Enclosure replaces the sockets and the log of an appliance of the role [All], unless it is nil.
 	Enclosure *Enclosure
+	// ReportClient returns a client of report.server. If it is nil, the appliance reports its own list.
+	ReportClient func(Config) report.Appliance
 }
 
 // App is one appliance: inert until its parts are started, in order.
@@ -64,6 +66,7 @@ type App struct {
 	routes    *route.Mux
 	reveals   *reveal.Handler
 	desk      *report.Desk
+	sender    *report.Sender
 	http      *httpServer
 	local     *http.Server                      // nil if it could not be published
 	backups   *backup.Server                    // nil if its socket is taken
@@ -91,6 +94,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	a := &App{cfg: cfg, role: role, deps: deps, registry: metric.NewRegistry()}
 	a.registry.MustRegister(a.identityMetrics()...)
 	a.desk = report.NewDesk(cfg.Report, report.StoreIn(cfg.StateDir), a.revealKeyFile())
+	a.sender = report.NewSender(deps.Logger)
 	a.reveals = a.newRevealHandler()
 	a.routes = routes(a.registry, a.healthy, a.Ready, a.notices, a.status, map[string]http.Handler{
 		"/api/v1/exporters":         a.component(a.collectorHandler, "collector"),
@@ -144,6 +148,7 @@ func (a *App) parts() []lifecycle.Part {
 	add(a.role == All, a.cleanupsPart())
 	add(hasSockets, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
 	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
+	parts = append(parts, a.senderPart())
 	return labelled(parts)
 }
 
@@ -174,6 +179,7 @@ func (a *App) reload(ctx context.Context) error {
 	// Nothing fails from here on.
 	a.http.logins.roles.Store(&cfg.HTTP.Roles)
 	a.desk.Reload(cfg.Report)
+	a.configureSender(cfg)
 	if paths := needRestart(a.cfg, cfg); len(paths) > 0 {
 		a.deps.Logger.Warn("some changed settings need a restart", "keys", paths)
 	}
@@ -198,7 +204,7 @@ func needRestart(before, after Config) (paths []string) {
 // isReloaded reports whether a reload takes over all that the appliance uses of a key.
 func isReloaded(path string) bool {
 	switch path {
-	case "collector.feeds", "collector.seeds", "collector.customers", "collector.subscribers.lines":
+	case "services", "collector.feeds", "collector.seeds", "collector.customers", "collector.subscribers.lines":
 		return true
 	}
 	sections := []string{"http.roles", "collector.harmless.", "collector.exporters", "report."}

@@ -14,6 +14,7 @@ import (
 // has a feed's name in its text explains why that feed is missing or stale.
 func (a *App) partProblems() []problem.Problem {
 	return slices.Concat[[]problem.Problem](
-	// one source a line
+		// one source a line
+		a.senderProblems(),
 	)
 }

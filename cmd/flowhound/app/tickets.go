@@ -33,11 +33,12 @@ const (
 // ticketRoutes serves the tickets of flowhound report, from the state directory that the two share.
 type ticketRoutes struct {
 	desk     *report.Desk
+	sender   *report.Sender
 	detector http.Handler
 }
 
 func (a *App) addTicketRoutes() {
-	t := ticketRoutes{a.desk, a.component(a.detectorHandler, "detector")}
+	t := ticketRoutes{a.desk, a.sender, a.component(a.detectorHandler, "detector")}
 	a.routes.Handle("GET /api/v1/tickets", api.Handle(api.Read, t.list))
 	a.routes.Handle("POST /api/v1/tickets/{pseudonym}/send", api.Handle(api.Triage, t.send))
 	a.routes.Handle("POST /api/v1/tickets/send", api.Handle(api.Triage, t.sendAll))
@@ -151,6 +152,7 @@ func (t ticketRoutes) send(r *http.Request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), sendPatience)
 	defer cancel()
 	ticket, err := t.desk.Send(ctx, asked.Pseudonym, asked.Kinds, senderOf(r))
+	t.sender.Poll()
 	return ticket, withSendStatus(err)
 }
 
@@ -168,6 +170,7 @@ func (t ticketRoutes) sendAll(r *http.Request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), sendPatience)
 	defer cancel()
 	results, err := t.desk.SendAll(ctx, asked.Tickets, senderOf(r))
+	t.sender.Poll()
 	return api.SendResults{Results: results}, withSendStatus(err)
 }
 
@@ -195,7 +198,7 @@ func withSendStatus(err error) error {
 	case errors.Is(err, report.ErrNotWaiting):
 		return api.WithStatus(http.StatusConflict, err)
 	case errors.Is(err, context.DeadlineExceeded):
-		return api.WithStatus(http.StatusServiceUnavailable, errors.New("flowhound report is busy, and nothing was released: try again"))
+		return api.WithStatus(http.StatusServiceUnavailable, errors.New("the sender of notices is busy, and nothing was released: try again"))
 	}
 	return err
 }

@@ -7,12 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"math"
-	"net"
-	"net/netip"
-	"net/url"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 
@@ -22,7 +16,6 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/query"
-	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
@@ -39,9 +32,12 @@ Delivery is at least once, with a stable event id. A new destination gets the op
 
 The service needs the key file and collector.customers, and writes an audit line for each
 event. If new notices exceed report.max_per_hour, it holds them until you run
-flowhound report resume. SIGHUP reloads collector.customers, report.automatic and
-report.texts.`,
-		Example: "  flowhound report --config /etc/flowhound/flowhound.yaml --dry-run\n  systemctl enable --now flowhound-report",
+flowhound report resume.
+
+After flowhound setup, services lists report, and flowhound run does all this itself. You
+then need only --dry-run and the subcommands. Otherwise this command is the service, and
+SIGHUP reloads collector.customers, report.automatic and report.texts.`,
+		Example: "  flowhound report --config /etc/flowhound/flowhound.yaml --dry-run\n  flowhound report status --config /etc/flowhound/flowhound.yaml",
 		Args:    cobra.NoArgs,
 	}
 	load := addReportFlags(cmd)
@@ -63,13 +59,11 @@ report.texts.`,
 			return printPreview(cmd.OutOrStdout(), preview, cfg.Report, *output)
 		case cmd.Flags().Changed("output"):
 			return errors.New("--output needs --dry-run: the service writes to report.outputs")
+		case cfg.Runs(app.ReportService):
+			return fmt.Errorf("not started: services in %s lists report, so the appliance sends the notices itself; see flowhound report status, or try --dry-run", cfg.File)
 		}
 		deps.Logger = newLogger(cmd.ErrOrStderr(), cfg.Logging)
-		service, err := ReportProcess(cfg.Report, deps, load)
-		if err != nil {
-			return err
-		}
-		return service.Run(cmd.Context())
+		return serveReport(cmd.Context(), cfg.Report, deps, load)
 	}
 	cmd.AddCommand(newReportStatusCommand(), newReportTestCommand(), newReportResumeCommand(), newReportDiscardCommand())
 	return cmd
@@ -91,36 +85,40 @@ func addReportFlags(cmd *cobra.Command) reportLoader {
 // ReportDeps returns what follows from a configuration for flowhound report, except its logger. The
 // paths key and audit override it unless they are empty.
 func ReportDeps(cfg app.Config, key, audit string) report.Deps {
-	dir := cmp.Or(cfg.StateDir, app.DefaultStateDir())
-	keys := cmp.Or(key, cfg.Collector.Keys.File, app.KeyFileIn(dir))
-	var customers []netip.Prefix
-	for _, p := range cfg.Collector.Customers {
-		customers = append(customers, p.Prefix)
-	}
-	return report.Deps{
-		Appliance: query.NewClient(cmp.Or(cfg.Report.Server, cfg.HTTP.Listen), cfg.Report.HTTPConfig).Beside(dir), Store: report.StoreIn(dir),
-		KeyFile: keys, AuditFile: cmp.Or(audit, filepath.Join(filepath.Dir(keys), "audit.jsonl")), User: cli.UserName(), Customers: customers,
-		SubscribersFile: cmp.Or(cfg.Collector.Subscribers.File, filepath.Join(dir, "subscribers")),
-		Console:         consoleURL(cfg),
-	}
+	cfg.Collector.Keys.File = cmp.Or(key, cfg.Collector.Keys.File)
+	deps := cfg.ReportDeps()
+	deps.AuditFile = cmp.Or(audit, deps.AuditFile)
+	deps.Appliance = ReportClient(cfg)
+	deps.User = cli.UserName()
+	return deps
 }
 
-// consoleURL returns report.console, or the best guess at it.
-func consoleURL(cfg app.Config) string {
-	address := cmp.Or(cfg.Report.Console, cfg.Report.Server, cfg.HTTP.Scheme()+"://"+cfg.HTTP.Listen)
-	if !strings.Contains(address, "://") {
-		address = "http://" + address
+// ReportClient returns a client of the detector whose infected list is reported.
+func ReportClient(cfg app.Config) report.Appliance {
+	client := query.NewClient(cmp.Or(cfg.Report.Server, cfg.HTTP.Listen), cfg.Report.HTTPConfig)
+	return client.Beside(cmp.Or(cfg.StateDir, app.DefaultStateDir()))
+}
+
+// serveReport runs the separate service until a signal, or until a reload gives its work to the appliance.
+func serveReport(ctx context.Context, cfg report.Config, deps report.Deps, load reportLoader) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	reload := func() (app.Config, report.Deps, error) {
+		loaded, now, err := load()
+		if err == nil && loaded.Runs(app.ReportService) {
+			deps.Logger.Info("services lists report, so the appliance takes over and this service ends")
+			stop()
+		}
+		return loaded, now, err
 	}
-	u, err := url.Parse(strings.TrimRight(address, "/"))
-	if err != nil { // then no poll succeeds either
-		return ""
+	service, err := ReportProcess(cfg, deps, reload)
+	if errors.Is(err, report.ErrNoOutputs) {
+		return fmt.Errorf("%w: configure an output, or try --dry-run", err)
 	}
-	u.User = nil
-	if host := u.Hostname(); host == "" || net.ParseIP(host).IsUnspecified() {
-		host, _ = os.Hostname()
-		u.Host = net.JoinHostPort(host, u.Port())
+	if err != nil {
+		return err
 	}
-	return u.String()
+	return service.Run(ctx)
 }
 
 // ReportProcess returns flowhound report as a process that runs until a signal. A reload calls load.
@@ -152,109 +150,4 @@ func ReportProcess(cfg report.Config, deps report.Deps, load reportLoader) (*lif
 			return nil
 		},
 	}, nil
-}
-
-func newReportStatusCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "status",
-		Short: "show the service's health, its outputs, and the notices that wait",
-		Long: `Reads the state of flowhound report. The service may be running or stopped. Held notices
-and the review queue are counted by case; --output json lists each with its pseudonym.`,
-		Args: cobra.NoArgs,
-	}
-	load, output := addReportFlags(cmd), cli.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		cfg, deps, err := load()
-		if err != nil {
-			return err
-		}
-		status, err := deps.Store.Status(cfg.Report)
-		if err != nil {
-			return err
-		}
-		return printReportStatus(cmd.OutOrStdout(), status, *output)
-	}
-	return cmd
-}
-
-func newReportResumeCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "resume",
-		Short: "send the held notices and resume reporting",
-		Long: `Resumes reporting after report.max_per_hour stopped it. When the service next reads the
-infected list, it sends the notices that are held now, unless their case has the verdict
-harmless by then. Later notices count towards the limit again.`,
-		Example: "  flowhound report resume --max 212",
-		Args:    cobra.NoArgs,
-	}
-	load := addReportFlags(cmd)
-	limit := cmd.Flags().Uint32("max", 0, "fail if more than `N` notices are held; pass the number that you reviewed")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		_, deps, err := load()
-		if err != nil {
-			return err
-		}
-		if !cmd.Flags().Changed("max") {
-			*limit = math.MaxInt32
-		}
-		n, err := report.Resume(deps, int(*limit))
-		if err != nil {
-			return err
-		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "resumed, %s released\n", finding.Plural(n, "held notice"))
-		return err
-	}
-	return cmd
-}
-
-func newReportDiscardCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "discard --case N | --all | --refused",
-		Short: "drop held notices, or refused mails",
-		Long: `Drops held notices. Their findings cause no further notice while they stay on the infected
-list, but a new finding for the same customer does. Reporting stays stopped until you run
-flowhound report resume.
-
---refused gives up the mails that the SMTP server has refused for good. Pass them on to the
-desk yourself first: they then count as delivered, also for a garden's warning time.`,
-		Args: cobra.NoArgs,
-	}
-	load := addReportFlags(cmd)
-	number := cmd.Flags().Uint32("case", 0, "drop the findings of case `N`")
-	all := cmd.Flags().Bool("all", false, "drop all held notices")
-	refused := cmd.Flags().Bool("refused", false, "drop the mails that are set aside")
-	cmd.MarkFlagsMutuallyExclusive("refused", "case")
-	cmd.MarkFlagsMutuallyExclusive("refused", "all")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if *refused {
-			return discardRefused(cmd.OutOrStdout(), load)
-		}
-		if *all == (*number > 0) {
-			return errors.New("discard: want either --case N or --all")
-		}
-		_, deps, err := load()
-		if err != nil {
-			return err
-		}
-		n, err := report.Discard(deps, *number)
-		if err != nil {
-			return err
-		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "discarded the findings of %s; run flowhound report resume to resume reporting\n", finding.Plural(n, "held notice"))
-		return err
-	}
-	return cmd
-}
-
-func discardRefused(w io.Writer, load reportLoader) error {
-	cfg, deps, err := load()
-	if err != nil {
-		return err
-	}
-	n, err := report.DiscardRefused(cfg.Report, deps)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(w, "discarded %s\n", finding.Plural(n, "refused mail"))
-	return err
 }

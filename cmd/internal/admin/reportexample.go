@@ -74,7 +74,7 @@ func chooseOutput(outputs map[string]output.Config, args []string) (string, erro
 
 func newExample(cfg app.Config) (output.Example, error) {
 	texts, err := cfg.Report.LoadTexts()
-	deps := ReportDeps(cfg, "", "")
+	deps := cfg.ReportDeps()
 	return output.Example{Customers: deps.Customers, Texts: texts, Console: deps.Console}, err
 }
 

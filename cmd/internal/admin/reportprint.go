@@ -95,6 +95,9 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 	}
 	var b strings.Builder
 	fmt.Fprintln(&b, escape.Line(s.Service.Says))
+	if s.Paused {
+		b.WriteString("PAUSED: stop the original node, repeat the verdicts, dismissals and cleanups since the backup, and then run flowhound report resume\n")
+	}
 	finding.English.Fprintf(&b, "reported: %d infected, %d quiet again\n", s.Infected, s.Quiet)
 	if s.Walled > 0 {
 		finding.English.Fprintf(&b, "in the walled garden: %d\n", s.Walled)
@@ -111,7 +114,7 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Pending)) {
 		fmt.Fprintf(&b, "output %s: %s pending\n", name, finding.Plural(s.Pending[name], "event"))
-		b.WriteString(describeFailure(s.Service.Outputs, name))
+		b.WriteString(describeFailure(s, name))
 	}
 	b.WriteString(describeRefused(s.Refused))
 	var held [][]score.Part
@@ -131,15 +134,20 @@ func printReportStatus(w io.Writer, s *report.Status, output cli.Format) error {
 }
 
 // describeFailure returns the lines that say why an output takes no events, "" if it does.
-func describeFailure(outputs []api.ReportOutput, name string) string {
+func describeFailure(s *report.Status, name string) string {
+	outputs := s.Service.Outputs
 	i := slices.IndexFunc(outputs, func(o api.ReportOutput) bool { return o.Name == name })
 	if i < 0 || outputs[i].Error == "" {
 		return ""
 	}
 	o := outputs[i]
 	lines := fmt.Sprintf("  failing since %s: %s\n", cli.Minute(o.Since), escape.Line(o.Error))
+	remedy := "restart flowhound report"
+	if s.InAppliance {
+		remedy = "reload the appliance"
+	}
 	if o.Gone {
-		lines += "  no more attempts: repair the receiver or its url, and restart flowhound report\n"
+		lines += "  no more attempts: repair the receiver or its url, and " + remedy + "\n"
 	}
 	return lines
 }

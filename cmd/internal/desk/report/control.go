@@ -13,6 +13,7 @@ import (
 
 // Status is the stored state as an operator sees it.
 type Status struct {
+	Paused   bool              `json:"paused,omitempty"` // see [Store.Pause]
 	Stopped  time.Time         `json:"stopped,omitzero"` // when the limit was exceeded
 	Epoch    time.Time         `json:"epoch,omitzero"`   // the end of the last one that was read
 	Blind    string            `json:"blind,omitempty"`  // why no customer becomes quiet
@@ -25,6 +26,8 @@ type Status struct {
 	Held     []notice.Event    `json:"held"`   // notices that the limit holds back
 	Review   []api.Ticket      `json:"review"` // customers who wait for a person
 	Service  api.ReportService `json:"service"`
+
+	InAppliance bool `json:"-"` // a [Sender] has the store
 }
 
 func statusOf(st *state) Status {
@@ -55,6 +58,36 @@ func (s Store) Status(cfg Config) (*Status, error) {
 	if err := s.exists(); err != nil {
 		return nil, err
 	}
+	return s.status(cfg, s.health())
+}
+
+// HasSender reports whether the store was last used by a [Sender], for a command without a configuration.
+func (s Store) HasSender() bool { return s.health().InAppliance }
+
+// SenderStatus is [Store.Status] for the store of a [Sender], which may be paused or have no state yet.
+func (s Store) SenderStatus(cfg Config) (*Status, error) {
+	isPaused, err := s.IsPaused()
+	if err != nil {
+		return nil, fmt.Errorf("%w (reading the service's state directory needs root)", err)
+	}
+	h := s.health()
+	if !h.isRunning(time.Now()) { // else flowhound report may still have the store
+		h.InAppliance = true
+	}
+	if isPaused {
+		h.Fault = ErrPaused.Error()
+	} else if h.Fault == ErrPaused.Error() { // the sender has not seen the resume yet
+		h.Fault = ""
+	}
+	status, err := s.status(cfg, h)
+	if err != nil {
+		return nil, err
+	}
+	status.Paused = isPaused
+	return status, nil
+}
+
+func (s Store) status(cfg Config, h health) (*Status, error) {
 	st, _, err := s.load()
 	if err != nil {
 		return nil, err
@@ -65,7 +98,7 @@ func (s Store) Status(cfg Config) (*Status, error) {
 		status.Pending[name] = pending(name)
 	}
 	status.Refused = s.refusedMails(st, cfg)
-	h := s.health()
+	status.InAppliance = h.InAppliance
 	status.Service = h.describe(st.Stopped, st.Clock, time.Now())
 	status.Service.Outputs = h.outputs(pending)
 	return &status, nil

@@ -54,10 +54,7 @@ func (c *courier) due() []queued {
 func (c *courier) notify() {
 	c.metrics.pending.WithLabelValues(c.name).Set(float64(len(c.pending())))
 	c.metrics.refused.WithLabelValues(c.name).Set(float64(c.ledger.CountRefusals()))
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	signal(c.wake)
 }
 
 func (c *courier) run(ctx context.Context) error {

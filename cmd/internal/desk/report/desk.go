@@ -137,6 +137,9 @@ func (d *Desk) withoutState() api.ReportService {
 		s.State = api.ReportNotRunning
 		s.Says = "flowhound report has outputs, but has never run on this node, so no notices are sent."
 	}
+	if h := d.store.health(); h.InAppliance {
+		s.Says = h.describe(time.Time{}, clock{}, time.Now()).Says
+	}
 	return s
 }
 
@@ -263,7 +266,7 @@ func (d *Desk) SendAll(ctx context.Context, tickets []api.TicketToSend, user str
 func (d *Desk) auditReleases(user string, outcomes []string) error {
 	file := d.store.health().AuditFile
 	if file == "" {
-		return errors.New("the audit file of flowhound report is not known: start that service")
+		return errors.New("the audit file is not known until the sender of notices has started: see flowhound status")
 	}
 	r := pseudonym.Request{Time: time.Now(), User: user, Case: auditCase, Reason: "send notice"}
 	return pseudonym.NoteEach(file, r, outcomes)

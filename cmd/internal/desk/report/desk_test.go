@@ -22,7 +22,8 @@ import (
 
 // desk returns that of the appliance beside a service that has started.
 func (b *bench) desk() *Desk {
-	_, err := startHealthLog(b.cfg, b.deps)
+	s := Service{cfg: b.cfg, deps: b.deps}
+	_, err := s.startHealthLog()
 	b.must(err)
 	return NewDesk(b.cfg, b.deps.Store, b.deps.KeyFile)
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"sync"
@@ -36,6 +37,9 @@ type health struct {
 	Outputs map[string]failure `json:"outputs"`
 	// AuditFile is where a decision in the console is recorded too.
 	AuditFile string `json:"audit_file"`
+	// InAppliance says that a [Sender] has the store, and Fault why it runs no service.
+	InAppliance bool   `json:"in_appliance,omitempty"`
+	Fault       string `json:"fault,omitempty"`
 }
 
 // failure is why an output takes no events.
@@ -67,22 +71,29 @@ func (h health) isRunning(now time.Time) bool {
 // describe returns the service's health without its outputs. stopped and c are those of the state.
 func (h health) describe(stopped time.Time, c clock, now time.Time) api.ReportService {
 	s := api.ReportService{Polled: h.Polled, Error: h.Error, Epoch: c.End, Stopped: stopped, Blind: c.Blind}
+	who := "flowhound report"
+	if h.InAppliance {
+		who = "The appliance's sender"
+	}
 	switch {
+	case h.Fault != "":
+		s.State = api.ReportNotRunning
+		s.Says = "No notices are sent: " + h.Fault + "."
 	case !h.isRunning(now):
 		s.State = api.ReportNotRunning
-		s.Says = "flowhound report is not running, so no notices are sent."
+		s.Says = who + " is not running, so no notices are sent."
 	case h.Error != "":
 		s.State = api.ReportCannotPoll
-		s.Says = "flowhound report sends no new notices, because its poll fails: " + h.Error
+		s.Says = who + " sends no new notices, because its poll fails: " + h.Error
 	case !stopped.IsZero():
 		s.State = api.ReportStopped
-		s.Says = "flowhound report is stopped by its hourly limit, and holds new notices."
+		s.Says = who + " is stopped by its hourly limit, and holds new notices."
 	case c.Blind != "":
 		s.State = api.ReportBlind
-		s.Says = "flowhound report is running, but reports no customer as quiet: " + c.Blind + "."
+		s.Says = who + " is running, but reports no customer as quiet: " + c.Blind + "."
 	default:
 		s.State = api.ReportRunning
-		s.Says = "flowhound report is running."
+		s.Says = who + " is running."
 	}
 	if h.GardenError != "" {
 		s.Says += " It walls no line, because it cannot tell the detector: " + h.GardenError
@@ -110,17 +121,35 @@ type healthLog struct {
 }
 
 // startHealthLog replaces what an earlier run has left.
-func startHealthLog(cfg Config, deps Deps) (*healthLog, error) {
+func (s *Service) startHealthLog() (*healthLog, error) {
+	cfg, deps := s.cfg, s.deps
 	audit, err := filepath.Abs(deps.AuditFile)
 	if err != nil {
 		return nil, err
 	}
 	l := &healthLog{deps: deps, seldom: again.Every(10 * time.Minute)}
 	l.now = health{Started: time.Now().UTC(), Interval: cfg.Interval, Outputs: map[string]failure{}, AuditFile: audit}
+	l.now.InAppliance = s.isInAppliance
 	for name := range cfg.Outputs {
 		l.now.Outputs[name] = failure{}
 	}
 	return l, l.write()
+}
+
+// saveIdleHealth writes the health of a store that is claimed but has no service, if that is news.
+func saveIdleHealth(h health, deps Deps) (err error) {
+	before := deps.Store.health()
+	h.Ended = true
+	h.Polled = before.Polled
+	h.Outputs = before.Outputs // the console tells by them which tickets are undelivered
+	if h.AuditFile, err = filepath.Abs(deps.AuditFile); err != nil {
+		return err
+	}
+	if reflect.DeepEqual(h, before) {
+		return nil
+	}
+	l := healthLog{deps: deps, now: h}
+	return l.write()
 }
 
 func (l *healthLog) write() error {
@@ -142,7 +171,7 @@ func (l *healthLog) notePoll(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.now.Polled = time.Now().UTC()
-	l.now.Error = withoutAddresses(err)
+	l.now.Error = Redact(err)
 	l.save()
 }
 
@@ -150,7 +179,7 @@ func (l *healthLog) notePoll(err error) {
 func (l *healthLog) noteGarden(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.now.GardenError = withoutAddresses(err)
+	l.now.GardenError = Redact(err)
 }
 
 func (l *healthLog) noteDelivery(name string, err error) {
@@ -159,7 +188,7 @@ func (l *healthLog) noteDelivery(name string, err error) {
 	before := l.now.Outputs[name]
 	var f failure
 	if err != nil {
-		f = failure{Error: withoutAddresses(err), Since: before.Since, Gone: refusalOf(err).Gone()}
+		f = failure{Error: Redact(err), Since: before.Since, Gone: refusalOf(err).Gone()}
 		if before.Error == "" {
 			f.Since = time.Now().UTC()
 		}
@@ -168,6 +197,17 @@ func (l *healthLog) noteDelivery(name string, err error) {
 		l.now.Outputs[name] = f
 		l.save()
 	}
+}
+
+func (l *healthLog) hasGoneOutput() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, f := range l.now.Outputs {
+		if f.Gone {
+			return true
+		}
+	}
+	return false
 }
 
 func (l *healthLog) noteStop() {
@@ -179,14 +219,15 @@ func (l *healthLog) noteStop() {
 
 // mayBeAddress matches what an error can have of a URL or an address.
 var mayBeAddress = regexp.MustCompile(`"(\\.|[^"\\])*"` + // the words of the other side
+	"|`[^`]*`" + // a value in a file of http_config, which may be a secret
 	`|\w+://[^\s;]*[^\s;:]` +
 	`|\[[^\]\s]*:[^\]\s]*\](:\d+)?` + // IPv6 with a port
 	`|\b\d+(\.\d+){3}(:\d+)?` +
 	`|[\w.-]*(:[\w.]*)+:\w+|[\w.-]+:\d+`) // IPv6, and a name with a port
 
-// withoutAddresses returns the text of an error for every reader of the console, "" for nil. The
+// Redact returns the text of an error for every reader of the console, "" for nil. The
 // service's own log has the whole text.
-func withoutAddresses(err error) string {
+func Redact(err error) string {
 	if err == nil {
 		return ""
 	}

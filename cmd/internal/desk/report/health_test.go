@@ -19,7 +19,7 @@ import (
 func TestErrorsLoseTheirAddresses(t *testing.T) {
 	f := func(err error, want string) {
 		t.Helper()
-		if got := withoutAddresses(err); got != want {
+		if got := Redact(err); got != want {
 			t.Errorf("%v: got %q, want %q", err, got, want)
 		}
 	}

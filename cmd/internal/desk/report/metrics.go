@@ -12,6 +12,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/metric"
 )
 
@@ -100,17 +101,41 @@ func (s *Service) serveMetrics() error {
 	if s.cfg.Listen == "" {
 		return nil
 	}
+	if s.isInAppliance {
+		s.spawn("metrics", s.awaitMetricsPort)
+		return nil
+	}
 	l, err := net.Listen("tcp", s.cfg.Listen)
 	if err != nil {
 		return fmt.Errorf("report.listen: %w", err)
 	}
+	s.spawn("metrics", func(ctx context.Context) error { return s.serveMetricsOn(ctx, l) })
+	return nil
+}
+
+// awaitMetricsPort serves the metrics once their port is free. The notices do not wait for that.
+func (s *Service) awaitMetricsPort(ctx context.Context) error {
+	seldom := again.Every(time.Hour)
+	for {
+		l, err := net.Listen("tcp", s.cfg.Listen)
+		s.metricsFault.Store(&err)
+		if err == nil {
+			return s.serveMetricsOn(ctx, l)
+		}
+		if seldom.Due() {
+			s.deps.Logger.Warn("cannot serve the metrics of notices at report.listen, will retry", "err", err)
+		}
+		if err := again.Sleep(ctx, firstRetry); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *Service) serveMetricsOn(ctx context.Context, l net.Listener) error {
 	registry, mux := metric.NewRegistry(), http.NewServeMux()
 	s.metrics.Register(registry)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 5 * time.Minute}
-	s.group.Go("metrics", func(ctx context.Context) error {
-		defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-		return server.Serve(l)
-	})
-	return nil
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	return server.Serve(l)
 }

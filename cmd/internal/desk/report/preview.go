@@ -44,7 +44,7 @@ func DryRun(ctx context.Context, cfg Config, deps Deps) (*Preview, error) {
 // DryRunFor is [DryRun] that also reveals the events, unless the reason is "". It writes only their audit lines.
 func DryRunFor(ctx context.Context, cfg Config, deps Deps, reason string) (*Preview, error) {
 	if len(deps.Customers) == 0 {
-		return nil, errNoCustomers
+		return nil, ErrNoCustomers
 	}
 	texts, err := cfg.LoadTexts()
 	if err != nil {

@@ -9,7 +9,6 @@ package report
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"maps"
@@ -29,7 +28,20 @@ import (
 // auditCase stands in the audit lines in place of a case.
 const auditCase = "report"
 
-var errNoCustomers = errors.New("collector.customers is empty: only customers are reported, so list their prefixes")
+// The errors of [New] for a configuration that is not complete yet.
+var (
+	ErrNoOutputs   = errors.New("report.outputs is empty")
+	ErrNoCustomers = errors.New("collector.customers is empty: only customers are reported, so list their prefixes")
+)
+
+// OutputError is returned by [New] if an output's secrets or certificates cannot be read.
+type OutputError struct {
+	Name string
+	Err  error
+}
+
+func (e *OutputError) Error() string { return "output " + e.Name + ": " + e.Err.Error() }
+func (e *OutputError) Unwrap() error { return e.Err }
 
 // Deps is what the service needs beside its configuration.
 type Deps struct {
@@ -56,6 +68,10 @@ type Service struct {
 	texts     atomic.Pointer[advice.Texts]
 	couriers  []*courier
 	metrics   *Metrics
+	pollNow   chan struct{}
+
+	isInAppliance bool                  // a [Sender] runs it
+	metricsFault  atomic.Pointer[error] // only then: why report.listen is not served
 
 	claim  io.Closer
 	health *healthLog
@@ -73,10 +89,11 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, err
 	}
 	if len(cfg.Outputs) == 0 {
-		return nil, errors.New("report.outputs is empty: configure an output, or try --dry-run")
+		return nil, ErrNoOutputs
 	}
 	names := slices.Sorted(maps.Keys(cfg.Outputs))
 	s := &Service{cfg: cfg, deps: deps, metrics: NewMetrics(names...), news: again.News{}}
+	s.pollNow = make(chan struct{}, 1)
 	s.lines = subscribers.NewReader(deps.SubscribersFile)
 	s.dates = &dates{started: time.Now()}
 	s.SetAutomatic(cfg.Automatic)
@@ -86,7 +103,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	for _, name := range names {
 		out, err := output.New(cfg.Outputs[name])
 		if err != nil {
-			return nil, fmt.Errorf("output %s: %w", name, err)
+			return nil, &OutputError{name, err}
 		}
 		s.couriers = append(s.couriers, newCourier(s, name, out))
 	}
@@ -96,7 +113,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 // SetCustomers replaces the customers' prefixes.
 func (s *Service) SetCustomers(prefixes []netip.Prefix) error {
 	if len(prefixes) == 0 {
-		return errNoCustomers
+		return ErrNoCustomers
 	}
 	s.customers.Store(&prefixes)
 	return nil
@@ -116,41 +133,56 @@ func (s *Service) Start(ctx context.Context) (err error) {
 	if s.claim, err = s.deps.Store.claim(); err != nil {
 		return err
 	}
+	// A person starts this service after a restore, and that is the decision for which a pause waits.
+	if err := s.deps.Store.unpause(); err != nil {
+		return err
+	}
+	return s.begin(ctx)
+}
+
+// begin starts the work on a store that is claimed.
+func (s *Service) begin(ctx context.Context) (err error) {
 	if err := pseudonym.CheckAudit(s.deps.AuditFile); err != nil {
 		return err
 	}
 	if err := s.update(s.restoreCursors); err != nil {
 		return err
 	}
-	if s.health, err = startHealthLog(s.cfg, s.deps); err != nil {
+	if s.health, err = s.startHealthLog(); err != nil {
 		return err
 	}
 	s.group = lifecycle.NewGroup(context.WithoutCancel(ctx))
-	s.group.Go("list", s.follow)
+	s.spawn("list", s.follow)
 	for _, c := range s.couriers {
-		s.group.Go("output "+c.name, c.run)
+		s.spawn("output "+c.name, c.run)
 	}
 	return s.serveMetrics()
 }
 
 // Stop ends all work. What is not delivered stays in the store.
 func (s *Service) Stop(context.Context) (err error) {
-	if s.group != nil {
-		s.group.Stop()
-	}
-	if s.claim != nil && s.health != nil {
-		s.health.noteStop()
-	}
 	if s.claim != nil {
+		s.end()
 		err, s.claim = s.claim.Close(), nil
 	}
 	return err
+}
+
+// end undoes begin, also one that has failed.
+func (s *Service) end() {
+	if s.group != nil {
+		s.group.Stop()
+	}
+	if s.health != nil {
+		s.health.noteStop()
+	}
 }
 
 // Failed yields the error of a goroutine that died.
 func (s *Service) Failed() <-chan error { return s.group.Failed() }
 
 func (s *Service) follow(ctx context.Context) error {
+	retry := firstRetry
 	for {
 		err := s.poll(ctx)
 		if ctx.Err() != nil {
@@ -160,8 +192,16 @@ func (s *Service) follow(ctx context.Context) error {
 		if err != nil && s.news.Due(err.Error()) {
 			s.deps.Logger.Warn("cannot poll the infected list", "err", err)
 		}
-		if err := again.Sleep(ctx, s.cfg.Interval); err != nil {
-			return err
+		pause := s.cfg.Interval
+		if err != nil && s.isInAppliance { // it starts with the detector, which is soon ready
+			pause = min(retry, pause)
+			retry = 2 * pause
+		}
+		select {
+		case <-time.After(pause):
+		case <-s.pollNow:
+		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
 }

@@ -136,7 +136,7 @@ func (b *bench) poll(later int, contacts uint64) error {
 		return err
 	}
 	if b.cfg.garden() != "" {
-		s.health, err = startHealthLog(b.cfg, b.deps)
+		s.health, err = s.startHealthLog()
 		b.must(err)
 		defer s.health.notePoll(nil)
 	}
@@ -195,7 +195,7 @@ func TestOnlyCustomersAreRevealed(t *testing.T) {
 		t.Errorf("an appliance without customers: got %v", err)
 	}
 	b.deps.Customers = nil
-	if _, err := New(b.cfg, b.deps); !errors.Is(err, errNoCustomers) {
+	if _, err := New(b.cfg, b.deps); !errors.Is(err, ErrNoCustomers) {
 		t.Errorf("a configuration without customers: got %v", err)
 	}
 }

@@ -159,6 +159,9 @@ func content(text []byte) func(io.Writer) error {
 	}
 }
 
+// ErrClaimed occurs when another process sends the notices of a store.
+var ErrClaimed = errors.New("flowhound report is running already, or an appliance with report in services")
+
 // claim creates the store, and keeps a second service out until the result is closed.
 func (s Store) claim() (io.Closer, error) {
 	if err := atomicfile.MakeDir(string(s)); err != nil {
@@ -169,12 +172,17 @@ func (s Store) claim() (io.Closer, error) {
 		return nil, err
 	}
 	if err := atomicfile.TryLock(f); err != nil {
-		return nil, errors.Join(fmt.Errorf("lock %s: is flowhound report running already? (%w)", s, err), f.Close())
+		return nil, errors.Join(fmt.Errorf("lock %s: %w (%w)", s, ErrClaimed, err), f.Close())
 	}
 	if err := atomicfile.Give(f, string(s)); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil
+}
+
+func (s Store) hasLockFile() bool {
+	_, err := os.Lstat(s.path(lockName))
+	return err == nil
 }
 
 // cursor returns the sequence number of the last event that an output has, at most newest: a

@@ -27,7 +27,8 @@ func (m *mailer) send(ctx context.Context, events []Event) (int, error) {
 		if e.Event, isTaken = m.Take(e.Event); !isTaken || e.IsObsolete {
 			continue
 		}
-		if err := m.client.Send(ctx, m.compose(&e)); err != nil {
+		send := func(ctx context.Context) error { return m.client.Send(ctx, m.compose(&e)) }
+		if err := withGrace(ctx, send); err != nil {
 			return i, fmt.Errorf("mail event %s: %w", e.ID, err)
 		}
 	}

@@ -113,7 +113,8 @@ func readSecret(path string) ([]byte, error) {
 
 func (w *webhook) store(ctx context.Context, messages []message) (int, error) {
 	for i, m := range messages {
-		if err := w.post(ctx, m); err != nil {
+		post := func(ctx context.Context) error { return w.post(ctx, m) }
+		if err := withGrace(ctx, post); err != nil {
 			return i, fmt.Errorf("post event %s: %w", m.id, err)
 		}
 	}

@@ -1,17 +1,15 @@
-package admin
+package app
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/flowhound/flowhound/cmd/flowhound/app"
 )
 
 func TestConsoleURL(t *testing.T) {
 	f := func(console, server, listen, webConfig, want string) {
 		t.Helper()
-		cfg := app.Config{HTTP: app.HTTPConfig{Listen: listen}}
+		cfg := Config{HTTP: HTTPConfig{Listen: listen}}
 		cfg.Report.Console = console
 		cfg.Report.Server = server
 		if webConfig != "" {
