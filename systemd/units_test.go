@@ -48,6 +48,7 @@ func stage(t *testing.T, units ...string) string {
 	put("usr/lib/flowhound/kernel", "ebpf_exporter", 0o755, []byte("#!/bin/true\n"))
 	put("usr/bin", "python3", 0o755, []byte("#!/bin/true\n"))
 	put("bin", "systemctl", 0o755, []byte("#!/bin/true\n"))
+	put("bin", "sh", 0o755, []byte("#!/bin/true\n"))
 	return root
 }
 

@@ -51,7 +51,7 @@ Start with flowhound demo, or with flowhound run and a router that exports to it
 	root.SetVersionTemplate("flowhound {{.Version}}\n")
 	addDailyCommands(root)
 	addAdvancedCommands(root)
-	root.AddCommand(newVersionCommand(), newManCommand(), newTestbenchCommand())
+	root.AddCommand(newVersionCommand(), newManCommand(), newTestbenchCommand(), admin.NewUnitConditionCommand())
 	admin.OfferConfig(root)
 	return root
 }

@@ -74,7 +74,7 @@ func build(program []byte, date time.Time) (v1.Image, error) {
 			Entrypoint: []string{"/usr/bin/flowhound"},
 			Cmd:        []string{"run"},
 			User:       fmt.Sprintf("%d:%d", user, user),
-			Env:        []string{"FLOWHOUND_STATE_DIR=" + stateDir},
+			Env:        []string{"PATH=/usr/bin", "FLOWHOUND_STATE_DIR=" + stateDir},
 			Volumes:    map[string]struct{}{stateDir: {}},
 		},
 	})
