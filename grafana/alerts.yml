@@ -443,7 +443,7 @@ groups:
           runbook: >-
             `flowhound report status -c FILE` shows the error. Nothing is lost: events are queued
             on disk, and are sent in order once the receiver accepts them. After status 410,
-            repair the receiver or its URL, and restart flowhound-report.
+            repair the receiver or its URL, and reload FlowHound or restart a separate flowhound-report.
 
       - alert: FlowHoundReportRefused
         expr: flowhound_report_refused_mails > 0
@@ -462,7 +462,7 @@ groups:
         annotations:
           summary: flowhound report at {{ $labels.instance }} cannot read the infected list, or flow data is missing.
           runbook: >-
-            `journalctl -u flowhound-report` shows the cause. Without the infected list, no
+            `flowhound report status -c FILE` shows the cause. Without the infected list, no
             events are created. While no flows arrive or a collector is silent, no customer
             is reported as quiet. Repair the silent source.
 

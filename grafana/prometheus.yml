@@ -19,7 +19,7 @@ scrape_configs:
         # If each POP has its own detector, give each target a label such as {pop: ams1}.
         # Use the same value for all nodes of a ring. The dashboard "Infected customers" groups by it.
 
-  # If flowhound-report.service is enabled:
+  # If `services` lists report, or flowhound-report.service is enabled:
   # - job_name: flowhound-report
   #   static_configs:
   #     - targets: [127.0.0.1:8478]

@@ -66,7 +66,7 @@ func newGarden(t *testing.T) *garden {
 	}
 	g.paths = strings.NewReplacer(
 		"127.0.0.1:8479", g.listen, "192.0.2.1:3799", g.bngs[0].addr.String(), "192.0.2.2:3799", g.bngs[1].addr.String(),
-		"/var/lib/flowhound-garden", g.dir, "/run/credentials/flowhound-garden.service", g.dir, "/run/credentials/flowhound-report.service", g.dir,
+		"/var/lib/flowhound-garden", g.dir, "/run/credentials/flowhound-garden.service", g.dir, "/run/credentials/flowhound.service", g.dir,
 		`url: "https://desk.isp.example/hooks/flowhound"`, fmt.Sprintf("file: %q", filepath.Join(g.dir, "tickets")),
 	)
 	writeText(t, filepath.Join(g.dir, "webhook"), "whsec_"+strings.Repeat("Zmxvd2hvdW5k", 4)+"\n")
