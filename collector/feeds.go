@@ -60,23 +60,45 @@ func (c Config) loader(now time.Time, previous seeds.Loaded, warn func(error)) s
 func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
 	c.reports.mu.Lock()
 	defer c.reports.mu.Unlock()
+	defer c.reports.wake()
+	return c.loadFeeds(ctx, cfg)
+}
+
+// ReloadFeeds asks a running collector to read the files of its feeds again, with the configuration in
+// force. It does not wait for that.
+func (c *Collector) ReloadFeeds() {
+	c.reports.listsChanged.Store(true)
+	c.reports.wake()
+}
+
+// refreshLists does what [Collector.ReloadFeeds] has asked for.
+func (c *Collector) refreshLists(ctx context.Context) {
+	if !c.reports.listsChanged.Swap(false) {
+		return
+	}
+	c.reports.mu.Lock()
+	defer c.reports.mu.Unlock()
+	if err := c.loadFeeds(ctx, c.reports.cfg); err != nil && ctx.Err() == nil {
+		c.deps.Logger.Warn("cannot write the downloaded feeds to the contact log, retrying", "err", err)
+		c.reports.listsChanged.Store(true)
+	}
+}
+
+// loadFeeds is useFeeds for a caller that holds the lock of the reports.
+func (c *Collector) loadFeeds(ctx context.Context, cfg Config) error {
 	previous, err := c.previousFeeds(ctx)
 	if err != nil {
 		return err
 	}
 	loaded := c.loader(cfg, previous).LoadLists(cfg.Seeds.With(cfg.Feeds))
-	if loaded.Err != nil {
-		c.deps.Logger.Error("cannot read a threat feed: it keeps its previous entries until a reload", "err", loaded.Err)
+	if err := loaded.Unreadable(); err != nil {
+		c.deps.Logger.Error("cannot read a threat feed: it keeps its previous entries until a reload", "err", err)
 	}
 	c.feeds.Store(&loaded)
 	c.reports.cfg = cfg
 	if isReload := c.reports.rows != nil; isReload {
 		c.useReports()
 		c.tellReports(ctx)
-		select {
-		case c.reports.reloaded <- struct{}{}:
-		default:
-		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, seedsTime)
 	defer cancel()

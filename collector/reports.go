@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/internal/inbox"
@@ -18,8 +19,9 @@ const listedKind = "listed"
 
 // reports is the state of the outside reports.
 type reports struct {
-	reloaded chan struct{} // asks for the inboxes to be read now
-	names    inbox.Names
+	reloaded     chan struct{} // asks for the inboxes to be read now
+	listsChanged atomic.Bool   // asks for the other feeds to be read too
+	names        inbox.Names
 
 	mu          sync.Mutex // guards the next five, and is held while feeds are loaded
 	cfg         Config     // with which they were loaded last
@@ -31,6 +33,14 @@ type reports struct {
 	telling sync.Mutex    // guards what follows
 	message *wire.Reports // nil until the inboxes were read: the log keeps what it has
 	teller  inbox.Teller
+}
+
+// wake ends the pause of followReports.
+func (r *reports) wake() {
+	select {
+	case r.reloaded <- struct{}{}:
+	default:
+	}
 }
 
 // openReports recalls what the log and the report file have from before the start. It reads no inbox.
@@ -123,6 +133,7 @@ func (c *Collector) followReports(ctx context.Context) {
 	const idlePerBusy = 20 // an inbox that changes all the time takes 5 % of a core at most
 	var namedAt time.Time
 	for ctx.Err() == nil {
+		c.refreshLists(ctx)
 		begin := time.Now()
 		if c.refreshReports(ctx, begin.Sub(namedAt) >= c.cfg.Slice) {
 			namedAt = begin
@@ -149,7 +160,7 @@ func (c *Collector) refreshReports(ctx context.Context, isDue bool) bool {
 	c.feeds.Store(&loaded)
 	switch {
 	case hasNews || c.reports.rows == nil:
-		if loaded.Err != nil && (previous.Err == nil || loaded.Err.Error() != previous.Err.Error()) {
+		if loaded.Unreadable() != nil && (previous.Err == nil || loaded.Err.Error() != previous.Err.Error()) {
 			c.deps.Logger.Error("cannot read an inbox: it keeps its previous rows", "err", loaded.Err)
 		}
 		c.useReports()

@@ -392,8 +392,18 @@ groups:
           summary: "The threat feed {{ $labels.feed }} of collector {{ $labels.collector }} is {{ $labels.state }}."
           runbook: >-
             FlowHound misses the bots of new C2 servers. Run `flowhound feeds` for the state of each
-            feed, and `journalctl -u flowhound-feeds` for failed downloads. A stale feed has had no
-            new entry for 7 days. If its downloads succeed, replace it with a feed that is maintained.
+            feed, and `flowhound status` or `journalctl -u flowhound-feeds` for failed downloads. A stale
+            feed has had no new entry for 7 days. If its downloads succeed, replace it with a feed that is maintained.
+
+      - alert: FlowHoundDownloadFailing
+        expr: flowhound_collector_failing_downloads > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot download {{ $value }} of its feeds."
+          runbook: >-
+            FlowHound misses new C2 servers or abuse reports, and keeps using what it has. Run
+            `flowhound status` on that node for the cause, such as an expired key.
 
       - alert: FlowHoundReportUnread
         expr: >-

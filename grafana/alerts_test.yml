@@ -378,6 +378,16 @@ tests:
         eval_time: 125m
         exp_samples: [{labels: '{alertname="FlowHoundFeedStale", feed="old"}', value: 1}]
 
+  - name: a download that keeps failing, and one that fails for an hour
+    interval: 1m
+    input_series:
+      - {series: 'flowhound_collector_failing_downloads{job="flowhound", instance="a"}', values: '1x370'}
+      - {series: 'flowhound_collector_failing_downloads{job="flowhound", instance="b"}', values: '0x300 1x69'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 365m
+        exp_samples: [{labels: '{alertname="FlowHoundDownloadFailing", instance="a"}', value: 1}]
+
   - name: a confirmation that expires, and one that was renewed
     interval: 1m
     input_series:

@@ -54,6 +54,16 @@ func (f Feed) explain(err error) error {
 // ErrOf returns the part of [Loaded.Err] that is about one feed.
 func (l Loaded) ErrOf(name string) error { return l.errs[name] }
 
+// Unreadable is [Loaded.Err] without the feeds that only wait for their download.
+func (l Loaded) Unreadable() (err error) {
+	for _, state := range l.States {
+		if !errors.Is(l.errs[state.Name], ErrNotDownloaded) {
+			err = errors.Join(err, l.errs[state.Name])
+		}
+	}
+	return err
+}
+
 // BotReportType returns the type of Shadowserver's report that a file name states, "" unless its rows
 // can accuse.
 func BotReportType(name string) string { return abuse.NamedBotType(name) }

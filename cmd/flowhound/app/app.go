@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
+	"github.com/flowhound/flowhound/cmd/internal/desk/download"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
 	"github.com/flowhound/flowhound/collector"
@@ -67,6 +68,7 @@ type App struct {
 	reveals   *reveal.Handler
 	desk      *report.Desk
 	sender    *report.Sender
+	downloads *download.Service
 	http      *httpServer
 	local     *http.Server                      // nil if it could not be published
 	backups   *backup.Server                    // nil if its socket is taken
@@ -103,6 +105,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 		"/api/v1/reveal":            a.reveals,
 		"/api/v1/":                  a.component(a.detectorHandler, "detector"),
 	})
+	a.addDownloads()
 	a.addTicketRoutes()
 	a.screenDecisions()
 	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.routes, deps.Logger)
@@ -145,6 +148,7 @@ func (a *App) parts() []lifecycle.Part {
 		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
 	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,
 		Failed: func() <-chan error { return a.collector.Load().Failed() }})
+	add(a.role != DetectorOnly, a.downloadsPart())
 	add(a.role == All, a.cleanupsPart())
 	add(hasSockets, lifecycle.Part{Name: "backups", Start: a.offerBackups, Stop: a.stopBackups})
 	add(a.role != CollectorOnly, lifecycle.Part{Name: "detector", Start: a.startDetector, Stop: a.stopDetector})
@@ -178,6 +182,7 @@ func (a *App) reload(ctx context.Context) error {
 	}
 	// Nothing fails from here on.
 	a.http.logins.roles.Store(&cfg.HTTP.Roles)
+	a.useDownloads(cfg)
 	a.desk.Reload(cfg.Report)
 	a.configureSender(cfg)
 	if paths := needRestart(a.cfg, cfg); len(paths) > 0 {

@@ -132,7 +132,7 @@ func (c Config) feedUses() (uses []fileUse) {
 		if _, isFeed := c.Collector.Feeds[name]; !isFeed {
 			key = "collector.seeds." + name
 		}
-		if isYetToCome := feed.URL != "" && isMissing(feed.Path); !isYetToCome {
+		if isYetToCome := feed.IsDownloaded() && isMissing(feed.Path); !isYetToCome {
 			uses = append(uses, fileUse{key: key, reads: []string{feed.Path}, open: func() error { return c.readFeed(name, feed) }})
 		}
 	}

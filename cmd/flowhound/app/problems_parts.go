@@ -13,8 +13,8 @@ import (
 // A problem of the topic "notices" explains why the sender does not run. One of the topic "feeds" that
 // has a feed's name in its text explains why that feed is missing or stale.
 func (a *App) partProblems() []problem.Problem {
-	return slices.Concat[[]problem.Problem](
-		// one source a line
+	return slices.Concat(
+		a.downloadProblems(),
 		a.senderProblems(),
 	)
 }

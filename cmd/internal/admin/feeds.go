@@ -86,7 +86,7 @@ func loadFeeds(cmd *cobra.Command, cfg app.Config) seeds.Loaded {
 
 func newUpdateCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "update --config FILE",
+		Use:   "update",
 		Short: "download the feeds that have a url or a source",
 		Long: `Downloads each feed in collector.feeds that has a url, and replaces the file at its path
 atomically. The old file stays if the download fails, is an error page, looks cut off, or
@@ -98,8 +98,7 @@ downloads them itself every hour. Otherwise flowhound-feeds.timer runs this comm
 		Example: "  flowhound feeds update --config /etc/flowhound/flowhound.yaml && systemctl reload flowhound",
 		Args:    cobra.NoArgs,
 	}
-	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML)")
-	_ = cmd.MarkFlagRequired("config")
+	load := addStateFlags(cmd)
 	var u download.Updater
 	cmd.Flags().DurationVar(&u.Timeout, "timeout", download.DefaultTimeout, "`time` limit for each download")
 	cmd.Flags().BoolVar(&u.Force, "force", false, "accept a download that looks cut off or has lost half of the entries")
@@ -107,7 +106,7 @@ downloads them itself every hour. Otherwise flowhound-feeds.timer runs this comm
 		if u.Timeout <= 0 {
 			return fmt.Errorf("--timeout %v: want more than 0", u.Timeout)
 		}
-		cfg, err := app.LoadConfig(*file, nil)
+		cfg, err := load(nil)
 		if err != nil {
 			return err
 		}
