@@ -173,6 +173,9 @@ nats:
 yaml:
   files: ["!**/internal/config/*.go"]
   deny: {github.com/goccy/go-yaml: see .depguard.yaml}
+yaml-positions:
+  files: ["!**/internal/config/edit/*.go"]
+  deny: {go.yaml.in/yaml/v3: see .depguard.yaml}
 systemd:
   files: ["!**/internal/lifecycle/*.go"]
   deny: {github.com/coreos/go-systemd: see .depguard.yaml}

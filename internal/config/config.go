@@ -61,10 +61,7 @@ func Load(path string, into any, lookup func(string) (string, bool)) error {
 			return err
 		}
 	}
-	if e, ok := into.(Expander); ok {
-		e.Expand()
-	}
-	return w.validate("", reflect.ValueOf(into).Elem())
+	return w.finish(into)
 }
 
 // Parse is [Load] for data in memory, called name in errors, without an
@@ -73,6 +70,13 @@ func Parse(name string, data []byte, into any) error {
 	w := &walker{places: map[string]*ast.MappingValueNode{}}
 	if err := w.parse(name, data, into); err != nil {
 		return err
+	}
+	return w.finish(into)
+}
+
+func (w *walker) finish(into any) error {
+	if e, ok := into.(Expander); ok {
+		e.Expand()
 	}
 	return w.validate("", reflect.ValueOf(into).Elem())
 }

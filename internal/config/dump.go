@@ -119,6 +119,9 @@ func (d *dumper) item(indent, path string, v reflect.Value) {
 // flat reports whether a list or map holds only scalars, or nothing.
 func flat(v reflect.Value) bool { return v.Len() == 0 || isScalar(v.Type().Elem()) }
 
+// Inline returns a value as YAML on one line.
+func Inline(value any) string { return inline(reflect.ValueOf(value)) }
+
 // inline returns v as flow-style YAML on one line.
 func inline(v reflect.Value) string {
 	switch {
