@@ -16,6 +16,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
 	"github.com/flowhound/flowhound/cmd/internal/league"
 	"github.com/flowhound/flowhound/cmd/internal/query"
+	"github.com/flowhound/flowhound/cmd/internal/setup"
 	"github.com/flowhound/flowhound/internal/crash"
 )
 
@@ -42,7 +43,7 @@ P2P botnets. From known bots, also those of abuse reports, it finds unknown C2 s
 their hidden bots. It names the subscriber, and sends a notice with evidence to your ticket
 system. Stored traffic has pseudonyms instead of IP addresses.
 
-Start with flowhound demo, or with flowhound run and a router that exports to it.`,
+Start with flowhound setup, or see it work without a router: flowhound demo.`,
 		Version:       cli.VersionText(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -59,6 +60,7 @@ Start with flowhound demo, or with flowhound run and a router that exports to it
 // addDailyCommands adds the commands that lead the help: all that a small installation needs.
 func addDailyCommands(root *cobra.Command) {
 	addGroup(root, "Daily work:",
+		setup.NewCommand(),
 		newRunCommand(),
 		newCheckCommand(),
 		query.NewExportersCommand(),

@@ -6,6 +6,7 @@ import (
 	"io"
 	"mime"
 	"mime/multipart"
+	"mime/quotedprintable"
 	"net"
 	"net/mail"
 	"net/textproto"
@@ -14,7 +15,7 @@ import (
 	"testing"
 )
 
-// Mail is what an Alertmanager sent: the decoded subject, and the text of the first part.
+// Mail is what a [Mailbox] got: the decoded subject, and the text of the body or of its first part.
 type Mail struct{ Subject, Text string }
 
 // Mailbox starts a mail server on loopback that ends with the test, and returns its
@@ -82,8 +83,7 @@ func readMail(r io.Reader) (Mail, error) {
 	if err != nil {
 		return Mail{}, err
 	}
-	_, params, _ := mime.ParseMediaType(m.Header.Get("Content-Type"))
-	part, err := multipart.NewReader(m.Body, params["boundary"]).NextPart()
+	part, err := firstPart(m)
 	if err != nil {
 		return Mail{}, err
 	}
@@ -93,4 +93,15 @@ func readMail(r io.Reader) (Mail, error) {
 	}
 	subject, err := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
 	return Mail{subject, string(text)}, err
+}
+
+func firstPart(m *mail.Message) (io.Reader, error) {
+	_, params, _ := mime.ParseMediaType(m.Header.Get("Content-Type"))
+	if params["boundary"] != "" {
+		return multipart.NewReader(m.Body, params["boundary"]).NextPart()
+	}
+	if m.Header.Get("Content-Transfer-Encoding") == "quoted-printable" {
+		return quotedprintable.NewReader(m.Body), nil
+	}
+	return m.Body, nil
 }

@@ -34,6 +34,14 @@ func LoadConfig(path string, override func(*Config)) (Config, error) {
 	return c, c.Validate()
 }
 
+// ParseConfig validates the text of a file that is not written yet, for a state directory.
+func ParseConfig(name string, text []byte, stateDir string) (Config, error) {
+	c := DefaultConfig()
+	c.StateDir, c.stateDirFlag = stateDir, stateDir
+	err := config.Parse(name, text, &c)
+	return c, err
+}
+
 // Expand puts the state directory into the paths that start with $STATE_DIR/. The loader calls it.
 func (c *Config) Expand() {
 	dir := absolute(cmp.Or(c.stateDirFlag, c.StateDir, DefaultStateDir()))

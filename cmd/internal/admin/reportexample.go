@@ -42,7 +42,7 @@ The exit status is 1 unless the output accepts every event.`,
 		if err != nil {
 			return err
 		}
-		example, err := newExample(cfg)
+		example, err := NewExample(cfg)
 		if err != nil {
 			return err
 		}
@@ -72,7 +72,8 @@ func chooseOutput(outputs map[string]output.Config, args []string) (string, erro
 	return args[0], nil
 }
 
-func newExample(cfg app.Config) (output.Example, error) {
+// NewExample returns the example incident for the outputs of a configuration.
+func NewExample(cfg app.Config) (output.Example, error) {
 	texts, err := cfg.Report.LoadTexts()
 	deps := cfg.ReportDeps()
 	return output.Example{Customers: deps.Customers, Texts: texts, Console: deps.Console}, err

@@ -35,7 +35,7 @@ func StateDir() string {
 	}
 	own := ""
 	if home, err := os.UserHomeDir(); err == nil {
-		own = stateDirIn(home)
+		own = StateDirIn(home)
 	}
 	if os.Geteuid() == 0 && (hasKeys(serviceStateDir) || !hasKeys(own)) {
 		return serviceStateDir
@@ -43,8 +43,8 @@ func StateDir() string {
 	return own
 }
 
-// stateDirIn returns the state directory of a user's home directory.
-func stateDirIn(home string) string { return filepath.Join(home, ".local", "state", "flowhound") }
+// StateDirIn returns the state directory of a user's home directory.
+func StateDirIn(home string) string { return filepath.Join(home, ".local", "state", "flowhound") }
 
 // hasKeys reports whether a state directory has a key file.
 func hasKeys(stateDir string) bool {
@@ -60,8 +60,8 @@ func KeyFileIn(stateDir string) string { return filepath.Join(stateDir, keyFileN
 // any it is that of the user who called sudo, for whom the appliance may have run.
 func KeyFile() string {
 	dir := StateDir()
-	if caller, err := user.Lookup(os.Getenv("SUDO_USER")); err == nil && !hasKeys(dir) && hasKeys(stateDirIn(caller.HomeDir)) {
-		dir = stateDirIn(caller.HomeDir)
+	if caller, err := user.Lookup(os.Getenv("SUDO_USER")); err == nil && !hasKeys(dir) && hasKeys(StateDirIn(caller.HomeDir)) {
+		dir = StateDirIn(caller.HomeDir)
 	}
 	if dir == "" {
 		return keyFileName

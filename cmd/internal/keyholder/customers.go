@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"os"
 	"strings"
 	"time"
 
@@ -70,6 +71,17 @@ and the networks of transit customers look like your own.`,
 		return errors.Join(damaged, printProposal(cmd.OutOrStdout(), p))
 	}
 	return cmd
+}
+
+// ProposeCustomers returns what flowhound customers proposes for a running appliance. The file of
+// subscribers need not exist.
+func ProposeCustomers(cmd *cobra.Command, c *query.Client, keyFile, audit, subscribersFile string) (cover.Proposal, error) {
+	if _, err := os.Stat(subscribersFile); err != nil {
+		subscribersFile = ""
+	}
+	links := cover.New()
+	err := addWindowLinks(cmd, links, c, keyFile, audit, tableFile{&subscribersFile, &keyFile})
+	return links.Propose(), err
 }
 
 // addWindowLinks adds the links of the running appliance, and notes that in the audit file.

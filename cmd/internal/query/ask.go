@@ -209,7 +209,7 @@ func listExporters(all []heardExporter) cli.Listing {
 		if e.LastSeen != nil {
 			seen = *e.LastSeen
 		}
-		list.Rows = append(list.Rows, []any{e.Name, protocols(e.Versions), e.Rate, e.Records, e.Lost, e.Sampling, e.Templates, e.Forks, e.ClockSkew, seen, cmp.Or(e.Problem, e.Advice)})
+		list.Rows = append(list.Rows, []any{e.Name, Protocols(e.Versions), e.Rate, e.Records, e.Lost, e.Sampling, e.Templates, e.Forks, e.ClockSkew, seen, cmp.Or(e.Problem, e.Advice)})
 	}
 	list.Outro = forksLegend + exporterNotes(all)
 	if len(all) == 0 {
@@ -232,8 +232,8 @@ func exporterNotes(all []heardExporter) (text string) {
 	return text
 }
 
-// protocols names versions of export protocols as the API tells them.
-func protocols(versions []int) string {
+// Protocols names versions of export protocols as the API tells them.
+func Protocols(versions []int) string {
 	var names []string
 	for _, v := range versions {
 		switch v {
