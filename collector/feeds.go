@@ -61,7 +61,11 @@ func (c *Collector) useFeeds(ctx context.Context, cfg Config) error {
 	c.reports.mu.Lock()
 	defer c.reports.mu.Unlock()
 	defer c.reports.wake()
-	return c.loadFeeds(ctx, cfg)
+	previous, err := c.previousFeeds(ctx)
+	if err != nil {
+		return err
+	}
+	return c.useLoaded(ctx, cfg, c.loader(cfg, previous).LoadLists(cfg.Seeds.With(cfg.Feeds)))
 }
 
 // ReloadFeeds asks a running collector to read the files of its feeds again, with the configuration in
@@ -78,19 +82,22 @@ func (c *Collector) refreshLists(ctx context.Context) {
 	}
 	c.reports.mu.Lock()
 	defer c.reports.mu.Unlock()
-	if err := c.loadFeeds(ctx, c.reports.cfg); err != nil && ctx.Err() == nil {
-		c.deps.Logger.Warn("cannot write the downloaded feeds to the contact log, retrying", "err", err)
-		c.reports.listsChanged.Store(true)
+	cfg := c.reports.cfg
+	loader := c.loader(cfg, *c.feeds.Load())
+	read := make(chan seeds.Loaded, 1)
+	go func() { read <- loader.LoadLists(cfg.Seeds.With(cfg.Feeds)) }()
+	select {
+	case <-ctx.Done(): // a large feed takes seconds, for which the last flush must not wait
+	case loaded := <-read:
+		if err := c.useLoaded(ctx, cfg, loaded); err != nil && ctx.Err() == nil {
+			c.deps.Logger.Warn("cannot write the downloaded feeds to the contact log, retrying", "err", err)
+			c.reports.listsChanged.Store(true)
+		}
 	}
 }
 
-// loadFeeds is useFeeds for a caller that holds the lock of the reports.
-func (c *Collector) loadFeeds(ctx context.Context, cfg Config) error {
-	previous, err := c.previousFeeds(ctx)
-	if err != nil {
-		return err
-	}
-	loaded := c.loader(cfg, previous).LoadLists(cfg.Seeds.With(cfg.Feeds))
+// useLoaded puts the feeds of cfg into force. The caller holds the lock of the reports.
+func (c *Collector) useLoaded(ctx context.Context, cfg Config, loaded seeds.Loaded) error {
 	if err := loaded.Unreadable(); err != nil {
 		c.deps.Logger.Error("cannot read a threat feed: it keeps its previous entries until a reload", "err", err)
 	}

@@ -133,7 +133,6 @@ func (c *Collector) followReports(ctx context.Context) {
 	const idlePerBusy = 20 // an inbox that changes all the time takes 5 % of a core at most
 	var namedAt time.Time
 	for ctx.Err() == nil {
-		c.refreshLists(ctx)
 		begin := time.Now()
 		if c.refreshReports(ctx, begin.Sub(namedAt) >= c.cfg.Slice) {
 			namedAt = begin
@@ -145,6 +144,7 @@ func (c *Collector) followReports(ctx context.Context) {
 		case <-ctx.Done():
 		}
 		pause.Stop()
+		c.refreshLists(ctx)
 	}
 }
 

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -67,5 +69,22 @@ func TestDownloadsFollowReloads(t *testing.T) {
 		if strings.Contains(said.String(), unwanted) {
 			t.Errorf("the log has %q", unwanted)
 		}
+	}
+}
+
+// A pipe stands for a file that takes long to read.
+func TestStopDoesNotWaitForAFeed(t *testing.T) {
+	cfg, path := testConfig(t), filepath.Join(t.TempDir(), "c2")
+	cfg.Collector.Feeds = seeds.Feeds{"c2": {Role: wire.C2, Path: path}}
+	var pipe *os.File
+	t.Cleanup(func() { _ = pipe.Close() }) // after the stop
+	a := run(t, cfg)
+	if err := syscall.Mkfifo(path, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	a.collector.Load().ReloadFeeds()
+	pipe, err := os.OpenFile(path, os.O_WRONLY, 0) // returns once the collector reads
+	if err != nil {
+		t.Fatal(err)
 	}
 }

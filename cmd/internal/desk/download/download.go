@@ -39,7 +39,9 @@ type Updater struct {
 	// StateDir belongs to the service's user, who gets what root writes into root's own folders.
 	StateDir string
 
-	reserve int64 // bytes of the disk that downloads leave free
+	// What a [Service] spares the collector in its process; 0 for nothing.
+	reserve     int64         // bytes of the disk that downloads leave free
+	longestRead time.Duration // of a list, which every start and reload reads again
 }
 
 // Update downloads one feed. What cannot be downloaded stays as it was.

@@ -59,6 +59,9 @@ func (u Updater) acceptList(f seeds.Feed, path string, delimited bool) error {
 	if err != nil {
 		return errors.New("the download, line " + strings.TrimPrefix(err.Error(), path+":"))
 	}
+	if u.longestRead > 0 && time.Since(now) > u.longestRead {
+		return fmt.Errorf("the download is so large that reading it takes more than %v", u.longestRead)
+	}
 	next := version{content, delimited}
 	old, _ := f.Content(now) // an old file that cannot be read is worth no more than none
 	if err := next.checkAgainst(old); err != nil && !u.Force {

@@ -112,3 +112,12 @@ func TestUpdateKeepsTheAge(t *testing.T) {
 	f("# generated today\n"+servers(1, 3), true)
 	f(servers(1, 4), false)
 }
+
+func TestListThatWouldDelayTheStart(t *testing.T) {
+	p, list := newPublisher(t, ""), servers(1, 200)
+	p.body.Store(&list)
+	err := Updater{Timeout: time.Minute, longestRead: time.Nanosecond}.Update(t.Context(), p.feed)
+	if !strings.Contains(fmt.Sprint(err), "so large") {
+		t.Errorf("got %v, want the download refused", err)
+	}
+}

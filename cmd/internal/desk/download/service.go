@@ -19,9 +19,6 @@ const (
 	longestRetry = 30 * time.Minute
 )
 
-// serviceReserve is the disk space in bytes that a [Service] leaves to the collector.
-const serviceReserve = 256 << 20
-
 // Service keeps feeds up to date, each in a goroutine of its own. No method waits for a download. It is
 // safe for concurrent use.
 type Service struct {
@@ -52,7 +49,7 @@ type worker struct {
 
 // NewService returns a service without feeds. It calls replaced when the file of a feed is new.
 func NewService(logger *slog.Logger, replaced func()) *Service {
-	u := Updater{Timeout: DefaultTimeout, reserve: serviceReserve}
+	u := Updater{Timeout: DefaultTimeout, reserve: 256 << 20, longestRead: 30 * time.Second}
 	return &Service{logger: logger, replaced: replaced, update: u.Update, workers: map[string]*worker{}}
 }
 
