@@ -98,3 +98,19 @@ func TestHangingSenderHoldsNothingUp(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestSenderAwaitsTheFirstSlice(t *testing.T) {
+	cfg := senderConfig(t)
+	cfg.Report.Interval = 10 * time.Millisecond
+	now := time.Now()
+	a := runRole(t, cfg, All, Deps{Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return now }})
+	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+		page, err := a.desk.Tickets(report.Selection{})
+		if !page.Service.Polled.IsZero() && page.Service.Error == "" {
+			return
+		}
+		if time.Now().After(end) {
+			t.Fatalf("got %+v, %v, want a poll without an error", page.Service, err)
+		}
+	}
+}

@@ -41,6 +41,11 @@ type status struct {
 	} `json:"roles"`
 }
 
+// earlyError is the answer of a detector that has not analysed its first slice.
+type earlyError struct{ error }
+
+func (e earlyError) Unwrap() error { return e.error }
+
 func read(ctx context.Context, a Appliance) (*reading, error) {
 	var s status
 	if err := a.Get(ctx, "/api/v1/status", &s); err != nil {
@@ -58,6 +63,9 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	r.held = cmp.Or(time.Duration(d.WindowHeldSeconds*float64(time.Second)), r.window)
 	var err error
 	if r.list, err = readList(ctx, a); err != nil {
+		if d.Epoch == nil {
+			return nil, earlyError{err}
+		}
 		return nil, err
 	}
 	if !r.list.CustomersKnown && slices.ContainsFunc(r.list.Hosts, api.ListedHost.MayBeOutside) {

@@ -188,10 +188,7 @@ func (s *Service) follow(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		s.health.notePoll(err)
-		if err != nil && s.news.Due(err.Error()) {
-			s.deps.Logger.Warn("cannot poll the infected list", "err", err)
-		}
+		s.notePoll(err)
 		pause := s.cfg.Interval
 		if err != nil && s.isInAppliance { // it starts with the detector, which is soon ready
 			pause = min(retry, pause)
@@ -203,6 +200,16 @@ func (s *Service) follow(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+	}
+}
+
+func (s *Service) notePoll(err error) {
+	if _, isEarly := errors.AsType[earlyError](err); isEarly && s.isInAppliance {
+		err = nil // every new appliance begins so, and there is nothing to repair
+	}
+	s.health.notePoll(err)
+	if err != nil && s.news.Due(err.Error()) {
+		s.deps.Logger.Warn("cannot poll the infected list", "err", err)
 	}
 }
 
