@@ -19,19 +19,18 @@ type Error struct {
 }
 
 // Error returns `file:line:column: message` and, on two more lines, the
-// source line with a caret under the column.
+// source line with a caret under the column. What may be a secret is masked.
 func (e *Error) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s:%d:%d: %s", e.File, e.Line, e.Column, e.Message)
+	fmt.Fprintf(&b, "%s:%d:%d: %s", e.File, e.Line, e.Column, maskQuotes(e.Message, e.Source))
 	if e.Source == "" {
 		return b.String()
 	}
 	gutter := fmt.Sprintf("%5d | ", e.Line)
-	fmt.Fprintf(&b, "\n%s%s\n%s| ", gutter, e.Source, strings.Repeat(" ", len(gutter)-2))
-	for i, r := range []rune(e.Source) {
-		if i >= e.Column-1 {
-			break
-		}
+	fmt.Fprintf(&b, "\n%s%s\n%s| ", gutter, mask(e.Source), strings.Repeat(" ", len(gutter)-2))
+	line := []rune(e.Source)
+	before := line[:min(max(e.Column-1, 0), len(line))]
+	for _, r := range mask(string(before)) {
 		if r != '\t' { // a tab keeps its width, whatever the terminal makes of it
 			r = ' '
 		}
