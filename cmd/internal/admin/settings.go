@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"os"
@@ -14,10 +15,12 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/internal/config"
+	"github.com/flowhound/flowhound/internal/escape"
 )
 
 // OfferConfig gives --config to each command below parent that has no such flag of its own. The
-// configuration then sets the flags that [cli.Bind] has marked, unless they are given.
+// configuration then sets the flags that [cli.Bind] has marked, unless they are given. Without
+// --config, that of the state directory does.
 func OfferConfig(parent *cobra.Command) {
 	for _, cmd := range parent.Commands() {
 		OfferConfig(cmd)
@@ -31,10 +34,24 @@ func OfferConfig(parent *cobra.Command) {
 		file := cmd.Flags().StringP("config", "c", "", usage)
 		cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("config") {
+				applyOwnSettings(cmd)
 				return nil
 			}
 			return applySettings(cmd, *file)
 		}
+	}
+}
+
+// applyOwnSettings goes on with the defaults if the file is broken: the appliance may run nevertheless.
+func applyOwnSettings(cmd *cobra.Command) {
+	path := defaults.OwnConfig("")
+	bound := cli.Bound(cmd)
+	// Other keys belong to another node, whose table of subscribers is beside them.
+	if path == "" || len(bound) == 0 || cmd.Flags().Changed(bound[cli.KeyFile]) {
+		return
+	}
+	if err := applySettings(cmd, path); err != nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: going on without the configuration:", escape.Lines(err.Error()))
 	}
 }
 

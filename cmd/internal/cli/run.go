@@ -36,6 +36,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 	case errors.Is(err, syscall.EPIPE):
 		return 0 // the reader of a pipe has seen enough
 	}
-	fmt.Fprintf(stderr, "%s: %s\n", root.Name(), escape.Lines(strings.TrimSpace(err.Error())))
+	text := strings.ReplaceAll(err.Error(), "\n\t", "\n  ") // cobra indents its suggestions
+	fmt.Fprintf(stderr, "%s: %s\n", root.Name(), escape.Lines(strings.TrimSpace(text)))
 	return 1
 }

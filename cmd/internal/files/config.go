@@ -29,7 +29,11 @@ func (f *graphFlags) applyConfig(cmd *cobra.Command, path string) error {
 	}
 	cfg := app.DefaultConfig()
 	defaultSlice := cfg.Slice
-	if err := config.Load(path, &cfg, withoutStateDir); err != nil {
+	// Validation wants some state directory, also from a user without a home directory.
+	if app.DefaultStateDir() == "" {
+		cfg.StateDir = os.DevNull
+	}
+	if err := config.Load(path, &cfg, onlyStateDir); err != nil {
 		return err
 	}
 	list, err := exporters.NewList(cfg.Collector.Exporters)
@@ -56,10 +60,13 @@ func (f *graphFlags) applyConfig(cmd *cobra.Command, path string) error {
 	return nil
 }
 
-// withoutStateDir is the environment in which a configuration is read. Validation wants some state
-// directory, also from a user without a home directory. Nothing opens it.
-func withoutStateDir(name string) (value string, set bool) {
-	return os.DevNull, name == "FLOWHOUND_STATE_DIR"
+// onlyStateDir is the environment in which a configuration is read. The paths of feeds may follow the
+// state directory, and the other variables are about a running appliance.
+func onlyStateDir(name string) (value string, set bool) {
+	if name != "FLOWHOUND_STATE_DIR" {
+		return "", false
+	}
+	return os.LookupEnv(name)
 }
 
 func plainPrefixes(configured []config.Prefix) []netip.Prefix {
