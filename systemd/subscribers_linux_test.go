@@ -40,7 +40,10 @@ func (o operator) learnSubscribers() {
 	o.run(accountingStart)
 	o.await(metrics, "flowhound_collector_leases 1\n")
 	o.await("journalctl --no-pager -u flowhound", "permission denied")
+	const check = "flowhound check " + configFile + " 2>&1"
+	o.await(check, "may not read /var/lib/kea/kea-leases4.csv")
 	o.run(o.printed(keaDropIn))
+	o.await(check, "The configuration is valid")
 	o.await(metrics, "flowhound_collector_leases 2\n")
 	o.run("systemctl reload flowhound")
 	o.run("rm -r /etc/systemd/system/flowhound.service.d && cp /tmp/flowhound.yaml /etc/flowhound/")

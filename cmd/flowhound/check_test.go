@@ -135,6 +135,8 @@ func TestCheckWarnsOfIdleParts(t *testing.T) {
 	for _, m := range []mistake{
 		{name: "missing leases", yaml: "  subscribers: {kea: {files: [@gone]}}", key: "collector.subscribers.kea.files", cause: "gone: no such file"},
 		{name: "missing feed", yaml: "  feeds: {c2: {role: c2, path: @gone}}", key: "collector.feeds.c2", cause: "gone: no such file"},
+		{name: "bad key of a feed", yaml: "  feeds: {c2: {role: c2, path: @gone, url: 'https://feed.example/{key}', key_file: @secret}}\nservices: [feeds]", key: "collector.feeds.c2.key_file", cause: "secret: want"},
+		{name: "empty key of Shadowserver", yaml: "  feeds: {s: {role: infected, source: shadowserver, path: @gone, key_file: @empty}}\nservices: [feeds]", key: "collector.feeds.s.key_file", cause: "empty: want"},
 		{name: "bad secret of a webhook", yaml: sender + "{format: flowhound, url: 'https://desk.example', secret_file: @secret}", key: "report.outputs.desk", cause: "secret: want whsec_"},
 		{name: "missing folder", yaml: sender + "{format: flowhound, file: @gone/tickets}", key: "report.outputs.desk", cause: "gone: no such file"},
 		{name: "damaged tickets", yaml: sender + file, files: map[string]string{"report/state.json": "x"}, key: "state_dir", cause: "state.json"},

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/download"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -134,6 +135,14 @@ func (c Config) feedUses() (uses []fileUse) {
 		}
 		if isYetToCome := feed.IsDownloaded() && isMissing(feed.Path); !isYetToCome {
 			uses = append(uses, fileUse{key: key, reads: []string{feed.Path}, open: func() error { return c.readFeed(name, feed) }})
+		}
+		if feed.IsDownloaded() && c.Runs(FeedsService) {
+			uses = append(uses, fileUse{key: key + ".path", writes: feed.Path}, fileUse{
+				key:   key + ".key_file",
+				reads: []string{feed.KeyFile},
+				topic: cmp.Or(feed.Source, "feed"),
+				open:  func() error { return download.CheckKeyFile(feed) },
+			})
 		}
 	}
 	return uses

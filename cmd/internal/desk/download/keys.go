@@ -6,11 +6,22 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/flowhound/flowhound/collector/seeds"
 	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
 // urlKey matches the characters that need no escaping in a URL (RFC 3986 §2.3).
 var urlKey = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
+
+// CheckKeyFile reads the key of a feed as a download does, and returns what is wrong with the file.
+func CheckKeyFile(f seeds.Feed) error {
+	if f.Source == seeds.Shadowserver {
+		_, err := newShadowserver(f)
+		return err
+	}
+	_, err := readURLKey(f.KeyFile)
+	return err
+}
 
 // readWords returns what a key file has between white space.
 func readWords(path string) ([]string, error) {
