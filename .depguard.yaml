@@ -62,6 +62,7 @@ desk:
     github.com/flowhound/flowhound/testbench: the testbench is a higher layer
   allow:
     - github.com/flowhound/flowhound/cmd/internal/desk/
+    - github.com/flowhound/flowhound/cmd/internal/defaults$
 appliance:
   files: ["**/cmd/flowhound/*/*.go"]
   listMode: lax

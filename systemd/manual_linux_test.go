@@ -82,6 +82,7 @@ func TestManual(t *testing.T) {
 	o.reload()
 	o.repeat()
 	o.learnSubscribers()
+	o.restoreSetup()
 	o.alone()
 	o.stop()
 }

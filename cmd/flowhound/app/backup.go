@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/state"
 	"github.com/flowhound/flowhound/federation/identity"
@@ -21,10 +23,18 @@ func (c Config) Machine() backup.Machine {
 	if events != "" && !filepath.IsAbs(events) {
 		events = filepath.Join(c.StateDir, events)
 	}
-	return backup.Machine{
+	m := backup.Machine{
 		Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log(), Subscribers: c.Collector.Subscribers.File,
 		Others: []string{c.Collector.Templates.File, events}, Fits: c.fits,
+		Packaged: cmp.Or(c.File, defaults.NodeConfig(c.StateDir)) == defaults.PackageConfig,
 	}
+	for _, use := range c.fileUses() {
+		m.Inputs = append(m.Inputs, use.reads...)
+	}
+	if isOfSetup := len(c.Services) > 0; isOfSetup {
+		m.Config = c.File
+	}
+	return m
 }
 
 // fits reports the settings for which a start would refuse the files of a backup in dir. A file that

@@ -2,16 +2,20 @@ package admin
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
 	"github.com/flowhound/flowhound/internal/escape"
 )
@@ -26,13 +30,14 @@ The backup contains everything that was acknowledged before the command started.
 Run it as root or as the owner of the state directory.
 
 FILE is replaced only when the backup is complete. Use - for standard output.
-The archive contains the keys and is not encrypted, so protect it like the key file.`,
+The archive contains the keys and secrets and is not encrypted, so protect it like the
+key file. It also has the configuration that flowhound setup wrote, but no downloads.`,
 		Example: "  flowhound backup /var/backups/flowhound.tar\n  flowhound backup - | gpg --encrypt -r noc@isp.example > flowhound.tar.gpg",
 		Args:    cli.WantOne("the file to write, or - for standard output"),
 	}
-	load := addStateFlags(cmd)
+	load := addNodeFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		cfg, err := load(nil)
+		cfg, err := load()
 		if err != nil {
 			return err
 		}
@@ -53,6 +58,7 @@ The archive contains the keys and is not encrypted, so protect it like the key f
 			return fmt.Errorf("backup: %w", err)
 		}
 		tellBackup(cmd.ErrOrStderr(), "wrote", made)
+		fmt.Fprintln(cmd.ErrOrStderr(), "the archive holds this node's keys and secrets and is not encrypted: keep it private")
 		return nil
 	}
 	return cmd
@@ -66,12 +72,13 @@ func NewRestoreCommand() *cobra.Command {
 		Long: `Verifies a backup and restores the state directory from it. Stop the appliance first.
 Nothing is deleted: --replace moves the existing state to a directory replaced-TIME.
 It keeps the newer records of tickets and blackhole routes, which a restore does not undo.
-Your own files stay in place. A configuration that does not fit the backup is refused.
+Logins, secrets and your own files stay in place. A configuration that does not fit the
+backup is refused. The restored appliance sends no notice until flowhound report resume.
 If log.url is set, the contact log is restored to that server, which must not have one yet.`,
 		Example: "  flowhound restore --check flowhound.tar\n  flowhound restore --replace flowhound.tar",
 		Args:    cli.WantOne("the file that flowhound backup wrote"),
 	}
-	load := addStateFlags(cmd)
+	load := addNodeFlags(cmd)
 	check := cmd.Flags().Bool("check", false, "only verify the backup")
 	replace := cmd.Flags().Bool("replace", false, "move the existing state aside")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -91,12 +98,12 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if _, err := f.Seek(0, io.SeekStart); err != nil {
 			return fmt.Errorf("restore %s: want a regular file, not a pipe, because the backup is verified before it is restored", args[0])
 		}
-		cfg, err := load(nil)
+		cfg, err := load()
 		if err != nil {
 			return err
 		}
 		machine := cfg.Machine()
-		if !cmd.Flags().Changed("config") {
+		if cfg.File == "" {
 			machine.Fits = onlyWarn(cmd.ErrOrStderr(), machine.Fits)
 		}
 		done, err := backup.Restore(cmd.Context(), f, machine, *replace, recordReaders, keyholder.CommandRequest(cmd))
@@ -113,16 +120,52 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if len(done.Left) > 0 {
 			fmt.Fprintln(cmd.OutOrStdout(), "left your own files in place:", escape.Line(strings.Join(done.Left, ", ")))
 		}
-		tellRecords(cmd.OutOrStdout(), done)
+		sendsItself := cfg.Runs(app.ReportService) || done.HasConfig()
+		tellRecords(cmd.OutOrStdout(), done, sendsItself)
+		tellSetup(cmd.OutOrStdout(), done, args[0], configFileOf(cfg, machine))
+		if sendsItself {
+			fmt.Fprintf(cmd.OutOrStdout(), pausedNotices, cfg.Node().Command("report resume"))
+		}
 		return nil
 	}
 	return cmd
+}
+
+// addNodeFlags is addStateFlags that also finds the package's configuration, if flowhound setup has
+// written it. Any other applies only with --config.
+func addNodeFlags(cmd *cobra.Command) func() (app.Config, error) {
+	load := addStateFlags(cmd)
+	return func() (app.Config, error) {
+		dir := cmd.Flag("state-dir").Value.String()
+		if cmd.Flags().Changed("config") || defaults.NodeConfig(dir) != defaults.PackageConfig {
+			return load(nil)
+		}
+		cfg, err := app.LoadConfig(defaults.PackageConfig, func(c *app.Config) { c.StateDir = cmp.Or(dir, c.StateDir) })
+		if err != nil {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning: going on without the configuration:", escape.Lines(err.Error()))
+		}
+		if err != nil || len(cfg.Services) == 0 {
+			return load(nil)
+		}
+		return cfg, nil
+	}
+}
+
+// configFileOf returns the file that a restored appliance will read.
+func configFileOf(cfg app.Config, m backup.Machine) string {
+	if m.Packaged {
+		return defaults.PackageConfig
+	}
+	return cmp.Or(cfg.File, filepath.Join(m.Dir, defaults.ConfigName))
 }
 
 // onlyWarn makes a warning of what fits refuses: the appliance may have a configuration that the
 // command was not given.
 func onlyWarn(w io.Writer, fits func(dir string) error) func(dir string) error {
 	return func(dir string) error {
+		if _, err := os.Stat(filepath.Join(dir, defaults.ConfigName)); err == nil {
+			return nil // the backup brings its own
+		}
 		if err := fits(dir); err != nil {
 			fmt.Fprintln(w, "warning: without --config the defaults apply, and", err)
 		}

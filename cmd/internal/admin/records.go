@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 
 	"github.com/flowhound/flowhound/cmd/internal/backup"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
+	"github.com/flowhound/flowhound/cmd/internal/desk/checklist"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
 	"github.com/flowhound/flowhound/internal/escape"
@@ -15,7 +18,7 @@ import (
 var recordReaders = backup.Readers{Tickets: report.Changed, Routes: keyholder.RoutesChanged}
 
 const (
-	lostVerdicts = `verdicts and dismissals after %s are lost: repeat them before you start flowhound report,
+	lostVerdicts = `verdicts and dismissals after %s are lost: repeat them before you %s flowhound report,
   or it reports cleared customers again and retracts confirmed ones
 `
 	lostTickets = `warning: tickets opened after %s are unknown: %s
@@ -28,11 +31,31 @@ const (
 	lostAccounting = `warning: accounting after %s is unknown: %s
   Until its next record, an address can count for the subscriber who held it then.
 `
+	changedSecrets = `these files stay, but differ from the backup's: %s
+  To take the backup's, delete them and restore again.
+`
+	otherConfig = `the backup has another configuration than this node. To put it in place:
+  %s
+`
+	pausedNotices = `notices are paused. Once the original node is stopped and this one runs:
+  %s
+`
 	replacedRoutes = "  To withdraw those of the previous state: flowhound routes withdraw --all --key %s --output gobgp\n"
 )
 
+// tellSetup says what of an archive's secrets and configuration is not in use.
+func tellSetup(w io.Writer, done *backup.Restored, archive, configFile string) {
+	if len(done.Changed) > 0 {
+		fmt.Fprintf(w, changedSecrets, escape.Line(strings.Join(done.Changed, ", ")))
+	}
+	if done.HasOtherConfig(configFile) {
+		archive, _ = filepath.Abs(archive) // tar takes a relative name with a colon for another host
+		fmt.Fprintf(w, otherConfig, checklist.Extract(archive, defaults.ConfigName, configFile))
+	}
+}
+
 // tellRecords says what a restore did about tickets, routes and accounting, and what it leaves to the operator.
-func tellRecords(w io.Writer, done *backup.Restored) {
+func tellRecords(w io.Writer, done *backup.Restored, isPaused bool) {
 	since := cli.Minute(done.Time)
 	if done.Rotated {
 		fmt.Fprintln(w, "kept the key generations from after the backup")
@@ -50,7 +73,11 @@ func tellRecords(w io.Writer, done *backup.Restored) {
 		fmt.Fprintf(w, lostAccounting, since, escape.Line(gap.Error()))
 	}
 	if done.Tickets != (backup.Record{}) {
-		fmt.Fprintf(w, lostVerdicts, since)
+		verb := "start"
+		if isPaused {
+			verb = "resume"
+		}
+		fmt.Fprintf(w, lostVerdicts, since, verb)
 	}
 	if gap := done.Tickets.Gap; gap != nil {
 		fmt.Fprintf(w, lostTickets, since, escape.Line(gap.Error()))

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/federation/log"
 )
 
@@ -73,6 +74,12 @@ func (m *Manifest) Contents() string {
 		rest = "the contact log with graph, cases, verdicts and seeds"
 	case has("log/"):
 		rest = "a collector's spool, and no cases or verdicts"
+	}
+	if has(defaults.SecretsName + "/") {
+		rest += "; secrets"
+	}
+	if m.HasConfig() {
+		rest += "; the configuration"
 	}
 	return keys + "; " + rest
 }

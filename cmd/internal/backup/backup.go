@@ -25,24 +25,10 @@ import (
 	"syscall"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
-	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
-
-// Names in a state directory, and so in an archive.
-const (
-	keysName     = "keys"
-	auditName    = "audit.jsonl"
-	routesName   = "routes.json"
-	reportDir    = "report"
-	lockName     = "lock"
-	snapshotsDir = "snapshots"
-)
-
-// settled are the patterns of the files that are valid whenever they are copied.
-var settled = []string{"layout.json", "templates", "templates.ports", "templates.exporters", "*.pem", "league", reportDir, "events.jsonl*", login.FileName}
 
 // Machine says where the state of a machine is.
 type Machine struct {
@@ -53,6 +39,12 @@ type Machine struct {
 	Subscribers string
 	// Others are further files of the state whose place the configuration chooses.
 	Others []string
+	// Inputs are the operator's files that the configuration names. Those in the state directory are copied.
+	Inputs []string
+	// Config is the configuration file that a backup shall have, "" for that of the state directory, if any.
+	Config string
+	// Packaged says that the appliance reads the package's configuration, so a restore brings no second one.
+	Packaged bool
 	// Fits, unless it is nil, says why the appliance would not start on the files of a backup in dir.
 	Fits func(dir string) error
 }
@@ -72,6 +64,10 @@ func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*M
 		return nil, err
 	}
 	a := newArchive(ctx, w, r.Time)
+	if err := a.addConfig(m); err != nil {
+		return nil, err
+	}
+	withoutState := len(a.Files)
 	source, err := dial(ctx, m.Dir)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
@@ -86,7 +82,7 @@ func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*M
 	if err == nil {
 		err = a.addKeys(m, r)
 	}
-	if err == nil && len(a.Files) == 0 {
+	if err == nil && len(a.Files) == withoutState {
 		err = fmt.Errorf("state directory %s is empty: pass the appliance's directory with --state-dir or --config", m.Dir)
 	}
 	if err != nil {
@@ -101,7 +97,7 @@ func (a *archive) addRunning(root *os.Root, m Machine, source *source) error {
 		return fmt.Errorf("the appliance has its keys in %q, not in %s: pass its configuration with --config", source.Keys, m.Keys)
 	}
 	// A waiting cleanup is deleted once the log has it.
-	if err := a.addTree(root, func(name string) bool { return name == cleanup.DirName }); err != nil {
+	if err := a.addTree(root, func(name string) bool { return topOf(name) == cleanup.DirName }); err != nil {
 		return err
 	}
 	if source.HasLog {
@@ -116,9 +112,7 @@ func (a *archive) addRunning(root *os.Root, m Machine, source *source) error {
 			return errors.New("the log dropped messages that the snapshot needs: write the backup to a faster disk, or raise log.max_bytes")
 		}
 	}
-	return a.addTree(root, func(name string) bool {
-		return slices.ContainsFunc(settled, func(pattern string) bool { ok, _ := path.Match(pattern, name); return ok })
-	})
+	return a.addTree(root, m.isSettled)
 }
 
 func sameFile(a, b string) bool {
@@ -160,7 +154,7 @@ func (a *archive) addStopped(root *os.Root) error {
 	defer unlock()
 	a.Stopped = true
 	return a.addTree(root, func(name string) bool {
-		return !slices.Contains([]string{lockName, login.LocalFileName, "log.moved", "cluster.damaged", "ballast"}, name) && !isKeyHolders(name) && !isSubscribers(name) && !strings.HasPrefix(name, replacedPrefix)
+		return entryFor(topOf(name)).copied != never && !isKeyHolders(name) && !isSubscribers(name)
 	})
 }
 
@@ -186,13 +180,13 @@ func lock(root *os.Root) (unlock func(), err error) {
 
 func errUsed(dir string) error { return fmt.Errorf("state directory %s is used by an appliance", dir) }
 
-// addTree adds the wanted entries of a state directory with all regular files below them.
+// addTree adds the wanted regular files in the wanted folders of a state directory, unless the archive has them.
 func (a *archive) addTree(root *os.Root, wanted func(name string) bool) error {
 	return fs.WalkDir(root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == ".":
 			return err
-		case !strings.Contains(name, "/") && !wanted(name):
+		case !wanted(name) || a.Files[name] != "":
 			if d.IsDir() {
 				return fs.SkipDir
 			}

@@ -4,25 +4,12 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
-	"github.com/flowhound/flowhound/cmd/internal/desk/login"
+	"github.com/flowhound/flowhound/cmd/internal/defaults"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
-
-// stateNames are the entries that FlowHound makes in a state directory, without a [stateSuffix].
-// Every other entry is the operator's, such as a configuration or a feed. So are the logins: a restore
-// must not bring back one that was removed, or turn them off.
-var stateNames = []string{
-	keysName, routesName, reportDir, snapshotsDir, subscribersName, "log", "cluster", "ballast", "layout.json", cleanup.DirName,
-	"cases.copy", "templates", "events.jsonl", "identity.pem", "authority.pem", "league", ".writable", login.LocalFileName,
-}
-
-// stateSuffix matches what FlowHound appends to the name of its own file: for a generation, a
-// companion, or a copy that is unfinished or set aside.
-var stateSuffix = regexp.MustCompile(`^(\.([0-9]+|ports|exporters|mark|tmp|new|moved|corrupt|damaged))*$`)
 
 // entries lists a directory, without what a restore itself keeps there.
 func (s *restore) entries(dir string) (names []string, err error) {
@@ -40,7 +27,7 @@ func (s *restore) entries(dir string) (names []string, err error) {
 // sortEntries returns the state in the state directory, and notes the operator's entries in Left.
 func (s *restore) sortEntries() (state []string, err error) {
 	names, err := s.entries(".")
-	own := slices.Clone(stateNames)
+	var own []string
 	for _, file := range append([]string{s.Keys, s.Subscribers}, s.Others...) {
 		if name := entryOf(s.Dir, file); name != "" {
 			own = append(own, name)
@@ -56,32 +43,47 @@ func (s *restore) sortEntries() (state []string, err error) {
 	return state, err
 }
 
-// isState reports whether a name is one of own, with or without a suffix, or of the audit chain.
+// isState reports whether a restore replaces an entry. own are those that the configuration has chosen.
 func isState(name string, own []string) bool {
-	return strings.HasPrefix(name, auditName) || slices.ContainsFunc(own, func(base string) bool {
-		suffix, related := strings.CutPrefix(name, base)
-		return related && stateSuffix.MatchString(suffix)
+	return !entryFor(name).stays || slices.ContainsFunc(own, func(base string) bool {
+		return isVariant(name, base) || name == reportfile.Path(base)
 	})
 }
 
 // entryOf returns the entry of dir that is or holds a file, "" if the file is elsewhere.
-func entryOf(dir, file string) string {
+func entryOf(dir, file string) string { return topOf(nameIn(dir, file)) }
+
+// topOf returns the first element of a path.
+func topOf(name string) string {
+	top, _, _ := strings.Cut(name, "/")
+	return top
+}
+
+// nameIn returns the path of a file within dir, "" if the file is elsewhere.
+func nameIn(dir, file string) (name string) {
 	if file == "" {
 		return ""
 	}
 	file, _ = filepath.Abs(file) // "" without a working directory, which ends the loop
 	for parent := filepath.Dir(file); parent != file; file, parent = parent, filepath.Dir(parent) {
+		name = path.Join(filepath.Base(file), name)
 		if sameFile(parent, dir) {
-			return filepath.Base(file)
+			return name
 		}
 	}
 	return ""
 }
 
-// yieldToOperator unstages what would replace the operator's entries. The backup of a stopped
-// appliance has older copies of them.
+// yieldToOperator unstages what would replace the operator's entries, of which the backup has older copies.
 func (s *restore) yieldToOperator() error {
-	for _, name := range s.Left {
+	names := slices.Clone(s.Left)
+	if s.Packaged {
+		names = append(names, defaults.ConfigName)
+	}
+	for _, name := range names {
+		if name == defaults.SecretsName && s.mergesSecrets() {
+			continue
+		}
 		if err := s.root.RemoveAll(path.Join(stagingName, name)); err != nil {
 			return err
 		}

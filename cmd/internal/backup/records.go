@@ -8,8 +8,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/internal/atomicfile"
 )
@@ -103,9 +105,9 @@ func (s *restore) stageKeys() (*pseudonym.Keys, error) {
 // choose compares the present record with the staged one of a name.
 func (s *restore) choose(read Reader, present, name string, keys *pseudonym.Keys) Record {
 	staged := filepath.Join(s.Dir, stagingName, name)
-	if isMissing(present) {
+	if hasNoRecord(present) {
 		// After an interruption, the keys may be the backup's own.
-		neverUsed := isMissing(staged) && s.sameKeys && !s.interrupted
+		neverUsed := hasNoRecord(staged) && s.sameKeys && !s.interrupted
 		if neverUsed {
 			return Record{}
 		}
@@ -121,6 +123,15 @@ func (s *restore) choose(read Reader, present, name string, keys *pseudonym.Keys
 		return Record{Gap: errOlderRecord}
 	}
 	return Record{Kept: true}
+}
+
+// hasNoRecord reports whether a path is missing, or a folder that only the pause of a restore has made.
+func hasNoRecord(path string) bool {
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return isMissing(path)
+	}
+	return !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != report.PauseName })
 }
 
 func isMissing(path string) bool {

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/federation/identity"
 	"github.com/flowhound/flowhound/federation/log"
@@ -47,6 +48,8 @@ type Restored struct {
 	Replaced string // the directory with the state from before, "" if there was none
 	// Left names the operator's own entries of the state directory, which stay as they are.
 	Left []string
+	// Changed names the files of secrets and logins among them that differ from the backup's.
+	Changed []string
 	// Tickets, Routes and Accounting say what became of the records of what was sent and acknowledged.
 	Tickets, Routes, Accounting Record
 	// Rotated says that the key file has kept generations from after the backup.
@@ -95,6 +98,11 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, rea
 	if err := s.swap(old, r.Time); err != nil {
 		return nil, err
 	}
+	// No appliance starts before the staging directory is gone, and so none without the pause.
+	if err := report.StoreIn(m.Dir).Pause(); err != nil {
+		return nil, fmt.Errorf("pause the notices: %w", err)
+	}
+	s.Changed = s.changedSecrets()
 	if err := s.finishSubscribers(); err != nil {
 		return nil, err
 	}
@@ -287,6 +295,9 @@ func (s *restore) messages(ctx context.Context, yield func(wire.Entry, error) bo
 // swap moves the old entries of the state directory aside, and the staged ones in. No appliance
 // starts until the staging directory is gone.
 func (s *restore) swap(old []string, now time.Time) error {
+	if err := s.mergeSecrets(); err != nil {
+		return err
+	}
 	staged, err := s.entries(stagingName)
 	if err != nil {
 		return err

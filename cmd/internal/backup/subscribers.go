@@ -14,10 +14,14 @@ import (
 
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/internal/reportfile"
 )
 
 // subscribersName is the journal of the table of subscribers in an archive.
 const subscribersName = "subscribers"
+
+// reportFileName is the file beside the journal that remembers which abuse reports were refused.
+var reportFileName = reportfile.Path(subscribersName)
 
 // subscribersNames matches the journal and its companions, which have numbers as suffixes.
 var subscribersNames = regexp.MustCompile(`^` + subscribersName + `(\.[0-9]+)*$`)
@@ -26,8 +30,10 @@ func (m Machine) subscribers() string {
 	return cmp.Or(m.Subscribers, filepath.Join(m.Dir, subscribersName))
 }
 
-// isSubscribers reports whether a name is that of a file of the table of subscribers.
-func isSubscribers(name string) bool { return subscribersNames.MatchString(name) }
+// isSubscribers reports whether a name is that of a file of the table of subscribers, or the report file.
+func isSubscribers(name string) bool { return subscribersNames.MatchString(name) || isReportFile(name) }
+
+func isReportFile(name string) bool { return name == reportFileName }
 
 // placeOf returns where the configuration has the file of the table that an archive has under a name.
 func (m Machine) placeOf(name string) string {
@@ -98,8 +104,7 @@ func (s *restore) keepSubscribers(keys *pseudonym.Keys) error {
 		names = append(names, subscribersName)
 	}
 	for _, name := range names {
-		hasMore := s.sameKeys && sizeOf(s.placeOf(name)) >= sizeOf(filepath.Join(s.Dir, stagingName, name))
-		if !s.Accounting.Kept && !hasMore {
+		if !s.prefersPresent(name, keys) {
 			continue
 		}
 		if err := s.keepOfTable(name); err != nil {
@@ -107,6 +112,20 @@ func (s *restore) keepSubscribers(keys *pseudonym.Keys) error {
 		}
 	}
 	return nil
+}
+
+// prefersPresent reports whether one of the machine's files is at least as good as the backup's.
+func (s *restore) prefersPresent(name string, keys *pseudonym.Keys) bool {
+	present, staged := s.placeOf(name), filepath.Join(s.Dir, stagingName, name)
+	if !isReportFile(name) {
+		hasMore := s.sameKeys && sizeOf(present) >= sizeOf(staged)
+		return s.Accounting.Kept || hasMore
+	}
+	if _, err := reportfile.Read(present, keys); err != nil {
+		return false
+	}
+	// It has no date, but is as old as the journal beside it.
+	return isMissing(staged) || !errors.Is(s.Accounting.Gap, errOlderRecord)
 }
 
 // keepOfTable puts one of the machine's files in place of the backup's.
@@ -136,7 +155,10 @@ func sizeOf(path string) int64 {
 // finishSubscribers brings the journals to where the configuration has them. Other files in that
 // place are a warning.
 func (s *restore) finishSubscribers() error {
-	err := s.place(isSubscribers, s.placeOf)
+	err := s.place(subscribersNames.MatchString, s.placeOf)
+	if err == nil {
+		err = s.place(isReportFile, s.placeOf)
+	}
 	if errors.Is(err, errThere) {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("the subscribers of the backup are in %s, not in %s: %v", s.Dir, s.subscribers(), err))
 		return nil
