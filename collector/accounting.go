@@ -1,10 +1,13 @@
 package collector
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
 	"time"
+
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
 )
 
 const (
@@ -43,7 +46,7 @@ func (g *growth) note(count uint64, now time.Time) bool {
 
 // silence says that RADIUS records have stopped, "" if they have not.
 func silence(records growth, started, now time.Time) string {
-	const advice = ", so flows can count for the former holder of an address: check the sender, and flowhound_collector_radius_refused_total"
+	const advice = ", so flows can count for the former holder of an address: check the sender, and the firewalls on its way"
 	if records.count == 0 {
 		if now.Sub(started) < firstRecordWithin {
 			return ""
@@ -106,9 +109,11 @@ func (h *holders) watch() {
 }
 
 // problem is [Accounting.Problem].
-func (h *holders) problem() string {
-	counts, now, pastErr := h.read(), h.now(), h.PastError()
-	silent := silence(counts.records, h.started, now)
+func (h *holders) problem() string { return cmp.Or(h.failure(), h.refusal(), h.silence(), h.flaw()) }
+
+// failure says why the table takes no updates.
+func (h *holders) failure() string {
+	counts, now := h.read(), h.now()
 	switch {
 	case counts.saveErr != nil:
 		return "subscribers cannot be saved, so accounting is not acknowledged: " + counts.saveErr.Error()
@@ -116,10 +121,47 @@ func (h *holders) problem() string {
 		return "DHCP leases cannot be read: " + counts.keaErr.Error()
 	case now.Sub(counts.refused.last) < fullFor:
 		return "the table of subscribers has reached a limit: it refuses leases, and their accounting is not acknowledged"
-	case h.radius != nil && silent != "":
+	}
+	return ""
+}
+
+func (h *holders) mistakes() []radius.Mistake {
+	if h.radius == nil {
+		return nil
+	}
+	return h.radius.Mistakes(h.now())
+}
+
+// refusal says why a BNG's accounting is refused. It has no address, because /readyz needs no login.
+func (h *holders) refusal() string {
+	const format = "RADIUS accounting is refused, because %s: flowhound status names the sender"
+	for _, m := range h.mistakes() {
+		switch m.Cause {
+		case radius.OtherSecret:
+			return fmt.Sprintf(format, "its shared secret is wrong")
+		case radius.NotListed:
+			return fmt.Sprintf(format, "its source is not in collector.subscribers.radius.from")
+		}
+	}
+	return ""
+}
+
+// silence says that all accounting has stopped, or that of some NASes.
+func (h *holders) silence() string {
+	counts := h.read()
+	if silent := silence(counts.records, h.started, h.now()); h.radius != nil && silent != "" {
 		return silent
-	case len(counts.silentNASes) > 0:
+	}
+	if len(counts.silentNASes) > 0 {
 		return silentNASes(counts.silentNASes)
+	}
+	return ""
+}
+
+// flaw says what else makes the table incomplete.
+func (h *holders) flaw() string {
+	counts, pastErr := h.read(), h.PastError()
+	switch {
 	case len(counts.silentFiles) > 0:
 		return counts.silentFiles[0] + " gets no more DHCP leases, so new ones are unknown: check the DHCP server"
 	case pastErr != nil:

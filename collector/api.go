@@ -96,11 +96,15 @@ func writeJSON(w http.ResponseWriter, v any) {
 // Exporters returns what is known about each exporter, the busiest first.
 func (c *Collector) Exporters() []exporters.Status {
 	nowMS := c.deps.Now().UnixMilli()
-	var limited []netip.Addr
+	return c.exporters.Status(known(c.workers()), c.limited(nowMS), nowMS)
+}
+
+// limited returns the exporters that have begun too many contacts.
+func (c *Collector) limited(nowMS int64) (limited []netip.Addr) {
 	for _, w := range c.workers() {
 		limited = w.tables.Limited(limited, nowMS)
 	}
-	return c.exporters.Status(known(c.workers()), limited, nowMS)
+	return limited
 }
 
 // known returns the exporters that the workers' decoders know.

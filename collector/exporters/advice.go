@@ -19,6 +19,7 @@ const (
 	adviseFields   = "Add the source and destination IP addresses to the router's flow record."
 	adviseFlows    = "The router sends only templates, options or counters. Enable flow export, or packet sampling on an sFlow agent."
 	adviseTimes    = "The flow records have no start and end times, so beacons cannot be detected and notices are held. Export both timestamps."
+	adviseLost     = "%.0f %% of the export is lost. Check the network path, policers and the router's export counters."
 	adviseCapture  = "Capture the router's export packets and inspect them with flowhound decode."
 )
 
@@ -48,7 +49,7 @@ func advice(e decode.Exporter) string {
 	case e.Clock.Fault != clock.None && e.Clock.Fault != clock.NoTimes:
 		return adviseClock(e)
 	case lost > mostLost:
-		return fmt.Sprintf("%.0f %% of the export is lost. Check the network path, policers and the router's export counters.", math.Ceil(100*lost))
+		return fmt.Sprintf(adviseLost, math.Ceil(100*lost))
 	case e.AbsurdRate != 0 && e.LastSeenMS-e.AbsurdRateMS < rateRefreshMS:
 		return fmt.Sprintf("The router reports an implausible sampling rate of 1:%d, which is ignored. Set the real rate in collector.exporters with sampling: {default: N, force: true}.", e.AbsurdRate)
 	case float64(e.Untimed) > untimed*float64(e.Records):

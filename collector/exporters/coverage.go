@@ -20,7 +20,7 @@ const (
 
 const (
 	adviseNoSubscribers = "No customer flow has a known subscriber, so each address counts as a customer. " +
-		"Check that the RADIUS accounting, DHCP leases or static lines in collector.subscribers reach this collector."
+		"Run flowhound status to see what is wrong with the sources in collector.subscribers."
 	adviseFewSubscribers = "Only %.0f %% of the customer flows have a known subscriber, and the others count by address. " +
 		"Check that every BNG sends accounting with interim updates and IPv6 prefixes, and list fixed addresses in collector.subscribers.lines."
 )
@@ -123,10 +123,15 @@ func (c *coverage) advance(nowMS int64) {
 	c.period = period
 }
 
+// HasFewSubscribers reports whether the coverage is measured, and low.
+func (s *Status) HasFewSubscribers() bool {
+	return s.SubscriberCoverage != nil && *s.SubscriberCoverage < lowCoverage
+}
+
 // tellCoverage advises an exporter whose coverage is low.
 func (s *Status) tellCoverage() {
 	switch {
-	case s.SubscriberCoverage == nil || *s.SubscriberCoverage >= lowCoverage:
+	case !s.HasFewSubscribers():
 	case *s.SubscriberCoverage == 0:
 		s.advise(adviseNoSubscribers)
 	default:

@@ -78,6 +78,7 @@ type sample struct {
 	records        uint64
 	contradictions uint64
 	rate           float64 // records per second since the sample before
+	loss           loss
 }
 
 // New returns a registry of the exporters in list.
@@ -127,6 +128,7 @@ func (r *Registry) Sample(known []decode.Exporter, nowMS int64) (contradicting [
 		if seen && e.Records >= last.records && tookMS > 0 {
 			s.rate = float64(e.Records-last.records) / (float64(tookMS) / 1000)
 		}
+		s.loss = last.loss.next(e, tookMS)
 		samples[e.Address] = s
 	}
 	r.samples, r.sampledMS = samples, nowMS

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -32,6 +33,8 @@ type refused struct {
 	reason  string // as in datagrams_dropped_total
 	count   uint64 // datagrams in a row for this reason
 	lastMS  int64  // Unix milliseconds
+
+	isAccounting bool // the last datagram was meant for the RADIUS port
 }
 
 // add counts a refused datagram. A new source takes the place of one that is
@@ -57,6 +60,7 @@ func (r *refusedSources) add(addr netip.Addr, pkt []byte, reason string, nowMS i
 	}
 	s.count++
 	s.version, s.lastMS = versionOf(pkt), nowMS
+	s.isAccounting = radius.IsAccounting(pkt)
 }
 
 // weight is how much speaks for keeping a source.

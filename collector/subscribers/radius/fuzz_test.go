@@ -14,8 +14,6 @@ import (
 	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
-const headerSize = 20
-
 // checkUpdate checks what the table of subscribers relies on.
 func checkUpdate(t *testing.T, u subscribers.Update) {
 	t.Helper()
@@ -68,6 +66,10 @@ func FuzzPacket(f *testing.F) {
 	circuit := attribute(typeVendorSpecific, integer(broadbandForum)+tlv(1, "olt1 eth 1/2"))
 	f.Add(encode(f, status(3), attribute(typeSessionID, "s"), circuit, attribute(typeProxyState, "p"))[headerSize:], "Agent-Circuit-Id")
 	f.Fuzz(func(t *testing.T, input []byte, name string) {
+		causeOfListed(input, nil)
+		if causeOfUnlisted(input, []byte("unknown to all")) == NotListed {
+			t.Error("a stranger counts as a BNG")
+		}
 		var d decoder
 		d.name, _ = parseName(name)
 		if r, response, err := d.request(input, []byte("not the sender's"), proxy, arrival); err == nil || response != nil || r.updates != nil {

@@ -44,6 +44,7 @@ type Server struct {
 	decoder  decoder
 	logger   *slog.Logger
 	counters *counters
+	mistakes mistakes
 
 	mu     sync.Mutex // guards seldom
 	seldom map[Reason]*again.Seldom
@@ -152,12 +153,19 @@ func (s *Server) receive(now func() time.Time, queue chan<- *waiting) error {
 			return err
 		}
 		source := client.Addr().Unmap().WithZone("")
+		arrival := now()
 		if !slices.ContainsFunc(s.from, func(p config.Prefix) bool { return p.Contains(source) }) {
+			s.mistakes.add(source, causeOfUnlisted(datagram[:size], s.secret), arrival)
 			// The source is not logged: it may be a subscriber.
 			s.refuse(UnknownSource, 1, "err", "the sender is not in `from`")
 			continue
 		}
-		r, response, err := s.decoder.request(datagram[:size], s.secret, source, now())
+		r, response, err := s.decoder.request(datagram[:size], s.secret, source, arrival)
+		if err != nil {
+			s.mistakes.add(source, causeOfListed(datagram[:size], err), arrival)
+		} else {
+			s.mistakes.accept(source, r, arrival)
+		}
 		switch {
 		case errors.Is(err, errSecret):
 			s.refuse(WrongSecret, 1, "peer", source, "err", err)
