@@ -814,6 +814,22 @@ paths:
         "421": {$ref: "#/components/responses/UnknownHost"}
         "503": {$ref: "#/components/responses/NoDetector"}
 
+  /api/v1/problems:
+    get:
+      operationId: listProblems
+      tags: [Nodes]
+      summary: List faults, missing set-up and waiting decisions
+      description: Returns the checklist of this node, which `flowhound status` and the console show.
+      x-role: read
+      responses:
+        "200":
+          description: The checklist. The response code is 200 even if it has faults.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Problems"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+
   /api/v1/status:
     get:
       operationId: getStatus
@@ -3721,6 +3737,34 @@ components:
           description: The detectors that did not respond. The hosts and links that they hold are missing from the download.
           type: array
           items: {type: string}
+
+    Problems:
+      type: object
+      required: [problems]
+      properties:
+        problems:
+          type: array
+          description: Faults, then missing set-up, then decisions. Empty if there is nothing to do.
+          items: {$ref: "#/components/schemas/Problem"}
+        console: {type: string, description: "The console's URL, without a final slash."}
+        notified_cases:
+          type: array
+          description: The open cases that are left out, because all their notices have been sent.
+          items: {type: integer}
+
+    Problem:
+      type: object
+      required: [level, topic, title, text]
+      properties:
+        level:
+          type: string
+          enum: [fault, setup, decision]
+          description: Whether something does not work, is not set up yet, or waits for a person.
+        topic: {type: string, description: "One word, such as `flows`, `accounting`, `feeds` or `notices`. Releases may add topics."}
+        title: {type: string, description: "What to do, in a few words."}
+        text: {type: string, description: "The cause, for people. Its wording may change, and it may be empty."}
+        command: {type: string, description: The shell command that mends it on this node.}
+        page: {type: string, description: "The console's page for it, relative to `console`."}
 
     Status:
       description: The status of a node.

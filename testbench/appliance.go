@@ -89,7 +89,7 @@ func (a *Appliance) start(ctx context.Context, log io.Writer, c ApplianceConfig)
 	if c.Configure != nil {
 		c.Configure(&cfg)
 	}
-	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging)}); err != nil {
+	if a.App, err = app.New(cfg, app.All, app.Deps{Logger: app.NewLogger(log, cfg.Logging), Demo: true}); err != nil {
 		return err
 	}
 	end, err := a.Background(ctx)

@@ -62,6 +62,7 @@ func addDailyCommands(root *cobra.Command) {
 	addGroup(root, "Daily work:",
 		setup.NewCommand(),
 		newRunCommand(),
+		admin.NewStatusCommand(),
 		newCheckCommand(),
 		query.NewExportersCommand(),
 		admin.NewFeedsCommand(),

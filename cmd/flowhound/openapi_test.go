@@ -39,7 +39,7 @@ func TestOpenAPIResponses(t *testing.T) {
 	a.givePorts(begin)
 	a.deliver(changeOfHands(begin)[0])
 
-	for _, path := range []string{"overview", "infected", "cases", "suspects", "scores", "links", "epochs", "status", "feeds", "scoreboard",
+	for _, path := range []string{"overview", "infected", "cases", "suspects", "scores", "links", "epochs", "status", "problems", "feeds", "scoreboard",
 		"exporters", "exporters/refused", "seeds", "login", "names", "league"} {
 		c.succeed("GET /api/v1/"+path, "", "")
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/federation/log"
 	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 func loadOpenAPI(t *testing.T) *openapi3.T {
@@ -56,6 +57,7 @@ func TestOpenAPIFields(t *testing.T) {
 		"LookupRequest": reveal.LookupRequest{}, "Lookup": reveal.Lookup{}, "RevealRequest": reveal.Request{}, "Revealed": reveal.Revealed{},
 		"Dismissals": api.Dismissals{}, "DismissalRequest": api.DismissalRequest{}, "Withdrawals": api.Withdrawals{}, "CleanupRequest": api.CleanupRequest{},
 		"Tickets": api.Tickets{}, "SendRequest": api.SendRequest{}, "SendAllRequest": api.SendAllRequest{}, "SendResults": api.SendResults{}, "Garden": api.Garden{},
+		"Problems": problem.List{},
 	} {
 		compareFields(t, name, schemas[name].Value, reflect.TypeOf(v))
 	}

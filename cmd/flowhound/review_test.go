@@ -71,7 +71,7 @@ func TestReviewInConsole(t *testing.T) {
 	v.run([]string{"judge", number, "botnet", "--reason", "malware", "--server", a.http})
 	a.awaitTickets(api.TicketHeld, 2)
 	v.look("tickets", "Repair the output desk", "No customer waits for review", "Held by the hourly limit (2)", "queued for desk")
-	v.open("", "the hourly limit holds", "Repair the output desk")
+	v.open("", "Repair the output desk", "the hourly limit holds")
 	v.open("health", "Notices", "stopped by its hourly limit")
 	if !a.ready() {
 		t.Error("the appliance is not ready while the service is stopped")
@@ -83,7 +83,7 @@ func TestReviewInConsole(t *testing.T) {
 	v.run([]string{"report", "resume", "--config", config, "--max", "2"})
 	accepted := system.await(a, "notices", &system.accepted, 3)
 	a.awaitTickets(api.TicketNotified, 3)
-	v.open("", "Nothing to do: flowhound report sends the notices")
+	a.await("a checklist without notices", hangTimeout, func() bool { return !strings.Contains(string(a.get("/api/v1/problems")), `"page":"tickets"`) })
 	v.look("customers", "notified")
 	v.look("host?pseudonym="+first.Pseudonym, "First notice", accepted[0].Incident)
 	service.stop()

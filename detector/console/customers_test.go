@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 var miraiParts = []score.Part{
@@ -52,7 +53,8 @@ func TestHostPage(t *testing.T) {
 	detector := api.Status{SliceSeconds: 5, Collectors: []api.Collector{}, Epoch: new(someCases(0).Epoch)}
 	detector.Epoch.End, detector.Epoch.Seconds = time.Now(), map[string]float64{"rank": 4, "group": 3.1}
 	status := map[string]any{"ready": true, "notices": []string{}, "roles": map[string]any{"detector": detector}}
-	b, url := peer.Browse(t), serve(t, map[string]any{"status": status, "hosts/h": h, "cases": someCases(0), "members": api.Members{}})
+	slow := problem.List{Problems: []problem.Problem{{Level: problem.Fault, Topic: "analysis", Text: "falling behind"}}}
+	b, url := peer.Browse(t), serve(t, map[string]any{"status": status, "problems": slow, "hosts/h": h, "cases": someCases(0), "members": api.Members{}})
 	b.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": "UTC"}, nil)
 	b.Screen(1200, 800, "light")
 	b.Open(url + "/host?pseudonym=h")
@@ -66,7 +68,7 @@ func TestHostPage(t *testing.T) {
 	// Health is not green while an epoch takes longer than a slice.
 	b.Open(url + "/health")
 	b.Await("document.querySelector('main h1')")
-	inOrder(t, b.Eval("document.querySelector('h1').innerText + document.querySelector('.look')?.innerText").(string), "need attention: Analysis", "took 7.1 s, runs every 5 s", "falling behind")
+	inOrder(t, b.Eval("['h1', '.look', '.steps'].map((part) => document.querySelector(part)?.innerText).join()").(string), "need attention: Analysis", "took 7.1 s, runs every 5 s", "falling behind")
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", b.Faults)
 	}

@@ -21,7 +21,7 @@ var functions = template.FuncMap{
 	"class": chart.Class, "count": func(n int) string { return finding.English.Sprint(n) }, "plural": finding.Plural,
 	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
 	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
-	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes,
+	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes, "pageLabel": pageLabel,
 }
 
 // column is one of a table: its title, which is a word, the class that places it on a phone,

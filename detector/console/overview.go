@@ -1,14 +1,13 @@
 package console
 
 import (
-	"cmp"
-	"net/url"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/all"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 // overview is what the first page says.
@@ -17,26 +16,24 @@ type overview struct {
 	Problem string // why there is nothing to show, "" if there is
 	Blind   blind
 	Feeds   api.Feeds
-	Notices notices
+	Steps   []problem.Problem
 	// Withheld says why the login may not search by address, "" if it may.
 	Withheld string
 	// Notified has the open cases whose notices have all gone.
 	Notified map[uint32]bool
-
-	open      []openCase // that need a verdict, the most urgent first
-	confirmed []api.ListedCase
 }
 
 func newOverview(s source) any {
 	o := &overview{Blind: s.blind(), Withheld: whyNoReveal(s.by), Notified: map[uint32]bool{}}
-	var list api.Cases
-	if err := cmp.Or(s.get("/api/v1/overview", &o.Overview), s.get("/api/v1/cases?top=1000000", &list)); err != nil {
+	if err := s.get("/api/v1/overview", &o.Overview); err != nil {
 		o.Problem = err.Error()
 	}
 	_ = s.get("/api/v1/feeds", &o.Feeds) // it fails only if the overview does
-	o.Notices = s.notices(url.Values{"top": {"0"}})
-	o.open = o.undecided(s, list)
-	o.confirmed = list.Confirmed
+	list := s.checklist()
+	o.Steps = list.Problems
+	for _, number := range list.NotifiedCases {
+		o.Notified[number] = true
+	}
 	return o
 }
 
@@ -102,39 +99,4 @@ func (*overview) Named(b api.Behaviour) []api.BehaviourCase {
 		}
 	}
 	return named
-}
-
-// step is something to do, with the page where it is done.
-type step struct {
-	Title, Text, Command string
-	link
-}
-
-// Steps returns what to do: first what needs a decision, and then repairs and setup.
-func (o *overview) Steps() []step {
-	steps := o.decisions()
-	if o.Blind.Bad {
-		steps = append(steps, step{Title: "Restore the flow export", Text: "FlowHound cannot find bots without flow data.", link: link{Label: "Routers", Address: "routers"}})
-	}
-	if !o.CustomersKnown && o.Epoch.Hosts > 0 {
-		steps = append(steps, step{
-			Title: "Set collector.customers", Text: "Until you do, outside hosts are counted too. To get a proposed list of prefixes, run:", Command: "flowhound customers",
-		})
-	}
-	steps = append(steps, o.Notices.repairs()...)
-	if o.Infected > 0 && !o.Notices.IsSetUp() && o.Notices.problem == "" {
-		steps = append(steps, o.notify())
-	}
-	return steps
-}
-
-func (o *overview) notify() step {
-	s := step{
-		Title: "Notify " + finding.Plural(o.Infected, noun(o.CustomersKnown)), link: link{Label: "Show the list", Address: "customers"},
-		Text: "flowhound report is not set up on this node. Unless it runs on another one, get their IP addresses on the machine with the pseudonymisation key:", Command: "flowhound reveal --infected --reason TEXT",
-	}
-	if 0 < o.New && o.New < o.Infected {
-		s.Title, s.Address = s.Title+finding.English.Sprintf(", %d of them new", o.New), "customers?sort=first_seen"
-	}
-	return s
 }

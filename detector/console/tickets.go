@@ -10,6 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 // ticketList is a part of the page of tickets.
@@ -43,6 +44,7 @@ var ticketLists = []ticketList{
 // tickets is what the page of tickets says. Its address can name one list, an offset in it, and a case.
 type tickets struct {
 	Service  api.ReportService
+	Repairs  []problem.Problem // what keeps notices from being sent
 	Sections []ticketSection
 	Case     string
 	IsNarrow bool   // it shows one list or one case
@@ -59,7 +61,7 @@ type ticketSection struct {
 
 func newTickets(s source) any {
 	asked := s.by.URL.Query()
-	t := &tickets{Case: asked.Get("case"), ReadOnly: readOnly(s.by)}
+	t := &tickets{Case: asked.Get("case"), ReadOnly: readOnly(s.by), Repairs: s.problemsOf("notices")}
 	lists := ticketLists
 	only := slices.IndexFunc(lists, func(l ticketList) bool { return l.Name == asked.Get("list") })
 	if only >= 0 {
@@ -119,9 +121,6 @@ func (t *tickets) IsSetUp() bool { return isSetUp(t.Service) }
 func (t *tickets) HasRows() bool {
 	return slices.ContainsFunc(t.Sections, func(s ticketSection) bool { return len(s.Rows()) > 0 })
 }
-
-// Repairs returns what keeps notices from being sent.
-func (t *tickets) Repairs() []step { return append(heldByLimit(t.Service), repairs(t.Service)...) }
 
 // IsReview reports whether the section is the review queue.
 func (s ticketSection) IsReview() bool { return s.Name == reviewList }

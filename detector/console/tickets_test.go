@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
@@ -24,32 +23,6 @@ var noTickets = api.Tickets{
 func textOf(t *testing.T, url string) string {
 	t.Helper()
 	return html.UnescapeString(tags.ReplaceAllString(mainOf(t, url), ""))
-}
-
-// The overview asks for what flowhound report leaves to do, and for nothing that it has done.
-func TestOverviewWithReport(t *testing.T) {
-	f := func(tickets any, want ...string) {
-		t.Helper()
-		o := api.Overview{CustomersKnown: true, Tally: api.Tally{Infected: 56}}
-		text := textOf(t, serve(t, map[string]any{"status": well, "cases": someCases(0), "overview": o, "tickets": tickets}))
-		inOrder(t, text, want...)
-		if strings.Contains(text, "Notify") != strings.HasPrefix(want[0], "Notify") {
-			t.Errorf("want %q first in\n%s", want[0], text)
-		}
-	}
-	in := func(s api.ReportService) api.Tickets { return api.Tickets{Service: s} }
-	f(noTickets, "Notify 56 customers", "not set up on this node", "flowhound reveal")
-	f(in(api.ReportService{State: api.ReportRunning}), "Nothing to do: flowhound report sends the notices")
-	f(in(api.ReportService{State: api.ReportNotRunning}), "Start flowhound report")
-	f(in(api.ReportService{State: api.ReportCannotPoll, Says: "its poll fails"}), "Repair flowhound report", "its poll fails")
-	outputs := []api.ReportOutput{{Name: "siem"}, {Name: "desk", Pending: 92, Error: "status 410 Gone", Gone: true}}
-	stopped := api.ReportService{State: api.ReportStopped, Stopped: time.Now(), Outputs: outputs}
-	f(api.Tickets{Service: stopped, Counts: map[string]int{api.TicketReview: 3}},
-		"the hourly limit holds", "Review 3 notices", "Repair the output desk", "92 events not delivered: status 410 Gone", "systemctl restart")
-	damaged := func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, `{"error": "state.json: unexpected EOF"}`, http.StatusInternalServerError)
-	}
-	f(damaged, "Repair the state of flowhound report", "unexpected EOF")
 }
 
 // An infected customer without a ticket is told why.

@@ -28,6 +28,9 @@ func serve(t *testing.T, answers map[string]any) string {
 		if !ok && r.URL.Path == "/api/v1/tickets" {
 			answer, ok = noTickets, true
 		}
+		if !ok && r.URL.Path == "/api/v1/problems" {
+			answer, ok = map[string][]any{"problems": {}}, true
+		}
 		if !ok {
 			w.WriteHeader(http.StatusNotFound)
 			answer = map[string]string{"error": "no such resource"}

@@ -16,7 +16,16 @@ const (
 type Problem struct {
 	Level   Level  `json:"level"`
 	Topic   string `json:"topic"`             // one word, such as flows, accounting, feeds or notices
+	Title   string `json:"title"`             // what to do, in a few words; the checklist fills in a missing one
 	Text    string `json:"text"`              // what is wrong and why, in sentences
 	Command string `json:"command,omitempty"` // the shell command that mends it
 	Page    string `json:"page,omitempty"`    // the console's page for it, as a relative URL
+}
+
+// List is the answer of /api/v1/problems.
+type List struct {
+	Problems []Problem `json:"problems"`          // by level, and then the most urgent first
+	Console  string    `json:"console,omitempty"` // the URL to which pages are relative, without a final slash
+	// NotifiedCases are the open cases that are left out, because all their notices have gone.
+	NotifiedCases []uint32 `json:"notified_cases,omitempty"`
 }

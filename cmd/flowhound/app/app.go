@@ -51,6 +51,8 @@ type Deps struct {
 	// Load reads the configuration again for a reload; nil: there is nothing to
 	// read again.
 	Load func() (Config, error)
+	// Demo leaves faults and set-up out of the checklist: generated traffic arrives once, and then stops.
+	Demo bool
 	// Enclosure replaces the sockets and the log of an appliance of the role [All], unless it is nil.
 	Enclosure *Enclosure
 	// ReportClient returns a client of report.server. If it is nil, the appliance reports its own list.
@@ -63,6 +65,7 @@ type App struct {
 	role     Role
 	deps     Deps
 	registry *prometheus.Registry
+	applied  atomic.Pointer[applied]
 
 	routes    *route.Mux
 	reveals   *reveal.Handler
@@ -107,6 +110,8 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	})
 	a.addDownloads()
 	a.addTicketRoutes()
+	a.addProblemRoutes()
+	a.noteApplied(cfg)
 	a.screenDecisions()
 	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.routes, deps.Logger)
 	a.http.logins.keyFile = a.revealKeyFile()
@@ -181,6 +186,7 @@ func (a *App) reload(ctx context.Context) error {
 		}
 	}
 	// Nothing fails from here on.
+	a.noteApplied(cfg)
 	a.http.logins.roles.Store(&cfg.HTTP.Roles)
 	a.useDownloads(cfg)
 	a.desk.Reload(cfg.Report)

@@ -11,7 +11,7 @@ import (
 // /api/v1/feeds show, and missing outputs and prefixes.
 //
 // A problem of the topic "notices" explains why the sender does not run. One of the topic "feeds" that
-// has a feed's name in its text explains why that feed is missing or stale.
+// has "feed NAME " in its text explains why that feed is missing or stale.
 func (a *App) partProblems() []problem.Problem {
 	return slices.Concat(
 		a.downloadProblems(),

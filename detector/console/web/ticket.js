@@ -88,11 +88,10 @@ export function caseTickets(c, { service, counts, summary }) {
 
 // noticeStage is a stage of health.js.
 export function noticeStage({ service, counts }) {
-  if (service.state === "not_set_up") return ["Notices", "flowhound report is not set up on this node", "it may run on another", false, true];
+  if (service.state === "not_set_up") return ["Notices", "flowhound report is not set up on this node", "it may run on another", "notices", true];
   const failing = service.outputs.filter((o) => o.error || o.refused);
   const remarks = failing.map((o) => `output ${o.name} is failing, ${plural(o.pending + (o.refused ?? 0), "event")} queued`);
   if (!remarks.length && service.halted) remarks.push("see Tickets");
   if (!remarks.length && counts.review) remarks.push(`${count(counts.review)} waiting for review`);
-  const needsAttention = service.halted || failing.length > 0;
-  return ["Notices", service.says, remarks.join("; "), needsAttention];
+  return ["Notices", service.says, remarks.join("; "), "notices"];
 }

@@ -1,8 +1,6 @@
-package console
+package checklist
 
 import (
-	"encoding/json"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -11,10 +9,12 @@ import (
 	"github.com/flowhound/flowhound/detector/finding/shared"
 )
 
-// What waits for a person comes first, and a case whose notices have all gone asks for no verdict.
-func TestDecisionsComeFirst(t *testing.T) {
-	list := someCases(2)
+// The most urgent case comes first, and a case whose notices have all gone asks for no verdict.
+func TestOrderOfDecisions(t *testing.T) {
+	list := api.Cases{Cases: make([]api.ListedCase, 2)}
 	scan, campaign := &list.Cases[0], &list.Cases[1]
+	scan.Number, scan.State = 1, cases.Open
+	campaign.Number, campaign.State = 2, cases.Open
 	scan.Kind, scan.Hosts, scan.Alarm = "scan", 40, true
 	scan.SetCustomers(40)
 	campaign.Kind, campaign.Hosts, campaign.Alarm = shared.Servers, 31, true
@@ -24,23 +24,19 @@ func TestDecisionsComeFirst(t *testing.T) {
 		{Kind: "scan", Title: "Port scan", Tally: scanners, Cases: []api.BehaviourCase{{Number: 1, Key: "TCP 23", State: cases.Open, Tally: scanners}}},
 	}}
 	tickets := api.Tickets{Service: api.ReportService{State: api.ReportRunning}, Counts: map[string]int{api.TicketNotified: 40}}
-	ticketsOfScan := func(w http.ResponseWriter, r *http.Request) {
-		answer := tickets
-		if r.URL.Query().Get("case") == "2" {
-			answer.Counts = nil
-		}
-		_ = json.NewEncoder(w).Encode(answer)
-	}
 	f := func(unwanted string, want ...string) {
 		t.Helper()
-		text := textOf(t, serve(t, map[string]any{"status": well, "cases": list, "overview": o, "tickets": ticketsOfScan}))
-		inOrder(t, text, want...)
+		facts := finished()
+		facts.Detector.Overview, facts.Detector.Cases, facts.Tickets = o, list, tickets
+		facts.TicketsOf = func(uint32) map[string]int { return tickets.Counts }
+		text := textOf(Of(facts))
+		wantInOrder(t, text, want...)
 		if strings.Contains(text, unwanted) {
 			t.Errorf("want no %q in\n%s", unwanted, text)
 		}
 	}
-	const first = "What to do first\n\n"
-	f("Triage", first+"Check case 2", "30 customers", "Case 1, TCP 23, notices sent")
+	const first = "1 decision cases: "
+	f("Triage", first+"Check case 2", "30 customers", "notices sent: [1]")
 
 	tickets.Counts[api.TicketHeld] = 1
 	f("notices sent", first+"Check case 2", "Triage 1 more open case")
@@ -63,6 +59,15 @@ func TestDecisionsComeFirst(t *testing.T) {
 	f("Check case", "Nothing to do")
 
 	tickets.Counts[api.TicketReview] = 3
-	tickets.Service.State = api.ReportNotRunning
-	f("notices sent", first+"Check case 1", "Review 3 notices", "Start flowhound report")
+	f("notices sent", first+"Check case 1", "Review 3 notices")
+
+	flood := campaign
+	flood.Kind, flood.State = "flood", cases.Open
+	o.Behaviours = append(o.Behaviours, api.Behaviour{Cases: []api.BehaviourCase{{Number: 2, Tally: api.Tally{Infected: 2, Active: 1}}}})
+	f("Check case 1", first+"Check case 2: DDoS flood, 2 customers")
+	o.Behaviours[1].Cases[0].Active = 0 // the flood is over
+	f("Check case 2", first+"Check case 1: Port scan, 40 customers")
+
+	o.CustomersKnown = false
+	f("case")
 }

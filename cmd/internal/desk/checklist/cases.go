@@ -1,7 +1,6 @@
-package console
+package checklist
 
 import (
-	"net/url"
 	"slices"
 	"strconv"
 
@@ -11,6 +10,8 @@ import (
 	"github.com/flowhound/flowhound/detector/finding/all"
 )
 
+const casesTopic = "cases"
+
 // openCase is an open case that is not folded, with what has been done about its customers.
 type openCase struct {
 	api.ListedCase
@@ -18,25 +19,25 @@ type openCase struct {
 	tickets  map[string]int // by state; nil if it convicts nobody, or this node has no tickets
 }
 
-// undecided returns the open cases that need a verdict, the most urgent first.
-func (o *overview) undecided(s source, list api.Cases) (waiting []openCase) {
-	convicts := convictedByCase(o.Behaviours)
-	for _, listed := range list.Cases {
+// undecided returns the open cases that need a verdict, the most urgent first, and those that need none.
+func (l *list) undecided() (waiting []openCase, notified []uint32) {
+	convicts := convictedByCase(l.Detector.Overview.Behaviours)
+	for _, listed := range l.Detector.Cases.Cases {
 		if listed.State != cases.Open || listed.Folded() {
 			continue
 		}
 		c := openCase{ListedCase: listed, convicts: convicts[listed.Number]}
-		if c.convicts.Infected > 0 && o.Notices.IsSetUp() {
-			c.tickets = s.notices(url.Values{"top": {"0"}, "case": {strconv.Itoa(int(c.Number))}}).Counts
+		if c.convicts.Infected > 0 && l.hasTickets() {
+			c.tickets = l.TicketsOf(c.Number)
 		}
 		if c.isNotified() {
-			o.Notified[c.Number] = true
+			notified = append(notified, c.Number)
 			continue
 		}
 		waiting = append(waiting, c)
 	}
 	slices.SortStableFunc(waiting, func(a, b openCase) int { return slices.Compare(b.urgency(), a.urgency()) })
-	return waiting
+	return waiting, notified
 }
 
 // convictedByCase returns the customers of each case, by the behaviour that has most of them.
@@ -88,7 +89,7 @@ func (c openCase) blocksNotices() bool {
 	return c.tickets[api.TicketReview] > 0 || c.IsCampaign() && c.Alarm
 }
 
-// isUrgent reports whether a case is worth a step of its own.
+// isUrgent reports whether a case is worth an entry of its own.
 func (c openCase) isUrgent() bool { return c.convicts.Infected > 0 || c.Alarm }
 
 // urgency orders cases: an attack on a victim that goes on, then a case that blocks notices, then the one
@@ -107,59 +108,61 @@ func (c openCase) urgency() []int {
 	return []int{attackers, blocks, c.convicts.Active, c.convicts.Infected, alerts}
 }
 
-// decisions returns the steps that need a person's decision. A case is checked before the review queue,
-// because one verdict sends or clears all its notices.
-func (o *overview) decisions() (steps []step) {
-	others, what := o.open, "open case"
-	if len(others) > 0 && others[0].isUrgent() {
-		steps = append(steps, o.check(others[0]))
-		others, what = others[1:], "more open case"
+// checkDecisions lists a case before the review queue, because one verdict sends or clears all its notices.
+func (l *list) checkDecisions() {
+	var others []openCase
+	what := "open case"
+	// Without prefixes, most cases are of outside scanners.
+	if l.Detector != nil && (l.Detector.Overview.CustomersKnown || l.Demo) {
+		others, l.NotifiedCases = l.undecided()
+		if len(others) > 0 && others[0].isUrgent() {
+			l.checkCase(others[0])
+			others, what = others[1:], "more open case"
+		}
+		l.checkNewServers()
 	}
-	steps = append(steps, o.newServers()...)
-	steps = append(steps, o.Notices.decisions()...)
+	l.checkQueues()
 	if len(others) > 0 {
-		steps = append(steps, step{Title: "Triage " + finding.Plural(len(others), what), link: link{Label: "Cases", Address: "cases"}})
+		l.decide(casesTopic, entry{title: "Triage " + finding.Plural(len(others), what), page: "cases"})
 	}
-	return steps
+	l.checkUnreadReports()
 }
 
-func (o *overview) check(c openCase) step {
+func (l *list) checkCase(c openCase) {
 	kind := all.KindOf(c.Kind)
 	customers := c.convicts.Infected
 	if customers == 0 {
 		customers = c.accused()
 	}
-	title := "Check case " + strconv.Itoa(int(c.Number)) + ": " + kind.Title
-	if customers > 0 {
-		title += ", " + finding.Plural(customers, noun(o.CustomersKnown))
+	number := strconv.Itoa(int(c.Number))
+	title := "Check case " + number + ": " + kind.Title
+	if customers > 0 && l.Detector.Overview.CustomersKnown {
+		title += ", " + finding.Plural(customers, "customer")
 	}
-	return step{Title: title, Text: kind.Advice + " Then set a verdict.", link: toCase(c.Number)}
+	l.decide(casesTopic, entry{title: title, text: kind.Advice + " Then set a verdict.", page: "case?number=" + number})
 }
 
-// newServers returns a step for each confirmed case that has got servers since its verdict. Beyond
-// [mostCases], they share one.
-func (o *overview) newServers() (steps []step) {
-	var more int
-	for _, c := range o.confirmed {
-		switch {
-		case c.UnreviewedServers == 0, c.State == cases.Open: // the open one has its step
-		case len(steps) == mostCases:
-			more++
-		default:
-			steps = append(steps, step{
-				Title: "Review " + finding.Plural(c.UnreviewedServers, "new server") + " of case " + strconv.Itoa(int(c.Number)),
-				Text:  "A server that joined after the verdict convicts nobody until you confirm it.",
-				link:  toCase(c.Number),
-			})
+// checkNewServers lists each confirmed case that has got servers since its verdict. Beyond the first
+// few, they share an entry.
+func (l *list) checkNewServers() {
+	const mostCases = 3
+	var found int
+	for _, c := range l.Detector.Cases.Confirmed {
+		if c.UnreviewedServers == 0 || c.State == cases.Open { // the open one has its entry
+			continue
 		}
+		found++
+		if found > mostCases {
+			continue
+		}
+		number := strconv.Itoa(int(c.Number))
+		l.decide(casesTopic, entry{
+			title: "Review " + finding.Plural(c.UnreviewedServers, "new server") + " of case " + number,
+			text:  "A server that joined after the verdict convicts nobody until you confirm it.",
+			page:  "case?number=" + number,
+		})
 	}
-	if more > 0 {
-		steps = append(steps, step{Title: "Review the new servers of " + finding.Plural(more, "more case"), link: link{Label: "Cases", Address: "cases"}})
+	if found > mostCases {
+		l.decide(casesTopic, entry{title: "Review the new servers of " + finding.Plural(found-mostCases, "more case"), page: "cases"})
 	}
-	return steps
-}
-
-func toCase(number uint32) link {
-	text := strconv.Itoa(int(number))
-	return link{Label: "Open case " + text, Address: "case?number=" + text}
 }
