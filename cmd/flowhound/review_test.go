@@ -62,7 +62,7 @@ func TestReviewInConsole(t *testing.T) {
 	v.Eval("document.querySelector('#send .main').click()")
 	v.Await("!document.querySelector('#send')")
 	system.await(a, "attempt to deliver", &system.refused, 1)
-	v.open("health", "Notices", "output desk is failing, 1 event queued")
+	v.open("health", "Notices", "Repair the output desk", "1 event not delivered")
 	v.run([]string{"report", "status", "--config", config}, "output desk: 1 event pending", "status 503", "waiting for review: 2 customers")
 	if text := string(service.get("/metrics")); !strings.Contains(text, `flowhound_report_customers{state="review"} 2`) {
 		t.Errorf("want two customers in review:\n%s", text)

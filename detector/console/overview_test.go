@@ -76,6 +76,6 @@ func TestOverview(t *testing.T) {
 	o.CustomersKnown, o.Tally, o.Behaviours = true, api.Tally{}, nil
 	f("0 infected customers", "net change in 24 h: −1,177", "Nothing to do")
 	answers["exporters"] = []router{{Name: "edge", Problem: "silent for 7 min"}}
-	f("No usable flows from 1 of 1 router", "0 infected customers", "Flow data is missing")
+	f("0 infected customers", "Flow data is missing")
 	inOrder(t, mainOf(t, serve(t, map[string]any{"problems": "damaged"})), "Nothing to show", "no such resource", "The checklist cannot be read")
 }

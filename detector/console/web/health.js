@@ -48,7 +48,7 @@ const ranking = (d) => {
 const cases = (c) => ["Cases", c instanceof Refusal ? c.message : `${count(c.open)} open of ${count(c.total)}`, "", "cases"];
 
 const stage = ([name, text, behind, , unused], look) => el("li", { class: look ? "look" : unused ? "unused" : null },
-  el("h2", {}, name), el("p", {}, text), el("p", { class: "behind" }, look ? "⚠ " : "", behind));
+  el("h2", {}, name), el("p", {}, text), el("p", { class: "behind" }, look ? `⚠ ${look.title}` : behind));
 
 const step = (p, i) => el("li", { class: p.level },
   el("strong", {}, p.page && p.page !== "health" ? el("a", { href: p.page, id: `step-${i}` }, p.title) : p.title),
@@ -73,14 +73,14 @@ function draw([status, exporters, found, { members }, tickets, { problems }]) {
   if (c?.accounting) stages.splice(1, 0, accounting(c.accounting));
   if (d || tickets.service.state !== "not_set_up") stages.push(noticeStage(tickets));
   // Every problem of the notices holds them up, also one that is no fault.
-  const needsLook = ([, , , topic, unused]) =>
-    problems.some((p) => p.topic === topic && (p.level === "fault" || topic === "notices" && !unused));
-  const faulty = stages.filter(needsLook).map(([name]) => name);
+  const problemOf = ([, , , topic, unused]) =>
+    problems.find((p) => p.topic === topic && (p.level === "fault" || topic === "notices" && !unused));
+  const faulty = stages.filter(problemOf).map(([name]) => name);
   show(byId("main"),
     el("h1", {}, status.ready ? "FlowHound is processing new data" : "FlowHound is not ready",
       status.ready && faulty.length ? [", but ", el("span", { class: "hot" }, `these stages need attention: ${faulty.join(", ")}`)] : null),
     next > Date.now() ? el("p", { class: "muted" }, `Flows exported now will appear in cases at about ${clock(next)}.`) : null,
-    el("ol", { class: "path" }, stages.map((s) => stage(s, needsLook(s)))),
+    el("ol", { class: "path" }, stages.map((s) => stage(s, problemOf(s)))),
     checklist(problems),
     d ? collectors(d) : null, ring(members),
     el("p", { class: "muted" }, `Version ${status.version}. Monitoring endpoints: `,

@@ -5,7 +5,7 @@ import { nameOf, namesBar } from "./names.js";
 import { activities, incidents } from "./progress.js";
 import { askToSend } from "./send.js";
 import { get } from "./server.js";
-import { count, host, minute, plural } from "./words.js";
+import { count, host, minute } from "./words.js";
 
 // dropCounters removes what changes with each poll, and would have the page drawn anew. A ticket says it in words too.
 function dropCounters(page) {
@@ -89,9 +89,5 @@ export function caseTickets(c, { service, counts, summary }) {
 // noticeStage is a stage of health.js.
 export function noticeStage({ service, counts }) {
   if (service.state === "not_set_up") return ["Notices", "flowhound report is not set up on this node", "it may run on another", "notices", true];
-  const failing = service.outputs.filter((o) => o.error || o.refused);
-  const remarks = failing.map((o) => `output ${o.name} is failing, ${plural(o.pending + (o.refused ?? 0), "event")} queued`);
-  if (!remarks.length && service.halted) remarks.push("see Tickets");
-  if (!remarks.length && counts.review) remarks.push(`${count(counts.review)} waiting for review`);
-  return ["Notices", service.says, remarks.join("; "), "notices"];
+  return ["Notices", service.says, counts.review ? `${count(counts.review)} waiting for review` : "", "notices"];
 }
