@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
 	"slices"
 	"time"
 
@@ -61,15 +63,14 @@ With --config, it reads the files of a configuration instead of asking an applia
 }
 
 // CheckFeeds reads the feeds of a collector and prints their states. The error names the files that
-// cannot be read, except those that the next download brings.
+// cannot be read, except those that the appliance downloads itself.
 func CheckFeeds(cmd *cobra.Command, cfg app.Config, output cli.Format) error {
 	loaded := loadFeeds(cmd, cfg)
 	var unread error
 	for _, state := range loaded.States {
-		err := loaded.ErrOf(state.Name)
 		mendsItself := state.Downloaded && cfg.Runs(app.FeedsService)
-		if !mendsItself && !errors.Is(err, seeds.ErrNotDownloaded) {
-			unread = errors.Join(unread, err)
+		if !mendsItself {
+			unread = errors.Join(unread, loaded.ErrOf(state.Name))
 		}
 	}
 	answer := api.NewFeeds(map[string][]wire.Feed{cfg.Collector.Name: loaded.States}, new(score.Lists), time.Now())
@@ -91,6 +92,7 @@ func newUpdateCommand() *cobra.Command {
 		Long: `Downloads each feed in collector.feeds that has a url, and replaces the file at its path
 atomically. The old file stays if the download fails, is an error page, looks cut off, or
 has lost half of the entries. The other feeds are still updated, and the exit status is 1.
+A list that was never downloaded gets an empty file, unless the appliance downloads it.
 A feed with "source: shadowserver" gets the reports of the last week that its folder lacks.
 
 A running collector reads the files at its next reload. With "services: [feeds]", it
@@ -130,7 +132,7 @@ func updateAll(cmd *cobra.Command, u download.Updater, cfg app.Config) (failed e
 		case feeds[name].Source != "":
 			failed = errors.Join(failed, fmt.Errorf("feed %s lacks reports: %w", name, err))
 		default:
-			failed = errors.Join(failed, fmt.Errorf("feed %s not updated, the old file stays: %w", name, err))
+			failed = errors.Join(failed, fmt.Errorf("feed %s not updated, the old file stays: %w", name, err), ensureFeed(cfg, feeds[name].Path))
 		}
 	}
 	for _, state := range loadFeeds(cmd, cfg).States {
@@ -155,4 +157,21 @@ func sayUpdated(f wire.Feed) string {
 		text += "; stale: the newest entry is from " + api.Age(f, now)
 	}
 	return text
+}
+
+// ensureFeed writes an empty list unless there is a file, so that the configuration passes its check.
+// An appliance that downloads needs none, and after a restore it would take the entries as withdrawn.
+func ensureFeed(cfg app.Config, path string) error {
+	if cfg.Runs(app.FeedsService) {
+		return nil
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString("# not downloaded yet\n")
+	return errors.Join(err, f.Chmod(0o644), f.Close())
 }

@@ -63,7 +63,7 @@ collector:
 	text := func(body string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }
 	}
-	f(http.NotFound, 1, "drones: 0 c2, 2 infected, 0 without a role", "")
+	f(http.NotFound, 1, "drones: 0 c2, 2 infected, 0 without a role", "# not downloaded yet\n")
 	f(text(feodo), 0, "c2: 1 c2, 0 infected", feodo)
 	f(http.NotFound, 1, "feed c2 not updated, the old file stays: HTTP status 404", feodo)
 	f(text("<html>Too many requests</html>\n"), 1, "feed c2 not updated", feodo)
@@ -77,4 +77,11 @@ collector:
 	f(text(feodoHead+"# END 0 entries\r\n"), 0, "c2: 0 c2", feodoHead+"# END 0 entries\r\n")
 	put("key", "two words\n")
 	f(text(feodo), 1, "want one line of letters", feodoHead+"# END 0 entries\r\n")
+
+	settings, _ := os.ReadFile(config)
+	put(filepath.Base(config), string(settings)+"services: [feeds]\n")
+	if err := os.Remove(filepath.Join(dir, "c2")); err != nil {
+		t.Fatal(err)
+	}
+	f(http.NotFound, 1, "feed c2 not updated", "")
 }
