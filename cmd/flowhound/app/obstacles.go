@@ -35,13 +35,6 @@ func (c Config) Obstacles() []error {
 	return withoutNil(slices.Concat(found, c.fileObstacles(unit), c.portObstacles(self, unit)))
 }
 
-// FileObstacles is [Config.Obstacles] for a running appliance, which holds its ports and sees the
-// files as its next start will.
-func (c Config) FileObstacles() []error {
-	c.settle()
-	return c.fileObstacles(nil)
-}
-
 // fileObstacles also asks whether a unit can reach the files, unless that is nil.
 func (c Config) fileObstacles(unit *sandbox) []error {
 	found := c.stateObstacles(unit)

@@ -58,13 +58,14 @@ func TestFileThatTheOwnerCannotRead(t *testing.T) {
 	if err := os.Chown(cfg.StateDir, 1234, 1234); err != nil {
 		t.Skipf("only root may give a directory away: %v", err)
 	}
+	cfg.settle()
 	file := filepath.Join(cfg.StateDir, "copied")
 	err := os.WriteFile(file, nil, 0o600)
-	if got := fmt.Sprint(cfg.FileObstacles()); err != nil || !strings.Contains(got, "cannot read "+file) {
+	if got := fmt.Sprint(cfg.fileObstacles(nil)); err != nil || !strings.Contains(got, "cannot read "+file) {
 		t.Errorf("root's file: got %s, %v", got, err)
 	}
 	err = os.Chown(file, 1234, 1234)
-	if got := cfg.FileObstacles(); err != nil || len(got) > 0 {
+	if got := cfg.fileObstacles(nil); err != nil || len(got) > 0 {
 		t.Errorf("the owner's file: got %v, %v", got, err)
 	}
 }
