@@ -1,9 +1,12 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +14,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/admin"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/crash"
+	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
 func newRunCommand() *cobra.Command {
@@ -19,10 +23,11 @@ func newRunCommand() *cobra.Command {
 		Short: "run the whole appliance in one process",
 		Long: `Runs the collector, the contact log and the detector in one process. By default it listens
 for NetFlow and IPFIX on UDP 2055 and 4739, and for sFlow on UDP 6343. It serves the
-console, metrics and the API on http://` + app.DefaultHTTPAddress + `/.
+console, metrics and the API on http://` + app.DefaultHTTPAddress + `/. After flowhound setup, it also
+sends the notices and downloads the feeds.
 
 Ctrl-C or SIGTERM stops it cleanly. Everything received is then on disk, and the next
-start resumes from there. SIGHUP reloads exporters, customer prefixes, feeds and roles.`,
+start resumes from there. SIGHUP reloads exporters, customer prefixes, feeds, outputs and roles.`,
 		Example: "  flowhound run\n  flowhound run --config /etc/flowhound/flowhound.yaml",
 	})
 }
@@ -85,9 +90,23 @@ func newRoleCommand(role app.Role, cmd *cobra.Command) *cobra.Command {
 			return err
 		}
 		app.SaveMemory(role)
-		return a.Process().Run(cmd.Context())
+		process := a.Process()
+		if role == app.All && cfg.File == "" {
+			process.Parts = append(process.Parts, nextStep(cmd.OutOrStdout(), cfg))
+		}
+		return process.Run(cmd.Context())
 	}
 	return cmd
+}
+
+// nextStep returns a last part for an appliance without a configuration. It speaks below the log of the start.
+func nextStep(w io.Writer, cfg app.Config) lifecycle.Part {
+	const advice = "\nFlowHound runs, but is not set up: it knows no customers, and sends no notices.\nNext, run this in a second terminal:\n\n    %s\n\n"
+	command := os.Args[0] + strings.TrimPrefix(cfg.Node().Command("setup"), "flowhound")
+	return lifecycle.Part{Name: "next step", Start: func(context.Context) error {
+		fmt.Fprintf(w, advice, command)
+		return nil
+	}}
 }
 
 // newLogger returns the appliance's logger. From then on a crash goes through a filter,

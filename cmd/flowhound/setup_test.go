@@ -31,6 +31,15 @@ func downloadsOver(uplink uint32) (records []flow.Record) {
 	return records
 }
 
+func TestRunNamesTheNextStep(t *testing.T) {
+	cfg := app.DefaultConfig()
+	cfg.StateDir = "/srv/trial"
+	var said strings.Builder
+	if err := nextStep(&said, cfg).Start(t.Context()); err != nil || !strings.Contains(said.String(), os.Args[0]+" setup --state-dir /srv/trial\n") {
+		t.Errorf("got %q, %v, want the command that sets this node up", &said, err)
+	}
+}
+
 // Only a person's yes turns a proposal into a setting.
 func TestSetupProposesFromFlows(t *testing.T) {
 	t.Parallel()
