@@ -187,25 +187,25 @@ func (n newcomer) sendReviewed() {
 		n.t.Fatal(err)
 	}
 	for _, ticket := range waiting.Tickets {
-		n.run(console + "/api/v1/tickets/" + ticket.Pseudonym + "/send -H 'Content-Type: application/json' -d '{}'")
+		n.run(fmt.Sprintf(`%s/api/v1/tickets/%s/send --json '{"kinds": [%q]}'`, console, ticket.Pseudonym, ticket.Findings[0].Kind))
 	}
 }
 
-// wantMails waits for one mail with each of some words in its subject.
+// wantMails waits for one mail for each of some words.
 func (n newcomer) wantMails(words ...string) {
 	n.t.Helper()
-	var subjects string
+	var texts string
 	for range words {
 		select {
 		case m := <-n.mails:
-			subjects += m.Subject + "\n"
+			texts += m.Subject + "\n" + m.Text
 		case <-time.After(2 * time.Minute):
-			n.t.Fatalf("want mails about %q, got only\n%s", words, subjects)
+			n.t.Fatalf("want mails about %q, got only\n%s", words, texts)
 		}
 	}
 	for _, word := range words {
-		if !strings.Contains(subjects, word) {
-			n.t.Errorf("want a mail about %s, got\n%s", word, subjects)
+		if !strings.Contains(texts, word) {
+			n.t.Errorf("want a mail about %s, got\n%s", word, texts)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func TestRunNamesTheNextStep(t *testing.T) {
 func TestSetupProposesFromFlows(t *testing.T) {
 	t.Parallel()
 	a := startConfigured(t, t.TempDir(), func(config string) string { return config + "services: []\n" })
-	file := a.cmd.Args[len(a.cmd.Args)-1]
+	file := a.configFile()
 	sendUntil := func(source, path, want string) {
 		a.await(want, hangTimeout, func() bool {
 			a.send(t.Context(), source, slices.Values(downloadsOver(512)))
