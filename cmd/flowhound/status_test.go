@@ -142,3 +142,18 @@ func TestStatusNamesMistakes(t *testing.T) {
 	edit("  custmers: []\n")
 	a.awaitStatus("custmers", true)
 }
+
+// With review on, the first notice may be days away.
+func TestStatusNamesBrokenOutputBeforeAnyNotice(t *testing.T) {
+	t.Parallel()
+	spool := filepath.Join(t.TempDir(), "spool")
+	a := startConfigured(t, t.TempDir(), func(config string) string {
+		return config + "  customers: [198.51.100.0/24]\nservices: [report]\n" +
+			fmt.Sprintf("report: {listen: '', interval: 100ms, outputs: {siem: {format: ecs, directory: %q}}}\n", spool)
+	})
+	a.awaitStatus("Repair the output siem No notice would arrive", true)
+	if err := os.Mkdir(spool, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	a.awaitStatus("Repair the output", false)
+}

@@ -66,6 +66,9 @@ func (l *list) checkOutput(o api.ReportOutput) {
 		return
 	}
 	e := entry{title: "Repair the output " + o.Name, text: finding.Plural(o.Pending, "event") + " not delivered: " + o.Error + ".", page: "tickets"}
+	if o.Pending == 0 {
+		e.text = "No notice would arrive: " + o.Error + "."
+	}
 	switch {
 	case o.Gone:
 		e.text += " It is not tried again until a restart."

@@ -18,6 +18,8 @@ const (
 	// Pauses between attempts double from firstRetry to lastRetry, unless the receiver asks for more.
 	firstRetry = time.Second
 	lastRetry  = time.Minute
+	// probeEvery is how often an output that works is tested.
+	probeEvery = 15 * time.Minute
 )
 
 // courier delivers the queue to one output, in order. It never gives an event up.
@@ -30,8 +32,9 @@ type courier struct {
 	wake   chan struct{}
 
 	// These belong to its goroutine.
-	retries []ledger.Entry // the refused mails that are due
-	retried time.Time
+	retries   []ledger.Entry // the refused mails that are due
+	retried   time.Time
+	nextProbe time.Time
 }
 
 func newCourier(s *Service, name string, out *output.Output) *courier {
@@ -65,11 +68,28 @@ func (c *courier) run(ctx context.Context) error {
 				return err
 			}
 		}
+		c.probe(ctx)
 		select {
 		case <-c.wake:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+	}
+}
+
+// probe lets the checklist name a broken output before a notice needs it. The separate service contacts
+// a receiver only with an event.
+func (c *courier) probe(ctx context.Context) {
+	if !c.isInAppliance || time.Now().Before(c.nextProbe) {
+		return
+	}
+	err := c.out.Probe(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+	c.health.noteDelivery(c.name, err)
+	if err == nil { // else the next poll tries again
+		c.nextProbe = time.Now().Add(probeEvery)
 	}
 }
 

@@ -44,7 +44,8 @@ func awaitRestart() {
 // signedOutput adds a webhook that gets no event of a scan, and returns the path of its missing secret.
 func (b *bench) signedOutput() string {
 	path := filepath.Join(b.t.TempDir(), "secret")
-	b.cfg.Outputs["noc"] = output.Config{Format: "flowhound", URL: "https://noc.invalid/", SecretFile: path, Kinds: []string{"flood"}}
+	b.write(path+".yml", "{}") // so that it is not probed
+	b.cfg.Outputs["noc"] = output.Config{Format: "flowhound", URL: "https://noc.invalid/", SecretFile: path, HTTPConfig: path + ".yml", Kinds: []string{"flood"}}
 	return path
 }
 

@@ -71,6 +71,7 @@ type message struct {
 // A sink stores messages durably, in order, and returns how many it has stored: all, unless it fails.
 type sink interface {
 	store(context.Context, []message) (int, error)
+	probe(context.Context) error // see [Output.Probe]
 }
 
 // Output is one receiver of events. It is not safe for concurrent use.

@@ -67,10 +67,12 @@ type webhook struct {
 	url    string
 	secret []byte // nil: requests are not signed
 	client *http.Client
+
+	hasHTTPConfig bool
 }
 
 func newWebhook(c Config) (_ *webhook, err error) {
-	w := &webhook{url: c.URL}
+	w := &webhook{url: c.URL, hasHTTPConfig: c.HTTPConfig != ""}
 	if c.SecretFile != "" {
 		if w.secret, err = readSecret(c.SecretFile); err != nil {
 			return nil, fmt.Errorf("secret_file: %w", err)

@@ -26,14 +26,19 @@ type session struct {
 	data    io.WriteCloser // from sendEnvelope for sendData
 }
 
-// sendEnvelope begins a transaction, up to where the server waits for the data.
-func (s *session) sendEnvelope(ctx context.Context, msg message) error {
+// sendAddresses begins a transaction, which may still be given up.
+func (s *session) sendAddresses(ctx context.Context, msg message) error {
 	// A mail that asks for SMTPUTF8 can bounce at a later relay that lacks it.
 	s.client.SkipSMTPUTF8(!msg.needsUTF8())
 	if err := s.run(ctx, senderStep, func() error { return s.client.Mail(msg.sender) }); err != nil {
 		return err
 	}
-	if err := s.run(ctx, recipientStep, func() error { return s.client.Rcpt(msg.recipient) }); err != nil {
+	return s.run(ctx, recipientStep, func() error { return s.client.Rcpt(msg.recipient) })
+}
+
+// sendEnvelope begins a transaction, up to where the server waits for the data.
+func (s *session) sendEnvelope(ctx context.Context, msg message) error {
+	if err := s.sendAddresses(ctx, msg); err != nil {
 		return err
 	}
 	return s.run(ctx, dataStep, func() (err error) {

@@ -43,6 +43,20 @@ func (c *Client) Send(ctx context.Context, m Mail) error {
 	return c.session.sendData(ctx, msg)
 }
 
+// Probe takes the steps of [Client.Send] up to the recipient, on a connection of its own.
+func (c *Client) Probe(ctx context.Context, from, to string) error {
+	msg, err := Mail{From: from, To: to}.encode()
+	if err != nil {
+		return err
+	}
+	s, err := c.dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	return s.sendAddresses(ctx, msg)
+}
+
 // begin starts a mail transaction, on the open connection if that still works.
 func (c *Client) begin(ctx context.Context, msg message) (err error) {
 	if c.session != nil {
