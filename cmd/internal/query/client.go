@@ -18,12 +18,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/common/config"
 	"github.com/spf13/cobra"
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
-	"github.com/flowhound/flowhound/internal/smallfile"
+	"github.com/flowhound/flowhound/cmd/internal/desk/httpconfig"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -66,20 +65,9 @@ func (c *Client) connect() error {
 	if c.http != nil {
 		return nil
 	}
-	how := &config.DefaultHTTPClientConfig
-	if c.login != "" {
-		if err := smallfile.CheckSize(c.login); err != nil {
-			return fmt.Errorf("--http-config %w", err)
-		}
-		read, _, err := config.LoadHTTPConfigFile(c.login)
-		if err != nil {
-			return fmt.Errorf("--http-config %s: %w", c.login, err)
-		}
-		how = read
-	}
-	connected, err := config.NewClientFromConfig(*how, "flowhound")
+	connected, err := httpconfig.NewClient(c.login)
 	if err != nil {
-		return fmt.Errorf("--http-config %s: %w", c.login, err)
+		return fmt.Errorf("--http-config %w", err)
 	}
 	c.http = connected
 	return nil

@@ -16,8 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/common/config"
-
+	"github.com/flowhound/flowhound/cmd/internal/desk/httpconfig"
 	"github.com/flowhound/flowhound/internal/smallfile"
 )
 
@@ -78,27 +77,13 @@ func newWebhook(c Config) (_ *webhook, err error) {
 			return nil, fmt.Errorf("secret_file: %w", err)
 		}
 	}
-	if w.client, err = newClient(c.HTTPConfig); err != nil {
+	if w.client, err = httpconfig.NewClient(c.HTTPConfig); err != nil {
 		return nil, fmt.Errorf("http_config: %w", err)
 	}
 	w.client.Timeout = cmp.Or(c.Timeout, defaultTimeout)
 	// A redirect would send addresses and secrets elsewhere, or turn the POST into a GET that succeeds.
 	w.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return w, nil
-}
-
-func newClient(path string) (*http.Client, error) {
-	how := &config.DefaultHTTPClientConfig
-	if path != "" {
-		err := smallfile.CheckSize(path)
-		if err == nil {
-			how, _, err = config.LoadHTTPConfigFile(path)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return config.NewClientFromConfig(*how, "flowhound")
 }
 
 func readSecret(path string) ([]byte, error) {
