@@ -41,7 +41,7 @@ type status struct {
 	} `json:"roles"`
 }
 
-// earlyError is the answer of a detector that has not analysed its first slice.
+// earlyError is the answer of a detector that has yet to catch up with its log or its configuration.
 type earlyError struct{ error }
 
 func (e earlyError) Unwrap() error { return e.error }
@@ -56,7 +56,7 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 	case d == nil:
 		return nil, errors.New("no detector is running at that port: check report.server")
 	case !d.Ready: // while it replays its log, it lacks the newest verdicts
-		return nil, fmt.Errorf("the detector is not ready: %s", d.Reason)
+		return nil, earlyError{fmt.Errorf("the detector is not ready: %s", d.Reason)}
 	}
 	r := &reading{slice: time.Duration(d.SliceSeconds * float64(time.Second)), contacts: d.Contacts}
 	r.window = time.Duration(d.WindowSeconds * float64(time.Second))
@@ -69,7 +69,11 @@ func read(ctx context.Context, a Appliance) (*reading, error) {
 		return nil, err
 	}
 	if !r.list.CustomersKnown && slices.ContainsFunc(r.list.Hosts, api.ListedHost.MayBeOutside) {
-		return nil, errors.New("the appliance cannot tell customers from outside hosts: set collector.customers on every collector")
+		err := errors.New("the appliance cannot tell customers from outside hosts: set collector.customers on every collector")
+		if isOnlyCollector := s.Roles.Collector != nil && len(d.Collectors) == 1; isOnlyCollector {
+			return nil, earlyError{err} // the next analysis has the prefixes
+		}
+		return nil, err
 	}
 	r.outage = newestOutage(d.Collectors)
 	r.blind, err = whyBlind(ctx, a, &s)

@@ -17,7 +17,7 @@ func (c Config) expectation(n int) string {
 		return fmt.Sprintf(`You should now see one ticket with %d mails at %s.
 Accepted means only that %s has taken them for delivery.
 If there is no ticket, check that server's log, the spam filter, and bounces to %s.
-If there are several, the ticket system does not join mails by References: see docs/manual/report.md.`, n, c.Mail, c.SMTP, c.From)
+If there are several, the ticket system does not join mails by References: see "Mail" in the manual's report.md.`, n, c.Mail, c.SMTP, c.From)
 	case c.URL == "":
 		return fmt.Sprintf("You should now see %d events in %s.", n, cmp.Or(c.File, c.Directory))
 	case c.Garden != nil:
