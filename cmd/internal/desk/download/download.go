@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"regexp"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -76,12 +77,24 @@ func Probe(ctx context.Context, f seeds.Feed) error {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 	if f.Source != seeds.Shadowserver {
-		return getList(ctx, f, func(body) error { return nil })
+		return getList(ctx, f, checkNoRefusal)
 	}
 	api, err := newShadowserver(f)
 	if err != nil {
 		return err
 	}
 	_, err = api.list(ctx, time.Now().UTC().Add(-day))
+	return err
+}
+
+var keyRefusal = regexp.MustCompile(`(?i)\A[^#\n]*(key|token)[^\n]*\s*\z`)
+
+// checkNoRefusal finds a refusal that has the status 200: one short line about the key.
+func checkNoRefusal(b body) error {
+	const short = 512
+	text, err := io.ReadAll(io.LimitReader(b, short))
+	if len(text) < short && keyRefusal.Match(text) {
+		return ErrRefused
+	}
 	return err
 }

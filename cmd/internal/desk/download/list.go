@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/netip"
 	"os"
 	"slices"
@@ -44,8 +45,14 @@ func getList(ctx context.Context, f seeds.Feed, read func(body) error) error {
 		return err
 	}
 	err = get(ctx, strings.ReplaceAll(f.URL, seeds.KeyMark, key), read)
-	if status, _ := errors.AsType[statusError](err); status.isRefusal() && key != "" {
+	status, _ := errors.AsType[statusError](err)
+	switch {
+	case errors.Is(err, ErrRefused):
+		return ErrRefused
+	case key != "" && status.isRefusal():
 		return fmt.Errorf("%w: %w", ErrRefused, status)
+	case key != "" && status == http.StatusNotFound: // the key is a part of the URL
+		return fmt.Errorf("%w: the feed has moved, or %w", status, ErrRefused)
 	}
 	return redactError(err, key)
 }
