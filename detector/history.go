@@ -123,7 +123,8 @@ func (h *history) remember(e *epoch.Epoch, known *cases.Cases) {
 	ruled := known.Copy()
 	ruled.Rule(e.Rules)
 	lists := score.Compute(&e.Result, ruled)
-	known.Roster = lists.FollowJoins(known.Roster).Advance(h.dateOf(e), h.window, lists.Records(ruled, e.End), lists.News())
+	before := lists.FollowJoins(known.Roster).Knowing(lists.CustomersKnown)
+	known.Roster = before.Advance(h.dateOf(e), h.window, lists.Records(ruled, e.End), lists.News())
 	known.Findings = lists.Remembered()
 }
 

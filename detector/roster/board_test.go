@@ -60,3 +60,17 @@ func TestScoreboardFollowsNames(t *testing.T) {
 		t.Errorf("the former roster has changed: %+v", r.Board)
 	}
 }
+
+func TestPrefixesClearOutsideHostsOnce(t *testing.T) {
+	found := Board{{Found: Span{1, 2}}}
+	early := Roster{}.Knowing(false)
+	early.Board = found
+	later := early.Knowing(false).Knowing(true)
+	if len(later.Board) > 0 {
+		t.Errorf("got %v, want no host from before the prefixes", later.Board)
+	}
+	later.Board = found
+	if got := later.Knowing(false).Knowing(true).Board; len(got) != 1 {
+		t.Errorf("after an outage: got %v, want the customer", got)
+	}
+}

@@ -76,6 +76,23 @@ type Roster struct {
 	Records Records // ascending by pseudonym
 	Trend   []Point // the oldest first
 	Board   Board   `json:",omitempty"`
+	// IsProvisional says that the board began without customer prefixes, and so has outside hosts.
+	IsProvisional bool `json:",omitempty"`
+}
+
+// Knowing returns the roster for an epoch that can tell customers from outside hosts, or cannot. The
+// first that can drops the board's earlier findings; those of customers are still in the window.
+func (r Roster) Knowing(customers bool) Roster {
+	if !customers {
+		// An outage also leaves no customer in the window, and must not cost the board.
+		r.IsProvisional = r.IsProvisional || len(r.Board) == 0
+		return r
+	}
+	if r.IsProvisional {
+		r.Board = slices.DeleteFunc(slices.Clone(r.Board), func(m Mark) bool { return m.Reported == Span{} })
+	}
+	r.IsProvisional = false
+	return r
 }
 
 // Step returns the roster after an epoch that ends now and has a window of some length. listed are
@@ -97,6 +114,7 @@ func (r Roster) step(d date, window time.Duration, listed []Record) Roster {
 	now := d.now
 	next := Roster{At: now, Idle: Time(min(time.Hour, window/2) / time.Second), Trend: extend(r.Trend, d, len(listed))}
 	next.Board = r.Board
+	next.IsProvisional = r.IsProvisional
 	stays := make([]bool, len(r.Records))
 	for _, l := range listed {
 		l.First = min(cmp.Or(l.First, d.latest), cmp.Or(l.Last, d.latest))
