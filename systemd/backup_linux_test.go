@@ -1,9 +1,6 @@
 package systemd
 
-import (
-	"regexp"
-	"strings"
-)
+import "strings"
 
 // restoreSetup brings a configuration and its secret back without --config, and checks them for the service.
 func (o operator) restoreSetup() {
@@ -19,8 +16,7 @@ func (o operator) restoreSetup() {
 	o.run("flowhound backup /tmp/setup.tar && systemctl stop 'flowhound*'")
 	o.run("rm -r " + secrets + " && cp /tmp/before.yaml " + configFile)
 
-	said := o.run("flowhound restore --replace /tmp/setup.tar")
-	o.run(regexp.MustCompile(`tar -x.*`).FindString(said))
+	o.run("flowhound restore --replace /tmp/setup.tar")
 	o.run("systemctl start flowhound-ipfix.socket")
 	if said := o.run(check); strings.Contains(said, "warning") || !strings.Contains(said, secrets) {
 		o.t.Errorf("check: got %s, want the restored configuration without a warning", said)

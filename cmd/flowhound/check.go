@@ -27,8 +27,8 @@ A missing or damaged asn_database is an error too.
 It warns of what would stop flowhound run on this machine, such as a missing secret or a
 port in use. Warnings go to standard error and leave the exit status at 0.
 
-With --all, it prints every key with its meaning. Without FILE, it checks setup.yaml in the
-state directory, or else prints a template. JSON always has every key.`,
+With --all, it prints every key with its meaning. Without FILE, it checks the file of
+flowhound setup, or else prints a template. JSON always has every key.`,
 		Example: "  flowhound check flowhound.yaml\n  flowhound check --all flowhound.yaml\n  flowhound check > template.yaml",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -44,7 +44,7 @@ state directory, or else prints a template. JSON always has every key.`,
 		if len(args) == 1 {
 			path = args[0]
 		}
-		cfg, err := app.LoadConfig(cmp.Or(path, defaults.OwnConfig("")), nil)
+		cfg, err := app.LoadConfig(cmp.Or(path, defaults.SetupConfig("")), nil)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"flag"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -16,6 +17,9 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 // TestMain lets scripts and end-to-end tests run this test binary as the
 // program itself.
 func TestMain(m *testing.M) {
+	if isProgram := filepath.Base(os.Args[0]) == "flowhound"; !isProgram {
+		_ = os.Setenv("XDG_STATE_HOME", "/nonexistent") // commands would read the developer's own setup.yaml
+	}
 	testscript.Main(m, map[string]func(){"flowhound": main})
 }
 

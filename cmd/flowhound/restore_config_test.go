@@ -54,3 +54,19 @@ func TestRestoreChecksConfiguration(t *testing.T) {
 		t.Errorf("without a configuration: got status %d and %q, want a warning", status, said)
 	}
 }
+
+// A node that follows the backup's configuration to an empty directory would notify everybody again.
+func TestRestoreRefusesConfigurationOfAnotherPlace(t *testing.T) {
+	t.Parallel()
+	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "backup.tar")
+	a := startConfigured(t, dir, func(config string) string { return config + "services: [feeds]\n" })
+	if status, said := invoke(t, "backup", archive, "--config", a.configFile()); status != 0 {
+		t.Fatal(said)
+	}
+	if status, said := invoke(t, "restore", archive, "--state-dir", t.TempDir()); status == 0 || !strings.Contains(said, "tar -xOf") {
+		t.Errorf("got status %d and %q, want a refusal with the way out", status, said)
+	}
+	if status, said := invoke(t, "setup", "--routers", "192.0.2.1", "--state-dir", dir); status == 0 || !strings.Contains(said, a.configFile()) {
+		t.Errorf("setup: got status %d and %q, want the file that the appliance reads", status, said)
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -102,7 +101,7 @@ func newRoleCommand(role app.Role, cmd *cobra.Command) *cobra.Command {
 // nextStep returns a last part for an appliance without a configuration. It speaks below the log of the start.
 func nextStep(w io.Writer, cfg app.Config) lifecycle.Part {
 	const advice = "\nFlowHound runs, but is not set up: it knows no customers, and sends no notices.\nNext, run this in a second terminal:\n\n    %s\n\n"
-	command := os.Args[0] + strings.TrimPrefix(cfg.Node().Command("setup"), "flowhound")
+	command := cli.AsCaller(cfg.Node().Command("setup"))
 	return lifecycle.Part{Name: "next step", Start: func(context.Context) error {
 		fmt.Fprintf(w, advice, command)
 		return nil

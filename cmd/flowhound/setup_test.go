@@ -35,7 +35,7 @@ func TestRunNamesTheNextStep(t *testing.T) {
 	cfg := app.DefaultConfig()
 	cfg.StateDir = "/srv/trial"
 	var said strings.Builder
-	if err := nextStep(&said, cfg).Start(t.Context()); err != nil || !strings.Contains(said.String(), os.Args[0]+" setup --state-dir /srv/trial\n") {
+	if err := nextStep(&said, cfg).Start(t.Context()); err != nil || !strings.Contains(said.String(), "flowhound setup --state-dir /srv/trial\n") {
 		t.Errorf("got %q, %v, want the command that sets this node up", &said, err)
 	}
 }

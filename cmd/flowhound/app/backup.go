@@ -26,7 +26,10 @@ func (c Config) Machine() backup.Machine {
 	m := backup.Machine{
 		Dir: c.StateDir, Keys: c.Collector.Keys.File, Log: c.log(), Subscribers: c.Collector.Subscribers.File,
 		Others: []string{c.Collector.Templates.File, events}, Fits: c.fits,
-		Packaged: cmp.Or(c.File, defaults.NodeConfig(c.StateDir)) == defaults.PackageConfig,
+	}
+	file := cmp.Or(c.File, defaults.NodeConfig(absolute(c.StateDir)))
+	if file != filepath.Join(absolute(c.StateDir), defaults.ConfigName) {
+		m.ConfigElsewhere = file
 	}
 	for _, use := range c.fileUses() {
 		m.Inputs = append(m.Inputs, use.reads...)

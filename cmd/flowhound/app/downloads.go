@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -51,6 +52,7 @@ func (a *App) useDownloads(cfg Config) {
 
 // downloadProblems returns the feeds whose last download failed, and the subscriptions without reports.
 func (a *App) downloadProblems() (problems []problem.Problem) {
+	const week = 7 * 24 * time.Hour
 	for _, s := range a.downloads.States() {
 		p := problem.Problem{Topic: "feeds", Page: "feeds"}
 		isSubscribed := s.Feed.Source != "" && s.HasTried
@@ -60,10 +62,10 @@ func (a *App) downloadProblems() (problems []problem.Problem) {
 			p.Level = problem.Fault
 			p.Text = fmt.Sprintf("The download of the feed %s failed: %v. %s", s.Name, s.Err, advice)
 			p.Command = command
-		case isSubscribed && manifest.Read(s.Feed.Path).Newest.IsZero():
+		case isSubscribed && time.Since(manifest.Read(s.Feed.Path).Newest) > week:
 			p.Level = problem.Setup
 			p.Text = "Shadowserver accepts the key of the feed " + s.Name + " but lists no report of the last week. " +
-				"Unless your subscription is new, ask Shadowserver to link the key to it."
+				"Unless your subscription is new, ask Shadowserver whether it is active, and linked to the key."
 		default:
 			continue
 		}

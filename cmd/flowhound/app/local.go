@@ -16,7 +16,7 @@ import (
 func (a *App) offerLocal(context.Context) error {
 	host, _, _ := net.SplitHostPort(a.cfg.HTTP.Listen)
 	_, port, _ := net.SplitHostPort(a.HTTPAddress())
-	listener, local, err := login.Listen(a.cfg.StateDir, net.JoinHostPort(host, port))
+	listener, local, err := login.Listen(a.cfg.StateDir, net.JoinHostPort(host, port), a.cfg.File)
 	if err != nil {
 		a.deps.Logger.Error("commands need a login of their own while this process runs", "err", err)
 		return nil

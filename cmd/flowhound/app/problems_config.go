@@ -52,6 +52,9 @@ func (a *App) edits(inForce Config) checklist.Edits {
 	if a.deps.Load == nil {
 		return e
 	}
+	if info, err := os.Stat(e.File); err == nil && !info.Mode().IsRegular() { // a pipe can be read only once
+		return e
+	}
 	edited, err := a.deps.Load()
 	if err == nil {
 		edited.settle()

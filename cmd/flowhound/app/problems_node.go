@@ -20,7 +20,7 @@ func (a *App) node() checklist.Node {
 // Node returns the flags with which commands find the node of this configuration.
 func (c Config) Node() checklist.Node {
 	c.settle()
-	n := checklist.Node{File: c.File, Packaged: c.File == defaults.PackageConfig}
+	n := checklist.Node{File: c.File, Packaged: c.File == defaults.PackageConfig, IsSetUp: c.Services != nil}
 	dir := absolute(c.StateDir)
 	if n.File == filepath.Join(dir, defaults.ConfigName) {
 		n.File = ""

@@ -24,10 +24,10 @@ func AddConfigFlags(cmd *cobra.Command) func() (app.Config, error) {
 // addStateFlags gives cmd the flags that find a state directory, and returns what loads the
 // configuration; more, which may be nil, applies further flags.
 func addStateFlags(cmd *cobra.Command) func(more func(*app.Config)) (app.Config, error) {
-	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML); without it, "+defaults.ConfigName+" in the state directory, or else the built-in defaults")
+	file := cmd.Flags().StringP("config", "c", "", "configuration `file` (YAML); without it, that of flowhound setup, or else the built-in defaults")
 	state := cmd.Flags().String("state-dir", "", "state `directory` (overrides state_dir); reveal and lookup find its keys through FLOWHOUND_STATE_DIR")
 	return func(more func(*app.Config)) (app.Config, error) {
-		return app.LoadConfig(cmp.Or(*file, defaults.OwnConfig(*state)), func(c *app.Config) {
+		return app.LoadConfig(cmp.Or(*file, defaults.SetupConfig(*state)), func(c *app.Config) {
 			c.StateDir = cmp.Or(*state, c.StateDir)
 			if more != nil {
 				more(c)

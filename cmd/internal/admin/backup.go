@@ -58,6 +58,9 @@ key file. It also has the configuration that flowhound setup wrote, but no downl
 			return fmt.Errorf("backup: %w", err)
 		}
 		tellBackup(cmd.ErrOrStderr(), "wrote", made)
+		if isUnread := made.HasConfig() && cfg.File == ""; isUnread && !made.Stopped {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning: your own files that the configuration names are missing: pass it with --config")
+		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "the archive holds this node's keys and secrets and is not encrypted: keep it private")
 		return nil
 	}
@@ -75,7 +78,7 @@ It keeps the newer records of tickets and blackhole routes, which a restore does
 Logins, secrets and your own files stay in place. A configuration that does not fit the
 backup is refused. The restored appliance sends no notice until flowhound report resume.
 If log.url is set, the contact log is restored to that server, which must not have one yet.`,
-		Example: "  flowhound restore --check flowhound.tar\n  flowhound restore --replace flowhound.tar",
+		Example: "  flowhound restore --check flowhound.tar\n  systemctl stop 'flowhound*' && flowhound restore --replace flowhound.tar",
 		Args:    cli.WantOne("the file that flowhound backup wrote"),
 	}
 	load := addNodeFlags(cmd)
@@ -103,8 +106,9 @@ If log.url is set, the contact log is restored to that server, which must not ha
 			return err
 		}
 		machine := cfg.Machine()
+		archived := &archivedConfig{archive: args[0], machine: machine, warnings: cmd.ErrOrStderr()}
 		if cfg.File == "" {
-			machine.Fits = onlyWarn(cmd.ErrOrStderr(), machine.Fits)
+			machine.Fits = archived.fits
 		}
 		done, err := backup.Restore(cmd.Context(), f, machine, *replace, recordReaders, keyholder.CommandRequest(cmd))
 		if errors.Is(err, backup.ErrNotEmpty) {
@@ -120,56 +124,30 @@ If log.url is set, the contact log is restored to that server, which must not ha
 		if len(done.Left) > 0 {
 			fmt.Fprintln(cmd.OutOrStdout(), "left your own files in place:", escape.Line(strings.Join(done.Left, ", ")))
 		}
+		if err := archived.install(cmd.OutOrStdout()); err != nil {
+			return err
+		}
 		sendsItself := cfg.Runs(app.ReportService) || done.HasConfig()
 		tellRecords(cmd.OutOrStdout(), done, sendsItself)
-		tellSetup(cmd.OutOrStdout(), done, args[0], configFileOf(cfg, machine))
+		tellSetup(cmd.OutOrStdout(), done, args[0], cmp.Or(machine.ConfigElsewhere, filepath.Join(machine.Dir, defaults.ConfigName)))
 		if sendsItself {
-			fmt.Fprintf(cmd.OutOrStdout(), pausedNotices, cfg.Node().Command("report resume"))
+			fmt.Fprintf(cmd.OutOrStdout(), pausedNotices, cli.AsCaller(cfg.Node().Command("report resume")))
 		}
 		return nil
 	}
 	return cmd
 }
 
-// addNodeFlags is addStateFlags that also finds the package's configuration, if flowhound setup has
-// written it. Any other applies only with --config.
+// addNodeFlags is addStateFlags for commands that must work although the file that they find is invalid.
 func addNodeFlags(cmd *cobra.Command) func() (app.Config, error) {
 	load := addStateFlags(cmd)
 	return func() (app.Config, error) {
-		dir := cmd.Flag("state-dir").Value.String()
-		if cmd.Flags().Changed("config") || defaults.NodeConfig(dir) != defaults.PackageConfig {
-			return load(nil)
+		cfg, err := load(nil)
+		if err == nil || cmd.Flags().Changed("config") {
+			return cfg, err
 		}
-		cfg, err := app.LoadConfig(defaults.PackageConfig, func(c *app.Config) { c.StateDir = cmp.Or(dir, c.StateDir) })
-		if err != nil {
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning: going on without the configuration:", escape.Lines(err.Error()))
-		}
-		if err != nil || len(cfg.Services) == 0 {
-			return load(nil)
-		}
-		return cfg, nil
-	}
-}
-
-// configFileOf returns the file that a restored appliance will read.
-func configFileOf(cfg app.Config, m backup.Machine) string {
-	if m.Packaged {
-		return defaults.PackageConfig
-	}
-	return cmp.Or(cfg.File, filepath.Join(m.Dir, defaults.ConfigName))
-}
-
-// onlyWarn makes a warning of what fits refuses: the appliance may have a configuration that the
-// command was not given.
-func onlyWarn(w io.Writer, fits func(dir string) error) func(dir string) error {
-	return func(dir string) error {
-		if _, err := os.Stat(filepath.Join(dir, defaults.ConfigName)); err == nil {
-			return nil // the backup brings its own
-		}
-		if err := fits(dir); err != nil {
-			fmt.Fprintln(w, "warning: without --config the defaults apply, and", err)
-		}
-		return nil
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: going on without the configuration:", escape.Lines(err.Error()))
+		return app.LoadConfig("", func(c *app.Config) { c.StateDir = cmp.Or(cmd.Flag("state-dir").Value.String(), c.StateDir) })
 	}
 }
 

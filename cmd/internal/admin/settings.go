@@ -44,7 +44,7 @@ func OfferConfig(parent *cobra.Command) {
 
 // applyOwnSettings goes on with the defaults if the file is broken: the appliance may run nevertheless.
 func applyOwnSettings(cmd *cobra.Command) {
-	path := defaults.OwnConfig("")
+	path := defaults.SetupConfig("")
 	bound := cli.Bound(cmd)
 	// Other keys belong to another node, whose table of subscribers is beside them.
 	if path == "" || len(bound) == 0 || cmd.Flags().Changed(bound[cli.KeyFile]) {

@@ -43,8 +43,9 @@ type Machine struct {
 	Inputs []string
 	// Config is the configuration file that a backup shall have, "" for that of the state directory, if any.
 	Config string
-	// Packaged says that the appliance reads the package's configuration, so a restore brings no second one.
-	Packaged bool
+	// ConfigElsewhere is the file that the appliance reads in place of the state directory's, so that a
+	// restore brings no second one.
+	ConfigElsewhere string
 	// Fits, unless it is nil, says why the appliance would not start on the files of a backup in dir.
 	Fits func(dir string) error
 }
@@ -71,7 +72,7 @@ func Write(ctx context.Context, w io.Writer, m Machine, r pseudonym.Request) (*M
 	source, err := dial(ctx, m.Dir)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		err = a.addStopped(root)
+		err = a.addStopped(root, m)
 	case err == nil:
 		defer source.Close()
 		err = a.addRunning(root, m, source)
@@ -146,16 +147,14 @@ func (a *archive) addSnapshot(root *os.Root) (at uint64, err error) {
 }
 
 // addStopped adds the files of a state directory that nobody uses, the log's too, but for the keys.
-func (a *archive) addStopped(root *os.Root) error {
+func (a *archive) addStopped(root *os.Root, m Machine) error {
 	unlock, err := lock(root)
 	if err != nil {
 		return fmt.Errorf("%w, which does not offer backups because it is starting, is an earlier release, or is in another network namespace; stop it, or run the backup in its namespace", err)
 	}
 	defer unlock()
 	a.Stopped = true
-	return a.addTree(root, func(name string) bool {
-		return entryFor(topOf(name)).copied != never && !isKeyHolders(name) && !isSubscribers(name)
-	})
+	return a.addTree(root, m.isCopiedStopped)
 }
 
 // isKeyHolders reports whether a name is that of the key file, of the announced routes or of a file of the audit chain.

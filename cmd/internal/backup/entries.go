@@ -77,7 +77,7 @@ func nameIn(dir, file string) (name string) {
 // yieldToOperator unstages what would replace the operator's entries, of which the backup has older copies.
 func (s *restore) yieldToOperator() error {
 	names := slices.Clone(s.Left)
-	if s.Packaged {
+	if s.ConfigElsewhere != "" {
 		names = append(names, defaults.ConfigName)
 	}
 	for _, name := range names {

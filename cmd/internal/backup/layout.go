@@ -117,6 +117,15 @@ func (m Machine) isSettled(name string) bool {
 	})
 }
 
+// isCopiedStopped reports whether a path is copied with the tree of a stopped node.
+func (m Machine) isCopiedStopped(name string) bool {
+	if topOf(name) == defaults.DownloadsName {
+		isOperators := m.Config == "" && isMissing(path.Join(m.Dir, defaults.ConfigName))
+		return isOperators
+	}
+	return entryFor(topOf(name)).copied != never && !isKeyHolders(name) && !isSubscribers(name)
+}
+
 // hasOwnTurn reports whether the configuration makes a path that of the keys, the table or their companions.
 func (m Machine) hasOwnTurn(name string) bool {
 	if keys := nameIn(m.Dir, m.Keys); keys != "" && path.Dir(name) == path.Dir(keys) {

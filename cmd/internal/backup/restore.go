@@ -75,7 +75,7 @@ func Restore(ctx context.Context, in io.ReadSeeker, m Machine, replace bool, rea
 	defer root.Close()
 	unlock, err := claim(ctx, root)
 	if err != nil {
-		return nil, fmt.Errorf("%w: stop it first", err)
+		return nil, fmt.Errorf("%w: stop it first, under systemd with its sockets: systemctl stop 'flowhound*'", err)
 	}
 	defer unlock()
 	unlockReport, err := lockReport(root)

@@ -45,7 +45,7 @@ func TestSecretsArePrivateAndStay(t *testing.T) {
 func TestConfigurationOfThePackage(t *testing.T) {
 	from, checkout, packaged := newMachine(t), newMachine(t), newMachine(t)
 	run(t, from)
-	from.Config, packaged.Packaged = filepath.Join(t.TempDir(), "flowhound.yaml"), true
+	from.Config, packaged.ConfigElsewhere = filepath.Join(t.TempDir(), "flowhound.yaml"), "/etc/flowhound.yaml"
 	writeFiles(t, "", "in use", from.Config)
 	writeFiles(t, from.Dir, "stale", "setup.yaml")
 	archive := backUp(t, from)
@@ -109,5 +109,17 @@ func TestNoStartWithoutThePause(t *testing.T) {
 	must(t, err)
 	if paused, err := report.StoreIn(m.Dir).IsPaused(); !paused || !done.Tickets.Kept {
 		t.Errorf("got paused %t, %v and %+v", paused, err, done.Tickets)
+	}
+}
+
+// The folder downloads is FlowHound's only on a node that flowhound setup has made.
+func TestOperatorsDownloadsAreCopied(t *testing.T) {
+	m := newMachine(t)
+	if !m.isCopiedStopped("downloads/own.txt") {
+		t.Error("the operator's file is left out")
+	}
+	writeFiles(t, m.Dir, "services: [feeds]", "setup.yaml")
+	if m.isCopiedStopped("downloads/shadowserver") {
+		t.Error("downloaded reports are copied")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"regexp"
 	"syscall"
 )
 
@@ -20,10 +21,10 @@ const (
 	DownloadsName = "downloads"  // a folder of feeds and abuse reports
 )
 
-// OwnConfig returns the configuration that flowhound setup has written into a state directory, or ""
+// ownConfig returns the configuration that flowhound setup has written into a state directory, or ""
 // if there is none. An empty stateDir means the default. Another user's file does not count: a service
 // must not choose the paths to which root's commands write.
-func OwnConfig(stateDir string) string {
+func ownConfig(stateDir string) string {
 	stateDir = cmp.Or(stateDir, StateDir())
 	if stateDir == "" {
 		return ""
@@ -39,11 +40,26 @@ func OwnConfig(stateDir string) string {
 	return path
 }
 
-// NodeConfig is [OwnConfig], but prefers the package's file for the package's state directory.
+// NodeConfig is [ownConfig], but prefers the package's file for the package's state directory.
 func NodeConfig(stateDir string) string {
 	isService := filepath.Clean(cmp.Or(stateDir, StateDir())) == serviceStateDir
 	if _, err := os.Stat(PackageConfig); err == nil && isService {
 		return PackageConfig
 	}
-	return OwnConfig(stateDir)
+	return ownConfig(stateDir)
+}
+
+var servicesKey = regexp.MustCompile(`(?m)^(|\{|\{.*,) *"?services"? *:`)
+
+// SetupConfig is [NodeConfig], but only for a file that flowhound setup has written. Commands read it
+// without --config.
+func SetupConfig(stateDir string) string {
+	file := NodeConfig(stateDir)
+	if file != PackageConfig {
+		return file
+	}
+	if text, _ := os.ReadFile(file); !servicesKey.Match(text) {
+		return ownConfig(stateDir)
+	}
+	return file
 }

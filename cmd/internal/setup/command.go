@@ -3,6 +3,7 @@ package setup
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,7 @@ It shows its changes before it makes them, and keeps your own edits and comments
 Name a TOPIC to change an answer:
 
 %s
-Flags answer without a terminal. Setup then asks nothing, and changes only what they name. It
+Flags answer without a terminal. Setup then asks nothing, and skips the other topics. It
 accepts no proposal, because flows can be forged: see flowhound exporters and flowhound customers.
 
 To move a trial with its keys and verdicts, install the package, and run as root:
@@ -91,12 +92,19 @@ type result struct {
 	Changes []string `json:"changes"`
 }
 
-// answersOf returns the values of the topics' flags. Those of a repeated flag make one list.
+// listFlags can be repeated. Of any other flag, the last value counts.
+var listFlags = []flag{accountingFromFlag, routersFlag, customersFlag, uplinksFlag}
+
+// answersOf returns the values of the topics' flags.
 func answersOf(cmd *cobra.Command) map[flag]string {
 	answers := map[flag]string{}
 	for _, t := range topics {
 		for _, f := range t.flags {
-			if values, _ := cmd.Flags().GetStringArray(f.name); cmd.Flags().Changed(f.name) {
+			values, _ := cmd.Flags().GetStringArray(f.name)
+			if len(values) > 1 && !slices.Contains(listFlags, f) {
+				values = values[len(values)-1:]
+			}
+			if cmd.Flags().Changed(f.name) {
 				answers[f] = strings.Join(values, " ")
 			}
 		}

@@ -59,7 +59,10 @@ func (s *session) askConsole() {
 	if isLoopback(host) {
 		s.draft.set("http.listen", net.JoinHostPort("127.0.0.1", port))
 		s.draft.remove("http", "web_config")
-		s.draft.set("report.console", "http://"+net.JoinHostPort("127.0.0.1", port))
+		isDirect := s.node.cfg.Report.Console == "https://"+net.JoinHostPort(s.consoleHost(), port)
+		if isDirect { // a reverse proxy's URL stays
+			s.draft.remove("report", "console")
+		}
 		return
 	}
 	if s.lacksLogin() {
@@ -143,6 +146,8 @@ func (s *session) makeCertificate(host string) error {
 	}
 	s.draft.putSecret(webCertificate, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})))
 	s.draft.putSecret(webKey, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
-	s.say("Browsers will ask you to accept the certificate. Its SHA-256 fingerprint is %x.", sha256.Sum256(certificate))
+	if !s.isDryRun {
+		s.say("Browsers will ask you to accept the certificate. Its SHA-256 fingerprint is %x.", sha256.Sum256(certificate))
+	}
 	return nil
 }

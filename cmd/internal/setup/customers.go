@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/checklist"
 	"github.com/flowhound/flowhound/cmd/internal/keyholder"
 	"github.com/flowhound/flowhound/cmd/internal/query"
 	"github.com/flowhound/flowhound/internal/config"
@@ -73,8 +74,8 @@ func (s *session) analyseTraffic() (cover.Proposal, error) {
 	case err != nil:
 		return proposal, err
 	case proposal.Links == 0:
-		wait := s.node.cfg.Slice + s.node.cfg.Collector.Grace
-		return proposal, fmt.Errorf("the first analysis of the flows is due within %s", config.Inline(wait.Round(time.Second)))
+		next := checklist.NextAnalysis(time.Now(), s.node.cfg.Slice, s.node.cfg.Collector)
+		return proposal, fmt.Errorf("the next analysis of the flows is at %s", next)
 	case len(proposal.Prefixes) == 0:
 		return proposal, errors.New("no prefix stands out in the traffic so far")
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"net/mail"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -111,14 +112,25 @@ func checkDestination(answer string) error {
 	return nil
 }
 
-func (d desk) askWebhook(url string, current output.Config) {
-	d.draft.set(at(d.key, "url"), url)
+func (d desk) askWebhook(address string, current output.Config) {
+	d.draft.set(at(d.key, "url"), address)
+	if hostOf(address) != hostOf(current.URL) {
+		d.draft.remove(d.key, "http_config") // its token is for the old server
+	}
 	d.draft.set(at(d.key, "format"), cmp.Or(current.Format, output.Native.Format))
 	d.draft.remove(d.key, "mail", "from", "smtp", "user", "password_file", "ca_file")
 	d.askSecret(secret{
 		flag: deskSecretFlag, prompt: "Signing secret, whsec_…",
 		key: at(d.key, "secret_file"), current: current.SecretFile, name: webhookSecret, generate: newWebhookSecret,
 	})
+}
+
+func hostOf(address string) string {
+	u, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	return u.Hostname()
 }
 
 // newWebhookSecret returns a secret in the form of Standard Webhooks.
@@ -152,6 +164,9 @@ func (d desk) askMail(to string, current output.Config) {
 		return
 	}
 	d.draft.set(at(d.key, "user"), user)
+	if hostOf("//"+server) != hostOf("//"+current.SMTP) {
+		current.PasswordFile = "" // it is for the old server
+	}
 	d.askSecret(secret{flag: deskSecretFlag, prompt: "SMTP password", key: at(d.key, "password_file"), current: current.PasswordFile, name: "smtp"})
 }
 

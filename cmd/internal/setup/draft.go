@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
-	"github.com/flowhound/flowhound/internal/atomicfile"
 	"github.com/flowhound/flowhound/internal/config"
 	"github.com/flowhound/flowhound/internal/config/edit"
 	"github.com/flowhound/flowhound/internal/textfile"
@@ -129,8 +127,7 @@ func (d *draft) touches(section string, secrets ...string) bool {
 
 // needsRestart reports whether a change is one that a reload does not apply.
 func (d *draft) needsRestart() bool {
-	isUnknownFile := d.original == nil
-	return isUnknownFile || d.touches("http") || d.touches(radiusKey, d.node.secretFile(radiusSecret))
+	return d.touches("http") || d.touches(radiusKey, d.node.secretFile(radiusSecret))
 }
 
 // save writes the configuration last: no port opens before its login and its secret exist.
@@ -151,24 +148,11 @@ func (d *draft) save() error {
 	if d.after == d.before {
 		return nil
 	}
-	if d.original != nil {
-		if err := writePrivate(d.node.file+".bak", string(d.original)); err != nil {
-			return err
-		}
+	mode := fs.FileMode(0o600)
+	if d.node.file == defaults.PackageConfig {
+		mode = 0o644 // its dynamic user has to read it
 	}
-	return replaceFile(d.node.file, d.after.String())
-}
-
-// replaceFile keeps a file's owner and mode, and a symbolic link to it.
-func replaceFile(path, content string) error {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
-	mode := fs.FileMode(0o644) // the package's dynamic user has to read it
-	if info, err := os.Stat(path); err == nil {
-		mode = info.Mode().Perm()
-	}
-	return atomicfile.WriteIf(path, writer(content), func() error { return os.Chmod(path+atomicfile.TempSuffix, mode) })
+	return config.Save(d.node.file, []byte(d.after.String()), mode)
 }
 
 func exists(path string) bool {

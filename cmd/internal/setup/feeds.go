@@ -17,13 +17,13 @@ import (
 
 const (
 	feedsKey     = "collector.feeds"
-	shadowserver = "shadowserver"
+	shadowserver = seeds.Shadowserver
 )
 
 var (
 	feedFlag         = flag{"feed", "add the free C2 feed of this `name`: " + offerNames()}
 	feedKeyFlag      = flag{"feed-key-file", "a `file` with your key for it"}
-	shadowserverFlag = flag{"shadowserver-key-file", "a `file` with the key and the secret of Shadowserver's API"}
+	shadowserverFlag = flag{"shadowserver-key-file", "a `file` with Shadowserver's API key and secret, one on each line"}
 )
 
 var feedTopic = topic{
@@ -97,6 +97,9 @@ func (s *session) askFeed() {
 		for _, o := range download.Offers {
 			s.tellOffer(o)
 		}
+	}
+	if s.isAnswered(feedKeyFlag) {
+		q.fallback = s.findFeed(func(f seeds.Feed) bool { return isC2(f) && f.KeyFile != "" })
 	}
 	answer := s.ask(q)
 	for _, o := range download.Offers {

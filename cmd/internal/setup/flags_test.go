@@ -21,7 +21,8 @@ func localFeeds(t *testing.T) string {
 	mux := http.NewServeMux()
 	mux.Handle(standin.BasePath, standin.New("api-key", "api-secret"))
 	mux.Handle("/fox/fox-key", standin.Answer(http.StatusOK, "203.0.113.9\n"))
-	mux.Handle("/fox/", standin.Answer(http.StatusForbidden, ""))
+	mux.Handle("/fox/hunter2", standin.Answer(http.StatusForbidden, ""))
+	mux.Handle("/fox/expired", standin.Answer(http.StatusOK, "That is not a valid key.\n"))
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 	return fmt.Sprintf(`  feeds:
@@ -95,6 +96,8 @@ func TestBadAnswersChangeNothing(t *testing.T) {
 		{mail + " --smtp-user anna", "--desk-secret-file"},
 		{mail + " --desk-secret-file " + wrong, "--smtp-user"},
 		{mail + " --smtp-ca-file " + relay.CAFile + " --smtp-user anna --desk-secret-file " + wrong, "test of the desk"},
+		{"--feed-key-file " + s.input("expired"), "refuses the key"},
+		{"--feed-key-file " + s.input("unknown"), "404"},
 		{"--feed feodo", "threatfox, maltrail"},
 		{"--feed threatfox --feed-key-file " + s.input("hunter2"), "refuses the key"},
 		{"--shadowserver-key-file " + s.input("hunter2"), "key and the secret"},
@@ -128,11 +131,11 @@ func TestHandEditsStay(t *testing.T) {
 func TestWhoSendsAndReviews(t *testing.T) {
 	const output = "  outputs: {log: {format: ecs, file: $STATE_DIR/log.jsonl}}\n"
 	for name, c := range map[string]struct{ report, want string }{
-		"new node":                {"", "[report feeds] []"},
-		"outputs that never sent": {output, "[report feeds] []"},
-		"chosen kinds":            {output + "  automatic: [scan]\n", "[report feeds] [scan]"},
-		"sending turned off":      {output + "services: []\n", "[] [all]"},
-		"one of several nodes":    {output + "log: {url: 'nats://127.0.0.1:1'}\n", "[feeds] [all]"},
+		"new node":             {"", "[report feeds] []"},
+		"a stopped sender's":   {output, "[feeds] [all]"},
+		"chosen kinds":         {"  automatic: [scan]\n", "[report feeds] [scan]"},
+		"sending turned off":   {output + "services: []\n", "[] [all]"},
+		"one of several nodes": {"log: {url: 'nats://127.0.0.1:1'}\n", "[feeds] [all]"},
 	} {
 		s := newSite(t, "", c.report)
 		s.setUp("--customers", "198.51.100.0/24")
@@ -189,5 +192,31 @@ func TestOfferNamesItsTerms(t *testing.T) {
 func TestNoRestartIntoAFailure(t *testing.T) {
 	s := newSite(t, "  subscribers: {lines: $STATE_DIR/gone.csv}\n", "")
 	_, said := s.try("--accounting-from", "192.0.2.1", "--accounting-port", s.freePort())
-	s.wantIn(said, "saved, but not in force", "gone.csv")
+	s.wantIn(said, "not in force", "gone.csv")
+
+	s = newSite(t, "  feeds: {own: {role: c2, path: $STATE_DIR/gone.txt}}\n", "") // it starts without a feed
+	s.setUp("--accounting-from", "192.0.2.1", "--accounting-port", s.freePort())
+}
+
+func TestCredentialsStayWithTheirServer(t *testing.T) {
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if token := r.Header.Get("Authorization"); token != "" {
+			t.Errorf("the new desk got %s", token)
+		}
+	}))
+	defer hook.Close()
+	s := newSite(t, "", "  outputs: {desk: {format: flowhound, url: 'https://old.isp.example/', http_config: $STATE_DIR/token}}\n")
+	s.write(filepath.Join(s.dir, "token"), "bearer_token: old")
+	s.setUp("--desk", hook.URL)
+
+	s = newSite(t, "", "  outputs: {desk: {mail: a@isp.example, from: b@isp.example, smtp: 'old.isp.example:587', user: a, password_file: $STATE_DIR/token}}\n")
+	s.write(filepath.Join(s.dir, "token"), "old")
+	_, said := s.try("--smtp", smtptest.Start(t, smtptest.Options{}).Address)
+	s.wantIn(said, "--desk-secret-file: this secret is required")
+}
+
+func TestReverseProxyKeepsItsURL(t *testing.T) {
+	s := newSite(t, "", "  console: https://noc.isp.example/flowhound\n")
+	s.setUp("--console", "localhost")
+	s.wantIn(s.config().Report.Console, "noc.isp.example/flowhound")
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
+	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/cmd/internal/query"
@@ -64,6 +65,15 @@ func (n *node) load() (err error) {
 	return err
 }
 
+// checkIsInUse refuses to edit a file that the running appliance does not read.
+func (n node) checkIsInUse(ctx context.Context) error {
+	local, _ := login.FindLocal(ctx, n.stateDir)
+	if local.Config == "" || local.Config == n.file {
+		return nil
+	}
+	return fmt.Errorf("the running appliance reads %s: pass that with --config", local.Config)
+}
+
 // checkWritable finds out before the first question whether the answers can be saved.
 func (n node) checkWritable() error {
 	if err := os.MkdirAll(n.stateDir, 0o700); err != nil {
@@ -82,7 +92,7 @@ func (n node) secretFile(name string) string {
 }
 
 // command words a command of flowhound for this node.
-func (n node) command(words string) string { return n.cfg.Node().Command(words) }
+func (n node) command(words string) string { return cli.AsCaller(n.cfg.Node().Command(words)) }
 
 // isService reports whether flowhound.service runs this node.
 func (n node) isService() bool {
@@ -101,12 +111,12 @@ func (n node) client(ctx context.Context) *query.Client {
 // activate puts the saved configuration in force where it can, and says what it did or what is left to do.
 func (n node) activate(ctx context.Context, needsRestart bool) (string, error) {
 	local, isRunning := login.FindLocal(ctx, n.stateDir)
-	if isRunning && !needsRestart {
+	if isRunning && !needsRestart && local.Config != "" {
 		return "FlowHound reloads its configuration.", n.reload(ctx, local)
 	}
 	// A restart that fails would end the collection of flows.
-	if err := errors.Join(n.cfg.Obstacles()...); err != nil {
-		return "", fmt.Errorf("mend this, and then restart FlowHound:\n%w", err)
+	if err := errors.Join(essentials(n.cfg).Obstacles()...); err != nil {
+		return "", fmt.Errorf("they are not in force until you mend this and restart FlowHound:\n%w", err)
 	}
 	switch {
 	case n.isService():
@@ -117,9 +127,19 @@ func (n node) activate(ctx context.Context, needsRestart bool) (string, error) {
 	return "Now start FlowHound:\n    " + n.command("run"), nil
 }
 
+// essentials drops the parts of a configuration whose files an appliance starts without.
+func essentials(cfg app.Config) app.Config {
+	cfg.Services = nil
+	cfg.ASNDatabase = ""
+	cfg.Collector.Feeds = nil
+	cfg.Collector.Seeds = nil
+	cfg.Collector.Subscribers.Kea.Files = nil
+	return cfg
+}
+
 func (n node) reload(ctx context.Context, local login.Local) error {
-	if n.isService() {
-		return systemctl(ctx, "reload", "flowhound") // which also reaches flowhound-report
+	if n.uses(ctx, reportUnit) {
+		return systemctl(ctx, "reload", "flowhound") // which reaches both services
 	}
 	conn, err := local.Dial(ctx)
 	if err != nil {
@@ -151,7 +171,7 @@ func (n node) uses(ctx context.Context, unit string) bool {
 
 func systemctl(ctx context.Context, verb, unit string) error {
 	if out, err := exec.CommandContext(ctx, "systemctl", verb, unit).CombinedOutput(); err != nil {
-		return fmt.Errorf("systemctl %s %s: %w: %s\nflowhound status tells the cause", verb, unit, err, bytes.TrimSpace(out))
+		return fmt.Errorf("systemctl %s %s failed: %w: %s\nflowhound status tells the cause", verb, unit, err, bytes.TrimSpace(out))
 	}
 	return nil
 }

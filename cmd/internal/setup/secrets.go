@@ -115,12 +115,8 @@ func writePrivate(path, content string) error {
 	if err := atomicfile.MakeDir(filepath.Dir(path)); err != nil {
 		return err
 	}
-	return atomicfile.Write(path, writer(content))
-}
-
-func writer(content string) func(io.Writer) error {
-	return func(w io.Writer) error {
+	return atomicfile.Write(path, func(w io.Writer) error {
 		_, err := io.WriteString(w, content)
 		return err
-	}
+	})
 }

@@ -44,10 +44,11 @@ func (s *session) takesReport(cfg app.Config) bool {
 		s.tellOnce("Only one of your nodes may send notices. If it is this one, add report to services.")
 		return false
 	}
-	if s.isFirstRun() {
-		return true
+	if len(s.node.cfg.Report.Outputs) == 0 {
+		return s.isFirstRun() || len(cfg.Report.Outputs) > 0
 	}
-	return len(cfg.Report.Outputs) > 0 && s.confirm("Nothing sends the notices. Shall FlowHound send them?", false)
+	// A sender that is only stopped may have these outputs.
+	return s.confirm("Nothing sends the notices. Shall FlowHound send them?", s.isFirstRun())
 }
 
 func (s *session) takesFeeds(cfg app.Config) bool {

@@ -42,6 +42,11 @@ type session struct {
 }
 
 func (s *session) run(named []string) error {
+	if !s.cmd.Flags().Changed("config") {
+		if err := s.node.checkIsInUse(s.cmd.Context()); err != nil {
+			return err
+		}
+	}
 	if !s.isDryRun {
 		if err := s.node.checkWritable(); err != nil {
 			return err
@@ -127,7 +132,7 @@ func (s *session) apply() error {
 	}
 	outcome, err := s.node.activate(s.cmd.Context(), s.draft.needsRestart())
 	if err != nil {
-		return fmt.Errorf("the changes are saved, but not in force: %w", err)
+		return fmt.Errorf("the changes are saved, but %w", err)
 	}
 	s.say("Saved. %s", outcome)
 	return nil

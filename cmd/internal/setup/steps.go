@@ -7,10 +7,12 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/flowhound/flowhound/cmd/internal/defaults"
 	"github.com/flowhound/flowhound/internal/config"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 // greet opens a first run. Under the package, it first points to a trial that would stay behind.
@@ -51,18 +53,16 @@ func (n node) stepsForTrial() string {
 
 // moveSteps returns the commands that move the state directory of a trial to the package.
 func moveSteps(dir string, isSetUp bool) string {
-	steps := []string{
-		"# stop the trial first",
-		"flowhound backup /root/trial.tar --state-dir " + dir,
-		"systemctl stop 'flowhound*'",
-	}
-	last := "flowhound setup"
+	const steps = `  # stop the trial first
+  flowhound backup /root/trial.tar --state-dir %s
+  systemctl stop 'flowhound*'
+  flowhound restore --replace /root/trial.tar
+  systemctl start flowhound
+  flowhound %s`
 	if isSetUp {
-		steps = append(steps, "install -m 644 "+filepath.Join(dir, defaults.ConfigName)+" "+defaults.PackageConfig)
-		last = "flowhound report resume"
+		return fmt.Sprintf(steps, dir, "report resume")
 	}
-	steps = append(steps, "flowhound restore --replace /root/trial.tar -c "+defaults.PackageConfig, "systemctl start flowhound", last)
-	return "  " + strings.Join(steps, "\n  ")
+	return fmt.Sprintf(steps, dir, "setup")
 }
 
 // tellNextSteps ends a run.
@@ -74,6 +74,11 @@ func (s *session) tellNextSteps() {
 			steps = append(steps, fmt.Sprintf(format, args...))
 		}
 	}
+	if len(s.made) == 0 {
+		for _, p := range s.pendingEdits() {
+			add(true, "%s\n%s", p.Text, p.Command)
+		}
+	}
 	isUnfinished := len(cfg.Collector.Exporters) == 0 || len(cfg.Collector.Customers) == 0
 	awaitsFlows := isUnfinished && !s.hasFlows()
 	add(awaitsFlows, "Let your routers export NetFlow, IPFIX or sFlow to UDP port %s: both directions, with TCP flags "+
@@ -83,22 +88,29 @@ func (s *session) tellNextSteps() {
 		"Send a copy of the RADIUS accounting to UDP port %s, with interim updates. The secret is in\n%s", ports(radius.Listen), radius.SecretFile)
 	webhook := s.node.secretFile(webhookSecret)
 	add(s.draft.secrets[webhook] != "", "Give your webhook the signing secret in\n%s", webhook)
-	add(isUnfinished, "When flows have arrived for %s, confirm your routers and prefixes:\n%s", config.Inline(cfg.Slice), s.node.command("setup"))
+	add(isUnfinished, "When flows have arrived for %s, confirm what it proposes from them:\n%s", config.Inline(cfg.Slice), s.node.command("setup"))
 	add(true, "See what is left to do:\n%s", s.node.command("status"))
 
 	s.say("\nNext:")
 	for _, step := range steps {
 		s.bullet(step)
 	}
-	if cfg.Report.Console != "" {
-		s.say("\nThe console is at %s/", strings.TrimSuffix(cfg.Report.Console, "/"))
-	}
+	s.say("\nThe console is at %s/", cfg.ReportDeps().Console)
 	if len(cfg.Report.Automatic) == 0 {
 		s.say("Each notice waits for your review on its page Tickets. After a week, list the kinds that you trust in report.automatic.")
 	}
 	if s.isFirstRun() && !s.node.isService() {
 		s.say("To move this set-up to the package later, see flowhound setup --help.")
 	}
+}
+
+// pendingEdits returns what the checklist says of earlier changes that are not in force.
+func (s *session) pendingEdits() []problem.Problem {
+	var list problem.List
+	if client := s.node.client(s.cmd.Context()); client != nil {
+		_ = client.Get(s.cmd.Context(), "/api/v1/problems", &list) // status would tell why
+	}
+	return slices.DeleteFunc(list.Problems, func(p problem.Problem) bool { return p.Topic != "config" })
 }
 
 func ports(addresses ...string) string {

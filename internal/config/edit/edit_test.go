@@ -14,6 +14,7 @@ var edits = []struct{ name, text, path, value, want string }{
 	{"quoted", `a: {é: "ü\"}", b: 'it''s #'}` + "\n", "a.b", "1", `a: {é: "ü\"}", b: 1}` + "\n"},
 	{"four spaces", "a:\n    b: 1 # one\n\n# next\nc: 2\n", "a.d.e", "3", "a:\n    b: 1 # one\n    d:\n      e: 3\n\n# next\nc: 2\n"},
 	{"commented section", "a: # off\n  # b: 1\nc: 2\n", "a.b", "3", "a: # off\n  b: 3\n  # b: 1\nc: 2\n"},
+	{"examples stay with their key", "a:\n  b: []\n  # - x\n\n# c\n", "a.d", "1", "a:\n  b: []\n  # - x\n  d: 1\n\n# c\n"},
 	{"null", "a: ~\nb:\n", "b", "[]", "a: ~\nb: []\n"},
 	{"after null", "a:\n  b:\nc: 1\n", "a.d", "2", "a:\n  b:\n  d: 2\nc: 1\n"},
 	{"after folded", "a:\n  b: >-\n    long\n    text\nc: 1\n", "a.d", "2", "a:\n  b: >-\n    long\n    text\n  d: 2\nc: 1\n"},

@@ -134,14 +134,11 @@ func (s source) end(n *yaml.Node) int {
 	return min(start+len(n.Value), s.nextLine(start)-1)
 }
 
-// afterBlock returns the start of the line after a block's last entry, and after what is indented below that.
+// afterBlock returns the start of the line after a block's last entry, and after the comments that are
+// indented as a part of the block.
 func (s source) afterBlock(n *yaml.Node) int {
-	deeper := strings.Repeat(" ", n.Column)
-	at := s.nextLine(s.end(n))
-	for strings.HasPrefix(string(s[at:]), deeper) {
-		at = s.nextLine(at)
-	}
-	return at
+	inside := regexp.MustCompile(`^(\n*` + strings.Repeat(" ", n.Column-1) + `[ #].*\n)*`)
+	return s.skip(s.nextLine(s.end(n)), inside)
 }
 
 func (s source) afterColon(key *yaml.Node) int { return s.skip(s.end(key), colon) }

@@ -27,6 +27,10 @@ func (l *list) undecided() (waiting []openCase, notified []uint32) {
 			continue
 		}
 		c := openCase{ListedCase: listed, convicts: convicts[listed.Number]}
+		isFromBeforePrefixes := c.Customers == nil && l.Detector.Overview.CustomersKnown
+		if isFromBeforePrefixes && c.convicts.Infected == 0 { // it has outside hosts, and clears by itself
+			continue
+		}
 		if c.convicts.Infected > 0 && l.hasTickets() {
 			c.tickets = l.TicketsOf(c.Number)
 		}

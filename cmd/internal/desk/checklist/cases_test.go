@@ -71,3 +71,12 @@ func TestOrderOfDecisions(t *testing.T) {
 	o.CustomersKnown = false
 	f("case")
 }
+
+func TestNoVerdictOnScannersFromBeforeThePrefixes(t *testing.T) {
+	f := finished()
+	f.Detector.Overview.CustomersKnown = true
+	f.Detector.Cases.Cases = make([]api.ListedCase, 1)
+	scan := &f.Detector.Cases.Cases[0]
+	scan.Kind, scan.Hosts, scan.State, scan.Alarm = "scan", 12, cases.Open, true
+	f.check(t)
+}

@@ -195,7 +195,7 @@ func TestNotices(t *testing.T) {
 	f.Tickets.Service.State, f.Parts = api.ReportCannotPoll, []problem.Problem{{Level: problem.Fault, Topic: "notices", Text: "Paused."}}
 	f.check(t, "Repair the notices. Paused.")
 	f.Tickets.Service.Outputs = []api.ReportOutput{{Name: "siem"}, {Name: "desk", Pending: 92, Error: "status 410", Gone: true}}
-	f.check(t, "92 events not delivered: status 410", "$ systemctl restart flowhound\n")
+	f.check(t, "92 events not delivered: status 410", "$ systemctl reload flowhound\n")
 	f.Tickets.Service.Outputs = []api.ReportOutput{{Name: "desk", Refused: 2}}
 	f.check(t, "refused 2 mails", "$ flowhound report status -c /etc/f.yaml")
 	f.Tickets.Service.Stopped = now

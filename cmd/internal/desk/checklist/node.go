@@ -14,13 +14,14 @@ type Node struct {
 	File, StateDir string
 	// Packaged says that File is the package's, which setup and status find alone.
 	Packaged bool
+	IsSetUp  bool // by flowhound setup, so that all commands find it
 }
 
 // Command words a command of flowhound that takes --config and --state-dir, such as "report resume".
 func (n Node) Command(words string) string {
 	command := "flowhound " + words
 	name, _, _ := strings.Cut(words, " ")
-	findsFile := n.Packaged && (name == "setup" || name == "status")
+	findsFile := n.Packaged && (n.IsSetUp || name == "setup" || name == "status")
 	if n.File != "" && !findsFile {
 		command += " -c " + quote(n.File)
 	}

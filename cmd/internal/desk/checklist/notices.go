@@ -70,22 +70,20 @@ func (l *list) checkOutput(o api.ReportOutput) {
 		e.text = "No notice would arrive: " + o.Error + "."
 	}
 	switch {
+	case o.Gone && l.Settings.Sends:
+		e.text += " It is not tried again until a reload."
+		e.command = l.Node.Reload()
 	case o.Gone:
 		e.text += " It is not tried again until a restart."
-		e.command = l.restartSender()
+		if l.Node.Unit != "" {
+			e.command = "systemctl restart flowhound-report"
+		}
 	case l.Settings.Sends && o.Name == "desk": // the output that setup writes
 		e.command = l.Node.Command("setup desk")
 	default:
 		e.text += " Check the receiver, and report.outputs." + o.Name + "."
 	}
 	l.fault(noticesTopic, e)
-}
-
-func (l *list) restartSender() string {
-	if l.Node.Unit != "" && !l.Settings.Sends {
-		return "systemctl restart flowhound-report"
-	}
-	return l.Node.Restart()
 }
 
 // checkQueues lists the notices that wait for a person.

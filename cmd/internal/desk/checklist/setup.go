@@ -1,6 +1,9 @@
 package checklist
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 const customersTopic = "customers"
 
@@ -23,7 +26,7 @@ func (l *list) checkCustomers() {
 	case c.CustomerPrefixes == 0:
 		e.text = effect
 		if d != nil && d.Overview.Epoch.Hosts == 0 {
-			e.text += " Prefixes are proposed after the next analysis, within " + span(d.SliceSeconds) + "."
+			e.text += " Prefixes are proposed after the next analysis, at " + NextAnalysis(l.Now, time.Duration(d.SliceSeconds*float64(time.Second)), l.Settings.Collector) + "."
 		}
 		l.setup(customersTopic, e)
 	case c.NoCustomer >= allWithoutCustomer:

@@ -40,12 +40,13 @@ type Local struct {
 	Address string `json:"address"` // host:port at which this machine reaches the HTTP port
 	Socket  string `json:"socket"`  // the random part of the socket's name
 	Token   string `json:"token"`   // the password of each request
+	Config  string `json:"config"`  // the file with which the appliance started, "" for none
 }
 
 // Listen opens the local socket of an appliance whose HTTP port listens on address, and publishes it
 // in the state directory until [Withdraw].
-func Listen(stateDir, address string) (net.Listener, Local, error) {
-	local := Local{Address: fromHere(address), Socket: rand.Text(), Token: rand.Text()}
+func Listen(stateDir, address, config string) (net.Listener, Local, error) {
+	local := Local{Address: fromHere(address), Socket: rand.Text(), Token: rand.Text(), Config: config}
 	listener, err := net.Listen("unix", local.socketName())
 	if err != nil {
 		return nil, Local{}, err
