@@ -50,7 +50,7 @@ func TestQueriesParse(t *testing.T) {
 }
 
 // The rule tests fail for a threshold that is off, and every alert has a test at running
-// appliances, but for two. A story has the metric of a confirmation that expires, which takes half a day.
+// appliances, but for four. A story has the metric of a confirmation that expires, which takes half a day.
 func TestRuleTestsBite(t *testing.T) {
 	dir := t.TempDir()
 	rules, err := os.ReadFile("alerts.yml")
@@ -61,7 +61,7 @@ func TestRuleTestsBite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	running := `"DetectorBehind" "ConfirmationExpires" "ReportRefused"` // see alerts_test.yml
+	running := `"DetectorBehind" "ConfirmationExpires" "ReportRefused" "DownloadFailing"` // see alerts_test.yml
 	for _, file := range []string{"alerts_test.go", "log_alerts_test.go", "mails_test.go", "report_test.go", "subscribers_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
