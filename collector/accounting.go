@@ -194,7 +194,8 @@ func (c *Collector) accounting() *Accounting {
 const (
 	conflictsEvery = 5 * time.Second
 	conflictNotice = "%d sessions or leases have an address that another subscriber holds too, so their flows count by address " +
-		"and notices name nobody: if several BNGs use one pool, give each its own entry in collector.exporters, with its NAS address"
+		"and notices name nobody: if several BNGs use one pool, give each its own entry in collector.exporters, with its NAS address; " +
+		"after a change of collector.subscribers.radius.name, wait until the sessions under the old names have timed out"
 )
 
 func (h *holders) countConflicts() {

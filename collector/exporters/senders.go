@@ -18,6 +18,8 @@ type Sender struct {
 	Address netip.Addr // the zero Addr if nothing has arrived
 	Last    time.Time  // of its newest packet
 	Silent  bool
+	// Uplinks are those that are listed, and SeenUplinks those that its flows suggest.
+	Uplinks, SeenUplinks []uint32
 }
 
 // Senders returns the admitted exporters, and the configured ones that have sent nothing. Its
@@ -40,7 +42,10 @@ func (r *Registry) Senders(known []decode.Exporter, limited []netip.Addr, nowMS 
 			l.adviseLimited(e.Address)
 		}
 		s = l.all[len(senders)]
-		senders = append(senders, Sender{s, e.Address, time.UnixMilli(e.LastSeenMS), *s.LastSeenSeconds > mostSilent})
+		sender := Sender{Status: s, Address: e.Address, Last: time.UnixMilli(e.LastSeenMS), Silent: *s.LastSeenSeconds > mostSilent}
+		sender.Uplinks = r.settings(e.Address).Uplinks
+		sender.SeenUplinks, _ = r.seenUplinks(e.Address)
+		senders = append(senders, sender)
 	}
 	l.addSilent()
 	for _, s := range l.all[len(senders):] {

@@ -128,6 +128,10 @@ func (r *Registry) proposedUplinks(from netip.Addr) (uplinks []uint32, spoofed i
 	if r.settings(from).Uplinks != nil {
 		return nil, 0
 	}
+	return r.seenUplinks(from)
+}
+
+func (r *Registry) seenUplinks(from netip.Addr) (uplinks []uint32, spoofed int) {
 	r.profiles.mu.Lock()
 	defer r.profiles.mu.Unlock()
 	if p := r.profiles.of[from]; p != nil {

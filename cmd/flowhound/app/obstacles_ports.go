@@ -53,7 +53,7 @@ func (c Config) portObstacles(self ownProcesses, unit *sandbox) (found []error) 
 			found = append(found, fmt.Errorf("%s: %s %s: %w", p.key, p.network, p.address, err))
 			continue
 		}
-		taken[p.network] = append(taken[p.network], wanted)
+		taken[p.network] = append([]socket{wanted}, taken[p.network]...) // a key says more than the process that holds its port
 	}
 	return found
 }

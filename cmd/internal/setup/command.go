@@ -24,7 +24,7 @@ Name a TOPIC to change an answer:
 Flags answer without a terminal. Setup then asks nothing, and skips the other topics. It
 accepts no proposal, because flows can be forged: see flowhound exporters and flowhound customers.
 
-To move a trial with its keys and verdicts, install the package, and run as root:
+To move a trial with its keys and verdicts, stop it, install the package, and run as root:
 
 %s`
 

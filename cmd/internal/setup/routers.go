@@ -117,13 +117,14 @@ func (s *session) addRouter(from config.Prefix) {
 	s.draft.set(at(routersKey, len(routers)), router{Name: name, From: []string{text}})
 }
 
-// offerToRemoveSilent mends a mistyped address. The last router stays, because an empty list admits everybody.
+// offerToRemoveSilent mends a mistyped or former address. The last router stays, because an empty list admits everybody.
 func (s *session) offerToRemoveSilent() {
 	for _, e := range s.exporters() {
 		routers := s.draft.config().Collector.Exporters
 		i := routerIndex(routers, e.Name)
-		mayGo := e.LastSeenSeconds == nil && i >= 0 && len(routers) > 1
-		if mayGo && s.confirm(e.Name+" has sent nothing. Remove it?", false) {
+		isSilent := e.LastSeenSeconds == nil || strings.HasPrefix(e.Problem, "silent")
+		mayGo := isSilent && i >= 0 && len(routers) > 1
+		if mayGo && s.confirm(e.Name+": "+e.Problem+". Remove it?", false) {
 			s.draft.remove(routersKey, i)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // greet opens a first run. Under the package, it first points to a trial that would stay behind.
 func (s *session) greet() {
 	if steps := s.node.stepsForTrial(); steps != "" {
-		s.say("There is a trial of FlowHound on this machine. To move it here with its keys and verdicts, run these commands as root:")
+		s.say("There is a trial of FlowHound on this machine. To move it here with its keys and verdicts, stop it, and run these commands as root:")
 		fmt.Fprintln(s.out, steps)
 		if s.isInteractive() && !s.confirm("Set up without it instead?", false) {
 			s.fail(errors.New("move the trial first"))
@@ -53,12 +53,12 @@ func (n node) stepsForTrial() string {
 
 // moveSteps returns the commands that move the state directory of a trial to the package.
 func moveSteps(dir string, isSetUp bool) string {
-	const steps = `  # stop the trial first
-  flowhound backup /root/trial.tar --state-dir %s
+	const steps = `  flowhound backup /root/trial.tar --state-dir %s
   systemctl stop 'flowhound*'
   flowhound restore --replace /root/trial.tar
   systemctl start flowhound
-  flowhound %s`
+  flowhound %s
+  # delete /root/trial.tar, and never start the trial again: it would send notices too`
 	if isSetUp {
 		return fmt.Sprintf(steps, dir, "report resume")
 	}

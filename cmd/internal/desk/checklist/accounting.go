@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/collector/subscribers/radius"
 )
@@ -33,8 +34,16 @@ func (l *list) checkAccounting() {
 // checkMistakes names only senders that are listed or have the secret, and so are no subscribers.
 func (l *list) checkMistakes() {
 	senders := map[radius.Cause][]string{}
+	awaitsNewSecret := slices.ContainsFunc(l.Files, func(f File) bool { return f.NeedsRestart })
 	for _, m := range l.Collector.Mistakes {
-		senders[m.Cause] = append(senders[m.Cause], m.Sender.String())
+		if m.Cause == radius.OtherSecret && awaitsNewSecret { // that file has its entry
+			continue
+		}
+		name := m.Sender.String()
+		if idle := l.Now.Sub(m.Last); idle > 2*time.Minute {
+			name += " (last " + span(idle.Seconds()) + " ago)"
+		}
+		senders[m.Cause] = append(senders[m.Cause], name)
 	}
 	for _, cause := range slices.Sorted(maps.Keys(senders)) {
 		if e, isOurs := l.describeMistake(cause, some(senders[cause])); isOurs {

@@ -76,8 +76,8 @@ func Of(f Facts) problem.List {
 	l.Problems = []problem.Problem{}
 	// A cause comes before what it would explain.
 	rules := []func(){
-		l.checkDisk, l.checkEdits, l.checkFiles, l.checkWeb, l.checkFlows, l.checkCustomers, l.checkAccounting,
-		l.checkPipeline, l.checkParts, l.checkFeeds, l.checkNotices, l.checkSetup, l.checkDecisions,
+		l.checkDisk, l.checkEdits, l.checkFiles, l.checkWeb, l.checkFlows, l.checkIgnored, l.checkCustomers,
+		l.checkAccounting, l.checkPipeline, l.checkParts, l.checkFeeds, l.checkNotices, l.checkSetup, l.checkDecisions,
 	}
 	if f.Demo {
 		rules = []func(){l.checkDecisions}
@@ -123,6 +123,9 @@ func sentence(text string) string {
 	first, _, _ := strings.Cut(text, " ")
 	if isWord := first != "" && first[0] <= 'z' && !strings.ContainsAny(first, "._/"); isWord {
 		text = strings.ToUpper(text[:1]) + text[1:]
+	}
+	if strings.HasSuffix(text, "?") {
+		return text
 	}
 	return strings.TrimSuffix(text, ".") + "."
 }

@@ -261,3 +261,22 @@ func TestOrderOfLevels(t *testing.T) {
 	f.Parts = []problem.Problem{{Level: problem.Decision}, {Level: problem.Fault}}
 	wantInOrder(t, textOf(Of(f)), "1 fault", "2 setup", "3 decision")
 }
+
+func TestSettingsThatHideTraffic(t *testing.T) {
+	f := finished()
+	uplinks := func(spoofed uint64, listed ...uint32) {
+		s := &f.Collector.Senders[0]
+		s.Uplinks, s.SeenUplinks, s.Spoofed = listed, []uint32{512}, spoofed
+	}
+	uplinks(0, 511)
+	f.check(t, "[511], but traffic from the Internet enters on [512]")
+	uplinks(500, 7, 512)
+	f.check(t, "fault", "50 % of its flows", "[7]")
+	uplinks(5, 512, 513) // a standby link
+	f.check(t)
+
+	f.Settings.Collector.Ignore = f.Settings.Collector.Customers
+	f.check(t, "fault", "collector.ignore covers all")
+	f.Settings.Collector.Ignore = []config.Prefix{{Prefix: netip.MustParsePrefix("100.64.0.0/24")}}
+	f.check(t)
+}

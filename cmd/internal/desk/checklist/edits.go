@@ -28,7 +28,7 @@ func (l *list) checkEdits() {
 }
 
 func invalid(file, effect string, err error) entry {
-	e := entry{title: "Correct the configuration", text: effect + withoutValues(err) + ".", command: "flowhound check"}
+	e := entry{title: "Correct the configuration", text: sentence(effect + withoutValues(err)), command: "flowhound check"}
 	if file != "" {
 		e.command += " " + quote(file)
 	}
@@ -65,6 +65,8 @@ type Stopped struct {
 	Obstacles []error // to a start
 }
 
+var endsInCommand = regexp.MustCompile(`^(.*): run (chown .*|flowhound setup \w+)$`)
+
 // OfStopped returns the checklist of a node that does not run.
 func OfStopped(s Stopped) problem.List {
 	var l list
@@ -72,7 +74,11 @@ func OfStopped(s Stopped) problem.List {
 		l.fault(configTopic, invalid(s.File, "It is invalid: ", s.Invalid))
 	}
 	for _, err := range s.Obstacles {
-		l.fault(configTopic, entry{title: "Correct this before the start", text: sentence(err.Error())})
+		e := entry{title: "Correct this before the start", text: sentence(err.Error())}
+		if parts := endsInCommand.FindStringSubmatch(err.Error()); parts != nil {
+			e.text, e.command = sentence(parts[1]), parts[2]
+		}
+		l.fault(configTopic, e)
 	}
 	start := entry{title: "Start FlowHound", text: "FlowHound is not running with the state directory " + s.StateDir + ".", command: s.Node.Command("run")}
 	if s.Node.Unit != "" {

@@ -138,7 +138,13 @@ func (l *list) checkSilent() {
 		l.Problems[i].Text += " " + text + ", perhaps for this reason."
 		return
 	}
-	l.add(l.levelOfWaiting(), flowsTopic, entry{title: "Restore the flow export", text: text + ". " + l.howToExport(), page: "routers"})
+	e := entry{title: "Restore the flow export", page: "routers"}
+	e.text = text + ". The export is off, goes to another address or port, or is blocked. " + l.howToExport()
+	if othersSend := len(names) < len(l.Collector.Senders); othersSend && len(l.Settings.Collector.Exporters) > 1 {
+		e.text += " Remove a router that is gone or has a new address."
+		e.command = l.Node.Command("setup routers")
+	}
+	l.add(l.levelOfWaiting(), flowsTopic, e)
 }
 
 // checkExports reports what is wrong with the packets that are accepted. Routers with the same fault share an entry.

@@ -85,6 +85,8 @@ func (l *list) checkRouters() {
 			unlisted = append(unlisted, l.nameOfRouter(s))
 		case len(s.ProposedUplinks) > 0:
 			uplinks = append(uplinks, fmt.Sprint(s.Name, " ", s.ProposedUplinks))
+		case !l.has(customersTopic):
+			l.checkUplinks(s)
 		}
 	}
 	if len(unlisted) > 0 {
