@@ -199,11 +199,11 @@ func (s *restore) stage(ctx context.Context) error {
 		_, err = io.Copy(f, content)
 		return errors.Join(err, f.Close())
 	})
-	if err == nil {
-		err = s.yieldToOperator()
-	}
 	if err == nil && s.Fits != nil { // before a server elsewhere is written to
 		err = s.Fits(filepath.Join(s.Dir, stagingName))
+	}
+	if err == nil {
+		err = s.yieldToOperator()
 	}
 	if err == nil && s.Manifest.Log != nil {
 		err = s.importLog(ctx)
