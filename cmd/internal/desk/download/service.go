@@ -107,7 +107,8 @@ func (s *Service) States() (states []State) {
 
 func (s *Service) follow(ctx context.Context, w *worker) {
 	known, retry := lastSuccess(w.feed), firstRetry
-	for {
+	for ctx.Err() == nil {
+		key := versionOf(w.feed.KeyFile)
 		pause, err := s.refresh(ctx, w.feed)
 		if ctx.Err() != nil {
 			return
@@ -128,11 +129,23 @@ func (s *Service) follow(ctx context.Context, w *worker) {
 			}
 		}
 		s.note(w, err)
+		w.rest(ctx, pause, key)
+	}
+}
+
+// rest ends early at a reload, and when the key file changes, so that a wrong key shows at once.
+func (w *worker) rest(ctx context.Context, pause time.Duration, key fileVersion) {
+	const lookEvery = 5 * time.Second
+	over := time.After(pause)
+	for versionOf(w.feed.KeyFile) == key {
 		select {
 		case <-ctx.Done():
 			return
 		case <-w.wake:
-		case <-time.After(pause):
+			return
+		case <-over:
+			return
+		case <-time.After(lookEvery):
 		}
 	}
 }

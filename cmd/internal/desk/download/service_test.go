@@ -81,3 +81,23 @@ func TestFreshFeedIsNotDownloaded(t *testing.T) {
 		f(fmt.Sprint("age ", age), true)
 	}
 }
+
+func TestNewKeyIsTriedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var downloads atomic.Int32
+		s := NewService(slog.New(slog.DiscardHandler), func() {})
+		defer s.Stop()
+		s.update = func(context.Context, seeds.Feed) error {
+			downloads.Add(1)
+			return nil
+		}
+		key := filepath.Join(t.TempDir(), "key")
+		s.Use(seeds.Feeds{"a": {URL: "works", KeyFile: key}})
+		time.Sleep(time.Second)
+		put(t, key, "new")
+		time.Sleep(time.Minute)
+		if got := downloads.Load(); got != 2 {
+			t.Errorf("got %d downloads, want one for each key", got)
+		}
+	})
+}
