@@ -16,6 +16,7 @@ type Diagnosis struct {
 	Status
 	Started   time.Time
 	Listening []string // for flows, as host:port
+	SocketErr error    // why it lacks a further one
 	Senders   []exporters.Sender
 	Refusals  []exporters.Refusal
 	Feeds     []wire.Feed
@@ -37,6 +38,7 @@ func (c *Collector) Diagnose() Diagnosis {
 		Status:    c.Status(),
 		Started:   h.started,
 		Listening: c.Listening(),
+		SocketErr: c.Ready(),
 		Senders:   c.exporters.Senders(known(c.workers()), c.limited(nowMS), nowMS),
 		Refusals:  c.exporters.Refusals(nowMS),
 		Feeds:     c.feeds.Load().States,

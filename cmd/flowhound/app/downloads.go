@@ -60,6 +60,7 @@ func (a *App) downloadProblems() (problems []problem.Problem) {
 		case s.Err != nil:
 			advice, command := a.mendDownload(s)
 			p.Level = problem.Fault
+			p.Title = "Repair the download of " + s.Name
 			p.Text = fmt.Sprintf("The download of the feed %s failed: %v. %s", s.Name, s.Err, advice)
 			p.Command = command
 		case isSubscribed && time.Since(manifest.Read(s.Feed.Path).Newest) > week:

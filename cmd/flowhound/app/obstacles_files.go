@@ -2,7 +2,9 @@ package app
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -43,6 +45,9 @@ func (u fileUse) try(unit *sandbox) error {
 	err := u.open()
 	if err == nil || isOfHiddenCredential(err) {
 		return nil
+	}
+	if errors.Is(err, fs.ErrNotExist) && u.topic != "" && u.writes == "" {
+		err = fmt.Errorf("%w: run flowhound setup %s", err, u.topic)
 	}
 	return u.blame(err)
 }

@@ -98,8 +98,9 @@ func (s *session) askFeed() {
 			s.tellOffer(o)
 		}
 	}
-	if s.isAnswered(feedKeyFlag) {
-		q.fallback = s.findFeed(func(f seeds.Feed) bool { return isC2(f) && f.KeyFile != "" })
+	hasKey := func(f seeds.Feed) bool { return isC2(f) && f.KeyFile != "" }
+	if name := s.findFeed(hasKey); checkOffer(name) == nil {
+		q.fallback = name
 	}
 	answer := s.ask(q)
 	for _, o := range download.Offers {

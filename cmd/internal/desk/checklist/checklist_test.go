@@ -172,7 +172,7 @@ func TestSetup(t *testing.T) {
 	f.Collector.Senders[0].ProposedUplinks = []uint32{512}
 	f.check(t, "edge [512]", "setup uplinks")
 	f.Collector.Senders[0].Configured = false
-	f.check(t, "192.0.2.1", "setup routers")
+	f.check(t, "1 sender", "setup routers")
 	f.Web.IsOpen = true
 	f.check(t, "setup login")
 	f.Web.IsOpen, f.Demo = true, true
@@ -279,4 +279,12 @@ func TestSettingsThatHideTraffic(t *testing.T) {
 	f.check(t, "fault", "collector.ignore covers all")
 	f.Settings.Collector.Ignore = []config.Prefix{{Prefix: netip.MustParsePrefix("100.64.0.0/24")}}
 	f.check(t)
+}
+
+func TestTakenPortExplainsSilence(t *testing.T) {
+	f := finished()
+	f.NotReady = errors.New("collector.listen: address already in use")
+	f.Collector.SocketErr = f.NotReady
+	f.Collector.Senders[0].Silent = true
+	f.check(t, "Free the port", "perhaps for this reason", "$ systemctl restart flowhound")
 }

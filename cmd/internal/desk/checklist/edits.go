@@ -78,6 +78,9 @@ func OfStopped(s Stopped) problem.List {
 		if parts := endsInCommand.FindStringSubmatch(err.Error()); parts != nil {
 			e.text, e.command = sentence(parts[1]), parts[2]
 		}
+		if words, isOurs := strings.CutPrefix(e.command, "flowhound "); isOurs {
+			e.command = s.Node.Command(words)
+		}
 		l.fault(configTopic, e)
 	}
 	start := entry{title: "Start FlowHound", text: "FlowHound is not running with the state directory " + s.StateDir + ".", command: s.Node.Command("run")}

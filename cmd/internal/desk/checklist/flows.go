@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/exporters"
 	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/internal/problem"
@@ -17,6 +18,7 @@ func (l *list) checkFlows() {
 	if l.Collector == nil {
 		return
 	}
+	l.checkSockets()
 	l.checkFlowPort()
 	l.checkUnreadable()
 	l.checkUnlisted()
@@ -33,6 +35,15 @@ func (l *list) checkFlows() {
 		level = l.levelOfWaiting()
 	}
 	l.add(level, flowsTopic, entry{title: "Send flows", text: "No flows have arrived since the start. " + l.howToExport(), page: "routers"})
+}
+
+func (l *list) checkSockets() {
+	if err := l.Collector.SocketErr; err != nil {
+		l.fault(flowsTopic, entry{
+			title: "Free the port for flows", command: l.Node.Restart(),
+			text: "At the start: " + sentence(err.Error()) + " Stop the program that has it (ss -ulpn names it), and restart FlowHound.",
+		})
+	}
 }
 
 func (l *list) howToExport() string {
@@ -152,7 +163,9 @@ func (l *list) checkExports() {
 	names := map[string][]string{}
 	for _, s := range l.Collector.Senders {
 		isStray := !isRouter(s) && len(l.Collector.Senders) > 1
-		if text := faultOfExport(s); text != "" && !isStray {
+		// systemd queues the packets during a restart.
+		isOwnBacklog := s.TimeFault == clock.Queued.String() && l.levelOfWaiting() == problem.Setup
+		if text := faultOfExport(s); text != "" && !isStray && !isOwnBacklog {
 			names[text] = append(names[text], l.nameOfRouter(s))
 		}
 	}

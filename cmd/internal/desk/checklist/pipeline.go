@@ -35,6 +35,7 @@ func (l *list) checkPipeline() {
 	case l.has(diskTopic) && topic == "log":
 	case text != "":
 		l.fault(topic, entry{title: "Restore the processing of flows", text: text, page: "health"})
+	case l.Collector != nil && l.Collector.SocketErr != nil: // it has its entry
 	case l.NotReady != nil:
 		l.fault("service", entry{title: "FlowHound is not ready", text: sentence(l.NotReady.Error()), page: "health"})
 	}

@@ -3,6 +3,8 @@ package checklist
 import (
 	"fmt"
 	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
 )
 
 const customersTopic = "customers"
@@ -77,22 +79,23 @@ func (l *list) checkSetup() {
 }
 
 func (l *list) checkRouters() {
-	var unlisted, uplinks []string
+	var unlisted int // they are not named, because one may be a subscriber
+	var uplinks []string
 	for _, s := range l.Collector.Senders {
 		switch {
 		case s.Records == 0:
 		case !s.Configured:
-			unlisted = append(unlisted, l.nameOfRouter(s))
+			unlisted++
 		case len(s.ProposedUplinks) > 0:
 			uplinks = append(uplinks, fmt.Sprint(s.Name, " ", s.ProposedUplinks))
 		case !l.has(customersTopic):
 			l.checkUplinks(s)
 		}
 	}
-	if len(unlisted) > 0 {
+	if unlisted > 0 {
 		l.setup("routers", entry{
 			title: "Confirm your routers", command: l.Node.Command("setup routers"),
-			text: "Flows come from " + some(unlisted) + ". While collector.exporters is empty, anybody can send forged ones.",
+			text: "Flows come from " + finding.Plural(unlisted, "sender") + ". While collector.exporters is empty, anybody can send forged ones.",
 		})
 	}
 	// The proposal rests on the prefixes.
