@@ -40,10 +40,10 @@ func (m *machine) inNetwork(open func()) {
 // serveAs lets a handler stand in for HTTPS servers of the Internet, which the machine cannot reach.
 func (m *machine) serveAs(handler http.Handler, hosts ...string) {
 	m.t.Helper()
-	m.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout /root/test.key -out /etc/ssl/certs/test.pem " +
+	m.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout /tmp/test.key -out /etc/ssl/certs/test.pem " +
 		"-addext subjectAltName=DNS:" + strings.Join(hosts, ",DNS:"))
 	m.run("echo 127.0.0.1 localhost " + strings.Join(hosts, " ") + " >/etc/hosts")
-	pair, err := tls.LoadX509KeyPair(m.path("/etc/ssl/certs/test.pem"), m.path("/root/test.key"))
+	pair, err := tls.LoadX509KeyPair(m.path("/etc/ssl/certs/test.pem"), m.path("/tmp/test.key"))
 	if err != nil {
 		m.t.Fatal(err)
 	}

@@ -147,10 +147,10 @@ func (n newcomer) exportUntil(command, want string) string {
 		patience = 12 * time.Minute
 	}
 	for end := time.Now().Add(patience); ; time.Sleep(2 * time.Second) {
-		if _, err := exporter.WriteTraffic(n.path("/root/edge.pcap"), edgeTraffic(time.Now()), 8); err != nil {
+		if _, err := exporter.WriteTraffic(n.path("/tmp/edge.pcap"), edgeTraffic(time.Now()), 8); err != nil {
 			n.t.Fatal(err)
 		}
-		n.run("cd /root && softflowd -d -r edge.pcap -n 127.0.0.1:2055 -v 10 -A milli -c none -p edge.pid")
+		n.run("cd /tmp && softflowd -d -r edge.pcap -n 127.0.0.1:2055 -v 10 -A milli -c none -p edge.pid")
 		n.dialIn()
 		out, _ := n.try(command)
 		if strings.Contains(out, want) {
@@ -235,9 +235,9 @@ func (n newcomer) wantNoSecret(text string) {
 // The package's setup finds a user's trial, and the commands that it prints bring that along.
 func TestPackageTakesOverTrial(t *testing.T) {
 	n := bootNewcomer(t)
-	const trialDir = "/home/trier/.local/state/flowhound"
-	const trial = "runuser -u trier -- env HOME=/home/trier /opt/trial/usr/bin/flowhound "
-	n.run("useradd -m trier && dpkg -x after/flowhound_*.deb /opt/trial && echo annas-password >/opt/trial/password")
+	const trialDir = "/srv/trier/.local/state/flowhound"
+	const trial = "runuser -u trier -- env HOME=/srv/trier /opt/trial/usr/bin/flowhound "
+	n.run("useradd -m -d /srv/trier trier && dpkg -x after/flowhound_*.deb /opt/trial && echo annas-password >/opt/trial/password")
 	n.run(trial + "setup --login anna --password-file /opt/trial/password --console fh.isp.example --accounting-from 127.0.0.1 " +
 		"--customers 198.51.100.0/24 --desk abuse@isp.example --smtp " + n.relay)
 	n.run("systemd-run --unit trial --uid trier /opt/trial/usr/bin/flowhound run")

@@ -33,10 +33,10 @@ func TestSandboxOfTheService(t *testing.T) {
 	const fine = "<nil>"
 	group := fmt.Sprint("SupplementaryGroups=", os.Getegid())
 	f("", reads("radius.secret"), "relative path for /radius.secret")
-	f("", reads("/home/anna/secret"), "hidden")
-	f("", reads("/root/secret"), "run flowhound setup desk")
+	f("", reads("/home/secret"), "hidden")
+	f("", reads("/var/tmp/secret"), "run flowhound setup desk")
 	f("", fileUse{reads: []string{"/tmp/lines.csv"}}, "$STATE_DIR/secrets/")
-	f("BindReadOnlyPaths=/home/anna:/home/anna:rbind", reads("/home/anna/secret"), fine)
+	f("BindReadOnlyPaths=/home/secret:/home/secret:rbind", reads("/home/secret"), fine)
 	f("", fileUse{writes: "/var/lib/example/tickets"}, fine)
 	f("", fileUse{writes: "/var/spool/tickets"}, "read-only")
 	f("ReadWritePaths=-"+dir, fileUse{writes: dir + "/tickets"}, "may not create")

@@ -53,12 +53,12 @@ func (n node) stepsForTrial() string {
 
 // moveSteps returns the commands that move the state directory of a trial to the package.
 func moveSteps(dir string, isSetUp bool) string {
-	const steps = `  flowhound backup /root/trial.tar --state-dir %s
+	const steps = `  flowhound backup /var/tmp/trial.tar --state-dir %s
   systemctl stop 'flowhound*'
-  flowhound restore --replace /root/trial.tar
+  flowhound restore --replace /var/tmp/trial.tar
   systemctl start flowhound
   flowhound %s
-  # delete /root/trial.tar, and never start the trial again: it would send notices too`
+  # delete /var/tmp/trial.tar, and never start the trial again: it would send notices too`
 	if isSetUp {
 		return fmt.Sprintf(steps, dir, "report resume")
 	}
