@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"os"
+	"sync/atomic"
 	"time"
+
+	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
 // quiet keeps an appliance inside another process from talking to the service
@@ -21,6 +24,11 @@ func (a *App) Background(ctx context.Context) (stop func() error, failure error)
 	ctx, cancel := context.WithCancel(ctx)
 	p := a.Process()
 	p.Signals, p.Notifier = make(chan os.Signal), quiet{}
+	var hasStarted atomic.Bool // also the parts that readiness does not wait for
+	p.Parts = append(p.Parts, lifecycle.Part{Name: "background", Start: func(context.Context) error {
+		hasStarted.Store(true)
+		return nil
+	}})
 	ended := make(chan struct{})
 	var outcome error // of the run, once it has ended
 	go func() {
@@ -44,7 +52,7 @@ func (a *App) Background(ctx context.Context) (stop func() error, failure error)
 		case <-ctx.Done():
 			return nil, errors.Join(context.Cause(ctx), stop())
 		case <-poll.C:
-			if a.Ready() == nil {
+			if hasStarted.Load() && a.Ready() == nil {
 				return stop, nil
 			}
 		}
