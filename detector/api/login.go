@@ -30,6 +30,13 @@ type Login struct {
 	Withheld string
 	// Portal says that it may record the cleanup of a customer whom it names. It has no role.
 	Portal bool
+	// Support says that it may find a caller and record a cleanup, and reaches no list of customers.
+	Support bool
+	// Session tells a login at the console's login page from earlier ones. It is no secret, and is ""
+	// for basic authentication and client certificates.
+	Session string
+	// Reason is why the console shows names without asking. Only the demo has one.
+	Reason string
 }
 
 // WhyNoReveal says why the login may not see addresses, "" if it may.
