@@ -17,7 +17,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/chart"
 	"github.com/flowhound/flowhound/internal/route"
 )
@@ -46,34 +45,9 @@ var (
 		{"case", "Case", "case", nil}, {"host", "Host", "host", nil}, {"lookup", "Not searched", "lookup", newLookup},
 		{"dismissals", "Dismissals", "dismissals", nil},
 	}
+	// callerPage is the first page of a support login.
+	callerPage = page{"./", "Find a caller", "caller", newLookup}
 )
-
-// verdict is what a person can choose, with its reasons.
-type verdict struct {
-	Is      string
-	Reasons []string
-}
-
-// frame is what page.html is filled with.
-type frame struct {
-	page
-	Menu     []page
-	Verdicts []verdict
-	Words    []word
-	ReadOnly bool   // the login may not judge
-	Withheld string // why it may not see addresses, "" if it may
-	// Content is what the page says, where that is not left to its script, and Tag names it.
-	Content template.HTML
-	Tag     string
-}
-
-func newFrame(r *http.Request, p page) frame {
-	f := frame{page: p, Menu: menu, Words: words, ReadOnly: readOnly(r), Withheld: whyNoReveal(r)}
-	for _, is := range []string{cases.Botnet, cases.Harmless, cases.Later} {
-		f.Verdicts = append(f.Verdicts, verdict{is, cases.Reasons[is]})
-	}
-	return f
-}
 
 var outline = template.Must(template.New("page.html").Funcs(functions).ParseFS(web, "web/*.html"))
 
@@ -95,7 +69,7 @@ func Handler(api http.Handler) http.Handler {
 			moved(w, r, "cases")
 			return
 		}
-		menu[0].serve(w, source{api, r})
+		menuOf(r)[0].serve(w, source{api, r})
 	}))
 	mux.HandleFunc("GET /infected", screened(api, func(w http.ResponseWriter, r *http.Request) { moved(w, r, "customers") }))
 	for _, p := range slices.Concat(menu[1:], others) {

@@ -20,6 +20,7 @@ import (
 var functions = template.FuncMap{
 	"class": chart.Class, "count": func(n int) string { return finding.English.Sprint(n) }, "plural": finding.Plural,
 	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
+	"ago": ago, "who": who, "nameOf": named, "ownerOf": ownerOf, "named": named, "short": short,
 	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
 	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes, "pageLabel": pageLabel,
 }
@@ -112,6 +113,13 @@ func button(class, more, name, text string) template.HTML {
 func minute(t time.Time) template.HTML {
 	t = t.UTC()
 	return template.HTML(`<time datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
+}
+
+// ago is a time that the browser shows as its distance from now. Here it is exact, so that the tag of a page
+// does not change with the clock.
+func ago(t time.Time) template.HTML {
+	t = t.UTC()
+	return template.HTML(`<time class="ago" datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
 }
 
 func life(l cases.Life) string {

@@ -30,7 +30,10 @@ type list struct {
 }
 
 // readOnly reports whether the login of a request may not judge cases.
-func readOnly(r *http.Request) bool { return api.LoginOf(r).Role < api.Triage }
+func readOnly(r *http.Request) bool {
+	login := api.LoginOf(r)
+	return login.Support || login.Role < api.Triage
+}
 
 // newList asks the API for the cases that a request is about.
 func newList(s source) any {

@@ -1,5 +1,4 @@
 // The lists of customers.
 import { live } from "./live.js";
-import { showNames } from "./names.js";
 
-live(showNames);
+live();

@@ -1,9 +1,10 @@
 // Keeps a page current that the appliance writes.
 import { byId, show } from "./dom.js";
+import { showNames } from "./names.js";
 import { comeBack } from "./place.js";
-import { enableSearch, watchSearch } from "./search.js";
-import { patience, watch } from "./server.js";
-import { minute } from "./words.js";
+import { enableSearch } from "./search.js";
+import { fromScript, patience, watch } from "./server.js";
+import { ago, minute } from "./words.js";
 
 const main = byId("main");
 let fresh; // the page as it is now, unless it is as before
@@ -16,6 +17,7 @@ const read = () => new Promise((done, fail) => {
   ask.responseType = "document";
   ask.timeout = patience;
   ask.setRequestHeader("If-None-Match", main.dataset.tag);
+  for (const [name, value] of Object.entries(fromScript)) ask.setRequestHeader(name, value);
   ask.onload = () => {
     fresh = ask.status === 200 ? ask.response?.getElementById("main") : null;
     if (fresh || ask.status === 304) done(fresh?.dataset.tag ?? main.dataset.tag);
@@ -27,7 +29,10 @@ const read = () => new Promise((done, fail) => {
 
 // local turns times into those of whoever looks.
 function local() {
-  for (const time of main.querySelectorAll("time")) time.replaceWith(minute(time.dateTime));
+  for (const time of main.querySelectorAll("time")) {
+    const say = time.classList.contains("ago") ? ago : minute;
+    time.replaceWith(say(time.dateTime));
+  }
 }
 
 function draw(tag) {
@@ -43,10 +48,14 @@ function draw(tag) {
 
 // live keeps the page current, and calls finish whenever it was written anew.
 export function live(finish = () => {}) {
-  watchSearch();
   enableSearch();
   local();
   finish();
+  showNames();
   comeBack();
-  watch(read, (tag) => { draw(tag); finish(); });
+  watch(read, (tag) => {
+    draw(tag);
+    finish();
+    showNames();
+  });
 }

@@ -1,44 +1,90 @@
-// Asks a login with the right why it wants to see addresses.
-import { byId } from "./dom.js";
-import { explain } from "./server.js";
+// The one reason for which a session sees names and addresses. All tabs share it. It is stored only after
+// the appliance has accepted it, so it has no name or address itself.
+import { byId, el, show } from "./dom.js";
+import { post, redraw } from "./server.js";
 
-const dialog = byId("reveal"); // null for a login without the right
-const form = dialog?.querySelector("form");
-const key = "reason";
-const lasts = 3_600_000; // ms
-let act; // with the reason
+const form = byId("ask-reason"); // null for a login without the right
+const { session, reason: preset } = document.body.dataset;
+const key = `reason ${new URL(".", location.href).pathname}`; // a proxy may serve several appliances
+const lasts = 12 * 3_600_000; // ms; basic authentication and certificates have no session that would end it
 
-export const mayReveal = Boolean(dialog);
+let typed = null; // a reason that the appliance has not seen yet
+let isNeeded = false; // the page has something to reveal
 
-// standingReason returns the reason for which the lists of this tab show names, or null. The appliance has
-// accepted it, so it has no name or address itself.
+export const mayReveal = Boolean(form);
+
+// standingReason returns the reason for which pages show names, or null.
 export function standingReason() {
-  const kept = JSON.parse(sessionStorage.getItem(key));
-  return mayReveal && kept?.until > Date.now() ? kept.reason : null;
+  if (!mayReveal) return null;
+  if (typed) return typed;
+  const kept = JSON.parse(localStorage.getItem(key));
+  const isOfThisSession = kept?.session === session && kept.until > Date.now();
+  return isOfThisSession ? kept.reason : preset ?? null;
 }
 
-export const keepReason = (reason) => sessionStorage.setItem(key, JSON.stringify({ reason, until: Date.now() + lasts }));
-
-export const forgetReason = () => sessionStorage.removeItem(key);
-
-// askReason opens the dialog. It stays open with the error if action fails, and else then is called.
-export function askReason(title, action, then) {
-  act = { action, then };
-  byId("reveal-title").textContent = title;
-  form.reason.value ||= standingReason() ?? "";
-  form.querySelector("[role=alert]").textContent = "";
-  dialog.showModal();
+// needReason returns the standing reason. Without one, the page asks for it.
+export function needReason() {
+  isNeeded = true;
+  if (mayReveal) draw();
+  return standingReason();
 }
 
-form?.cancel.addEventListener("click", () => dialog.close());
-form?.addEventListener("submit", async (event) => {
-  event.preventDefault();
+const keep = (reason) => localStorage.setItem(key, JSON.stringify({ session, reason, until: Date.now() + lasts }));
+
+export const forgetReason = () => localStorage.removeItem(key);
+
+// postWithReason asks one of the key holder's routes. A new reason that it accepts becomes the standing one.
+export async function postWithReason(path, body, reason) {
+  const wasTyped = reason === typed;
+  const isNew = wasTyped || reason !== standingReason();
   try {
-    await act.action(form.reason.value.trim());
-  } catch (error) {
-    form.querySelector("[role=alert]").textContent = explain(error);
-    return;
+    const answer = await post(path, { ...body, reason });
+    if (isNew) keep(reason);
+    if (isNew && !wasTyped) redraw();
+    return answer;
+  } finally {
+    if (wasTyped) typed = null;
+    draw();
   }
-  dialog.close();
-  act.then();
-});
+}
+
+// sayFault tells why names are missing, "" once they are there.
+export function sayFault(text) {
+  form.querySelector("[role=alert]").textContent = text;
+  draw();
+}
+
+const hideButton = el("button", { type: "button", class: "link", id: "hide-names" }, "Hide names");
+
+function draw() {
+  const reason = typed ? null : standingReason();
+  const hasFault = form.querySelector("[role=alert]").textContent !== "";
+  const lacksReason = isNeeded && !reason;
+  form.hidden = !lacksReason && !hasFault;
+  show(byId("names"), reason ? ["Names and addresses are shown for “", el("bdi", {}, reason), "”, and audited. ", hideButton] : null);
+}
+
+function changed() {
+  sayFault("");
+  dispatchEvent(new Event("reason"));
+  redraw();
+}
+
+if (mayReveal) {
+  draw();
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    typed = byId("reason").value.trim() || null;
+    changed();
+  });
+  hideButton.addEventListener("click", () => {
+    keep(null);
+    changed();
+    byId("reason").focus();
+  });
+  addEventListener("storage", (event) => {
+    if (event.key === key) changed();
+  });
+}
+
+export const askReason = () => {};

@@ -1,8 +1,9 @@
 // Keeps addresses and names out of URLs. A search for ports, pseudonyms and keywords goes to the list.
 // Any other text goes to the key holder's route, or stays in the browser. The appliance says which is which.
 import { byId, el, show } from "./dom.js";
-import { get, post, Refusal, unless } from "./server.js";
-import { second, zoneName } from "./words.js";
+import { postWithReason, standingReason } from "./reason.js";
+import { explain, get } from "./server.js";
+import { hostPage, second, zoneName } from "./words.js";
 
 const pseudonym = /^p1\.\d+\.[a-z2-7]{26}$/;
 
@@ -20,19 +21,33 @@ export async function mayBePersonal(text) {
   }
 }
 
-const hostPage = (name) => `host?pseudonym=${encodeURIComponent(name)}`;
+// isAddress is true from the first signs of one. Only an address can be searched at an earlier time.
+const isAddress = (text) => /^\d+\.\d+\.|:.*:/.test(text);
 
-// begin asks for the reason of a search, or says why this login cannot search.
+// begin searches for a name or an address, or says why this login cannot. It first asks for the reason, if the
+// session has none, and for the time of an address, which may have changed hands.
 function begin(text) {
   if (!dialog) {
     byId("unsearched").showModal();
     return;
   }
+  const reason = standingReason();
   form.search.value = text;
+  form.reason.value = reason ?? form.reason.defaultValue;
+  form.reason.closest("label").hidden = Boolean(reason);
   form.time.value = "";
+  offerTime();
   showZone();
   clear();
   dialog.showModal();
+  if (!reason) form.reason.select();
+  else if (!isAddress(text)) form.requestSubmit();
+}
+
+function offerTime() {
+  const isOffered = isAddress(form.search.value.trim());
+  form.time.closest("label").hidden = !isOffered;
+  if (!isOffered) form.time.value = "";
 }
 
 // showZone says in which zone the time is read. With daylight saving time, that depends on the date.
@@ -52,6 +67,8 @@ const titles = {
   outside: "Not a customer",
   unknown_name: "Unknown name",
   uncertain: "Subscriber not certain",
+  similar: "Is it one of these?",
+  too_many: "Too many customers",
   unchecked: "Not checked",
 };
 
@@ -68,33 +85,30 @@ function tenure(t) {
 function match(host, result) {
   const name = host.subscriber ? `Subscriber ${host.subscriber}` : `Address ${host.address}`;
   if (result === "unchecked") return [`${name}: `, el("span", { class: "code" }, host.pseudonym)];
-  if (host.hasTicket) return [el("a", { href: hostPage(host.pseudonym) }, name), ": no traffic, but a ticket"];
-  if (!host.known) return `${name}: no traffic`;
+  const link = el("a", { href: hostPage(host.pseudonym) }, el("bdi", {}, name));
+  if (result === "similar") return link;
+  if (!host.known) return [result === "outside" ? name : link, ": no traffic"];
   const standing = result === "outside" ? "an outside host" : lists[host.list] ?? "no findings";
-  return [el("a", { href: hostPage(host.pseudonym) }, name), `: ${standing}`];
+  return [link, `: ${standing}`];
 }
+
+// A customer without findings or traffic has a page too: its line may still be walled.
+const hasPage = (result) => ["found", "clean", "no_traffic"].includes(result);
 
 // answered goes to the page of the one host that was found, unless a time was given: that page does not
 // say who held the address then. After a key rotation a host has two pseudonyms.
 function answered({ result, says, hosts }, time) {
   const [first] = hosts;
-  const isOneHost = result === "found" && hosts.every((host) => host.address === first.address && host.subscriber === first.subscriber);
-  if (isOneHost && !time) {
+  const isSame = (host) => host.address === first.address && host.subscriber === first.subscriber;
+  const isOneHost = hosts.length > 0 && hosts.every(isSame);
+  if (isOneHost && hasPage(result) && !time) {
     dialog.close();
     location.assign(hostPage(first.pseudonym));
     return;
   }
   const list = hosts.length ? el("ul", {}, hosts.map((host) => el("li", {}, match(host, result), tenure(host.tenure)))) : null;
-  show(byId("looked-up"), el("div", { class: "blind" }, el("strong", {}, isOneHost ? "Found" : titles[result]), el("p", {}, says), list));
-}
-
-// markTickets finds the hosts that the detector has forgotten, and whose ticket is still remembered.
-async function markTickets({ result, hosts }) {
-  if (result !== "no_traffic") return;
-  for (const host of hosts) {
-    const page = await unless(get(`api/v1/tickets?host=${host.pseudonym}`));
-    host.hasTicket = Boolean(page.host?.ticket);
-  }
+  const title = isOneHost && result === "found" ? "Found" : titles[result];
+  show(byId("looked-up"), el("div", { class: "blind" }, el("strong", {}, title), el("p", {}, says), list));
 }
 
 async function lookUp(event) {
@@ -102,44 +116,56 @@ async function lookUp(event) {
   clear();
   const time = form.time.value ? new Date(form.time.value) : undefined;
   try {
-    const found = await post("api/v1/lookup", { search: form.search.value, reason: form.reason.value, time });
-    await markTickets(found);
+    const found = await postWithReason("api/v1/lookup", { search: form.search.value, time, partial: true }, form.reason.value.trim());
     answered(found, time);
   } catch (error) {
-    form.querySelector("[role=alert]").textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
+    form.querySelector("[role=alert]").textContent = explain(error);
   }
 }
 
-async function search(event) {
-  const box = event.target;
-  const field = box.querySelector("#search");
-  if (!field) return;
-  event.preventDefault();
-  const text = field.value.trim();
-  const findsCustomers = box.classList.contains("customer");
-  if (findsCustomers && pseudonym.test(text)) {
+// find looks for one customer. For a login with the right, 4711 is a part of a name, and no port.
+async function find(text) {
+  if (pseudonym.test(text)) {
     location.assign(hostPage(text));
-  } else if (await mayBePersonal(text)) {
-    begin(text);
-  } else {
-    field.value = text; // not what was typed while the pattern was loaded
-    box.submit();
+    return;
   }
+  const isForKeyHolder = Boolean(dialog) && !/^p1\.\d/.test(text);
+  if (isForKeyHolder || await mayBePersonal(text)) begin(text);
+  else location.assign(`customers?search=${encodeURIComponent(text)}`);
 }
 
-// enableSearch lets somebody type into the search box, once watchSearch keeps the text out of the URL.
+// filter narrows the list of the page.
+async function filter(box, text) {
+  if (await mayBePersonal(text)) {
+    begin(text);
+    return;
+  }
+  box.search.value = text; // not what was typed while the pattern was loaded
+  box.submit();
+}
+
+function search(event) {
+  const box = event.target;
+  if (!box.matches(".find, .filter")) return;
+  event.preventDefault();
+  const text = box.querySelector("[type=search]").value.trim();
+  if (box.matches(".find")) find(text);
+  else filter(box, text);
+}
+
+// enableSearch lets somebody type into the filter of a list, once watchSearch keeps the text out of the URL.
 export function enableSearch() {
   byId("search")?.removeAttribute("disabled");
 }
 
-// watchSearch takes over the search box of the page.
+// watchSearch takes over the search boxes of the page.
 export function watchSearch() {
-  const main = byId("main");
-  main.addEventListener("submit", search);
-  main.addEventListener("click", ({ target }) => {
+  document.addEventListener("submit", search);
+  byId("main").addEventListener("click", ({ target }) => {
     if (target.id === "as-name") begin(byId("search").value);
   });
   form?.addEventListener("submit", lookUp);
+  form?.search.addEventListener("input", offerTime);
   form?.time.addEventListener("input", showZone);
   form?.cancel.addEventListener("click", () => dialog.close());
 }

@@ -1,7 +1,7 @@
 // Talks to the appliance, and says loudly when it does not answer.
 import { byId, el, show } from "./dom.js";
 import { comeBack } from "./place.js";
-import { clock } from "./words.js";
+import { clock, setClock } from "./words.js";
 
 const every = 5000; // ms from one answer to the next question
 export const patience = 10000; // ms for an answer
@@ -12,8 +12,15 @@ export class Refusal extends Error {}
 // explain says why a request has failed.
 export const explain = (error) => error instanceof Refusal ? error.message : "FlowHound is not responding.";
 
+// fromScript keeps the appliance from asking for a password with the browser's dialog.
+export const fromScript = { "X-Requested-With": "console" };
+
 async function ask(path, options) {
-  const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(patience) });
+  const headers = { ...fromScript, ...options?.headers };
+  const answer = await fetch(path, { ...options, headers, signal: AbortSignal.timeout(patience) });
+  if (answer.status === 401) location.reload(); // the session has ended: this address now has the login page
+  if (answer.status === 204) return null;
+  setClock(answer.headers.get("Date"));
   const body = await answer.json();
   if (!answer.ok) throw Object.assign(new Refusal(body.error), { status: answer.status });
   return body;
@@ -30,18 +37,36 @@ export const post = (path, body) =>
 export const remove = (path) => ask(path, { method: "DELETE" });
 
 let heard = new Date(); // when the appliance answered last
+let drawn; // the answer that the page shows
 let look = async () => {};
 
 // refresh asks again at once.
 export const refresh = () => look();
 
+// redraw also draws what has not changed.
+export function redraw() {
+  drawn = undefined;
+  return look();
+}
+
+// A support login may not read the status. The request still tells whether the session lasts.
+async function readStatus() {
+  if (!("support" in document.body.dataset)) return get("api/v1/status");
+  await get("api/v1/login");
+  return { ready: true, notices: [] };
+}
+
 // watch asks for something again and again, and draws it when it has changed. A
 // refusal is shown in its place.
 export function watch(read, draw) {
-  let drawn;
+  let asked = 0;
+  let newest = 0; // of the questions that were answered
   look = async () => {
+    const question = ++asked;
     try {
-      const [status, found] = await Promise.all([get("api/v1/status"), read().catch(refused)]);
+      const [status, found] = await Promise.all([readStatus(), read().catch(refused)]);
+      if (question < newest) return;
+      newest = question;
       const text = JSON.stringify(found);
       if (text !== drawn) {
         drawn = text;

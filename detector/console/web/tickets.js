@@ -3,7 +3,7 @@ import { exportTickets } from "./csv.js";
 import { askToDismiss } from "./dismiss.js";
 import { byId } from "./dom.js";
 import { live } from "./live.js";
-import { nameOfTicket, showNames } from "./names.js";
+import { nameOfTicket } from "./names.js";
 import { askToSend } from "./send.js";
 import { count, plural } from "./words.js";
 
@@ -67,7 +67,4 @@ main.addEventListener("click", ({ target }) => {
   else if (target.id === "export") exportSelected();
 });
 
-live(() => {
-  drawSelection();
-  showNames();
-});
+live(drawSelection);

@@ -54,6 +54,30 @@ function time(text, ofDay) {
   return el("time", { datetime: text, title: text }, `${t.getFullYear()}-${two(t.getMonth() + 1)}-${two(t.getDate())} ${ofDay(t)}`);
 }
 
+// skew is how far the appliance's clock is ahead of the browser's, in ms.
+let skew = Number(document.body.dataset.now) - Date.now();
+
+// now is the appliance's time in ms: a desk's wrong clock must not make an active bot look old.
+export const now = () => Date.now() + skew;
+
+// setClock takes the Date header of an answer.
+export function setClock(date) {
+  if (date) skew = Date.parse(date) - Date.now();
+}
+
+// distance says how far a time is from now.
+export function distance(text) {
+  const seconds = (now() - Date.parse(text)) / 1000;
+  const away = Math.abs(seconds);
+  if (seconds < -5 && away < 60) return "within a minute";
+  if (away < 60) return "just now";
+  const length = away < 100 ? "1 min" : span(away);
+  return seconds < 0 ? `in ${length}` : `${length} ago`;
+}
+
+// ago shows a time as its distance from now, which the frame keeps current. Its title has the exact time.
+export const ago = (text) => el("time", { class: "ago", datetime: text, title: second(text).textContent }, distance(text));
+
 const protocols = { 1: "ICMP", 6: "TCP", 17: "UDP", 58: "ICMPv6" };
 
 export const service = (proto, port) =>
@@ -80,6 +104,11 @@ export const kind = (c) => [help(c.kind, about(c).title), `: ${about(c).is}${c.p
 
 // listed says which lists have known bots.
 export const listed = (feeds) => feeds ? `, named by ${feeds.join(", ")}` : "";
+
+// short is the beginning of a pseudonym, which the lists' search takes too.
+export const short = (pseudonym) => pseudonym.replace(/(\.[a-z2-7]{6})[a-z2-7]{20}$/, "$1");
+
+export const hostPage = (pseudonym) => `host?pseudonym=${encodeURIComponent(pseudonym)}`;
 
 export const host = (pseudonym, id = pseudonym) =>
   el("a", { href: `host?pseudonym=${encodeURIComponent(pseudonym)}`, class: "code", id }, pseudonym);
