@@ -509,6 +509,10 @@ paths:
           in: query
           description: Return only tickets in one of these states.
           schema: {type: array, items: {$ref: "#/components/schemas/TicketState"}}
+        - name: stage
+          in: query
+          description: Return only the tickets of customers in this stage.
+          schema: {$ref: "#/components/schemas/TicketStage"}
         - name: pseudonym
           in: query
           description: Return only the tickets of these hosts, and those with an evidence flow from one of these addresses.
@@ -2940,6 +2944,10 @@ components:
           description: The number of tickets in each state. The filters apply, except for `state`.
           type: object
           additionalProperties: {type: integer}
+        stages:
+          description: The number of customers in each `TicketStage`. The filters apply, except for `state` and `stage`.
+          type: object
+          additionalProperties: {type: integer}
         summary:
           description: The states in `counts` that have tickets.
           type: array
@@ -2957,6 +2965,14 @@ components:
           description: The review queue comes first, from the longest wait. The other tickets follow, from the newest event.
           type: array
           items: {$ref: "#/components/schemas/Ticket"}
+
+    TicketStage:
+      description: >-
+        How far a customer has come. `infected` is the sum of `review`, `accounting`, `unsent`, `discarded` and `notified`.
+        `notified` is the sum of `open`, `quiet` and `cleaned`. `cleaned` is the sum of `unverified`, `returned` and `verified`.
+        They leave out retracted tickets, and those closed more than 30 days ago. `walled` and `probation` count the garden's lines now.
+      type: string
+      enum: [infected, review, accounting, unsent, discarded, notified, open, quiet, cleaned, unverified, returned, verified, walled, probation]
 
     TicketCount:
       description: The number of tickets in a state.

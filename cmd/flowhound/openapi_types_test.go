@@ -132,6 +132,7 @@ func TestOpenAPIEnums(t *testing.T) {
 	}
 	f("Group.level", levels)
 	f("CustomerState", api.States)
+	f("TicketStage", api.Stages)
 	f("TicketState", api.TicketStates)
 	f("Verdict.is", slices.Collect(maps.Keys(cases.Reasons)))
 	f("Reason", slices.Concat(slices.Collect(maps.Values(cases.Reasons))...))

@@ -12,6 +12,8 @@ type Tickets struct {
 	Service ReportService `json:"service"`
 	// Counts has each of [TicketStates]. It heeds the filters of the request, except that for states.
 	Counts map[string]int `json:"counts"`
+	// Stages counts the customers in each of [Stages]. It heeds the filters, except those for states and the stage.
+	Stages map[string]int `json:"stages,omitempty"`
 	// Summary has the states of Counts that have tickets, in the order of [TicketStates].
 	Summary []TicketCount `json:"summary,omitempty"`
 	// Host is the answer to the parameter host.

@@ -53,6 +53,7 @@ func (a *App) configureSender(loaded Config) {
 
 	deps := cfg.ReportDeps()
 	deps.KeyFile = a.revealKeyFile()
+	deps.Desk = a.desk
 	deps.User = senderUser
 	deps.Logger = a.deps.Logger
 	deps.Appliance = ownAPI{a.LocalHandler()}

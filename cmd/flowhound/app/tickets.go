@@ -100,7 +100,10 @@ func (t ticketRoutes) ticketOf(ctx context.Context, name string, page *api.Ticke
 }
 
 func readTicketSelection(query url.Values) (report.Selection, error) {
-	s := report.Selection{States: query["state"], Pseudonyms: query["pseudonym"]}
+	s := report.Selection{States: query["state"], Pseudonyms: query["pseudonym"], Stage: query.Get("stage")}
+	if s.Stage != "" && !slices.Contains(api.Stages, s.Stage) {
+		return s, fmt.Errorf("stage: want one of %s", strings.Join(api.Stages, ", "))
+	}
 	if name := query.Get("host"); name != "" {
 		s.Pseudonyms = append(s.Pseudonyms, name)
 	}

@@ -30,8 +30,9 @@ type Desk struct {
 	isConfigured atomic.Bool
 	texts        atomic.Pointer[advice.Texts]
 
-	mu    sync.Mutex // guards index
-	index *index
+	mu sync.Mutex // guards indexes
+	// indexes has the newest first. The other serves until the file of the newest is in place.
+	indexes [2]*index
 }
 
 // NewDesk returns the desk of a store, which need not exist. keyFile is "" in a process that must
@@ -53,12 +54,13 @@ type Selection struct {
 	States      []string
 	Pseudonyms  []string
 	Case        uint32
+	Stage       string // one of [api.Stages]
 	Offset, Top int
 }
 
 // Tickets returns a page of tickets. It does not wait for the store's lock.
 func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
-	page := api.Tickets{Counts: map[string]int{}, Offset: s.Offset, Tickets: []api.Ticket{}}
+	page := api.Tickets{Counts: map[string]int{}, Stages: census{}.byStage(), Offset: s.Offset, Tickets: []api.Ticket{}}
 	for _, state := range api.TicketStates {
 		page.Counts[state] = 0
 	}
@@ -150,11 +152,21 @@ func (d *Desk) indexOf(file *os.File) (*index, error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.index == nil || !d.index.isOf(info) {
-		d.index, err = readIndex(file, info)
+	for _, x := range d.indexes {
+		if x != nil && x.isOf(info) {
+			return x, nil
+		}
 	}
-	return d.index, err
+	x, err := readIndex(file, info)
+	if err != nil {
+		return nil, err
+	}
+	d.remember(x)
+	return x, nil
 }
+
+// remember needs the lock.
+func (d *Desk) remember(x *index) { d.indexes = [2]*index{x, d.indexes[0]} }
 
 // choose returns the entries of a page, and sets its counts. asked is what translate returned.
 func (x *index) choose(s Selection, asked map[string][]string, cursors map[string]uint64, page *api.Tickets) (chosen []*entry) {
@@ -162,6 +174,8 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 	for _, cursor := range cursors {
 		delivered = min(delivered, cursor)
 	}
+	now := time.Now()
+	standings := census{}
 	isAsked := func(name string) bool { return len(asked[name]) > 0 }
 	for i := range x.entries {
 		e := &x.entries[i]
@@ -170,7 +184,13 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 		if !fitsName || !fitsCase {
 			continue
 		}
-		state := withDelivery(e.state, e.queued > delivered || len(x.refusedBy[e.name]) > 0)
+		isLacking := x.isLacking(e, delivered)
+		stands := e.standingAt(now, isLacking)
+		standings[stands]++
+		if s.Stage != "" && !stands.isIn(s.Stage) {
+			continue
+		}
+		state := withDelivery(e.state, isLacking)
 		page.Counts[state]++
 		if len(s.States) > 0 && !slices.Contains(s.States, state) {
 			continue
@@ -180,6 +200,7 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 			chosen = append(chosen, e)
 		}
 	}
+	page.Stages = standings.byStage()
 	return chosen
 }
 
@@ -240,6 +261,7 @@ func (d *Desk) SendAll(ctx context.Context, tickets []api.TicketToSend, user str
 		return results, nil
 	}
 	_, err := d.store.updateContext(ctx, func(st *state) error {
+		st.desk = d
 		var outcomes []string
 		for i, asked := range tickets {
 			name := asked.Pseudonym

@@ -1,12 +1,13 @@
 package report
 
 import (
-	"bytes"
+	"bufio"
 	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"slices"
 	"time"
@@ -41,9 +42,14 @@ type entry struct {
 	cases   []uint32
 	sources []string // pseudonyms of the addresses of a subscriber's flows
 	queued  uint64   // sequence number of its newest queued event, or 0
-	// from and to are the offsets of the customer in the file, with the colon before it.
-	from, to int64
+	from    int64    // offset of the customer in the file, with the colon before it
+
+	stage        string // see [stageOf]
+	isWalled     bool
+	probationEnd int64 // Unix time
 }
+
+func newIndex() *index { return &index{refused: map[string]int{}, refusedBy: map[string][]string{}} }
 
 // isOf reports whether the index is that of a file. The service replaces the file, and never changes it.
 func (x *index) isOf(file fs.FileInfo) bool {
@@ -52,7 +58,8 @@ func (x *index) isOf(file fs.FileInfo) bool {
 
 // readIndex reads a state file customer by customer, so that the state is never in memory whole.
 func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
-	x := &index{file: file, refused: map[string]int{}, refusedBy: map[string][]string{}}
+	x := newIndex()
+	x.file = file
 	d := json.NewDecoder(r)
 	version := 0
 	newest := map[string]uint64{}
@@ -76,14 +83,23 @@ func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
 	if err := checkVersion(version); err != nil {
 		return nil, err
 	}
+	x.setQueued(newest)
+	x.order()
+	return x, nil
+}
+
+func (x *index) setQueued(newest map[string]uint64) {
 	for i := range x.entries {
 		x.entries[i].queued = newest[x.entries[i].name]
 	}
+}
+
+// order completes an index that has all its entries.
+func (x *index) order() {
 	slices.SortFunc(x.entries, compareEntries)
 	if len(x.entries) > 0 {
 		_, x.generation, _ = flow.ParsePseudonym(x.entries[0].name)
 	}
-	return x, nil
 }
 
 // readElements calls element for each one of the array or object that comes next. null has none.
@@ -122,12 +138,21 @@ func (x *index) readCustomer(d *json.Decoder, name string) error {
 	if err := d.Decode(&c); err != nil {
 		return fmt.Errorf("customer %q: %w", name, err)
 	}
+	x.addCustomer(name, &c, from)
+	return nil
+}
+
+func (x *index) addCustomer(name string, c *notice.Customer, from int64) {
 	x.courses = append(x.courses, coursesOf(c.History())...)
-	t := ticketOf(name, &c)
+	t := ticketOf(name, c)
 	if t.State == "" {
-		return nil
+		return
 	}
-	e := entry{name: name, state: t.State, since: t.Since.Unix(), from: from, to: d.InputOffset()}
+	e := entry{name: name, state: t.State, since: t.Since.Unix(), from: from, stage: stageOf(c, &t)}
+	if c.Garden != nil {
+		e.isWalled = c.Garden.IsWalled()
+		e.probationEnd = c.Garden.ProbationEnd.Unix()
+	}
 	for _, p := range t.Findings {
 		if !slices.Contains(e.cases, p.Case) {
 			e.cases = append(e.cases, p.Case)
@@ -137,7 +162,6 @@ func (x *index) readCustomer(d *json.Decoder, name string) error {
 		}
 	}
 	x.entries = append(x.entries, e)
-	return nil
 }
 
 // readEvent reads a queued event, and notes it as its customer's newest.
@@ -159,9 +183,18 @@ func (x *index) readRefused(d *json.Decoder) error {
 	if err := d.Decode(&q); err != nil {
 		return err
 	}
+	x.addRefused(&q)
+	return nil
+}
+
+func (x *index) addRefused(q *queued) {
 	x.refused[q.For]++
 	x.refusedBy[q.Pseudonym] = append(x.refusedBy[q.Pseudonym], q.For)
-	return nil
+}
+
+// isLacking reports whether an output lacks an event of a customer, if all have got those up to delivered.
+func (x *index) isLacking(e *entry, delivered uint64) bool {
+	return e.queued > delivered || len(x.refusedBy[e.name]) > 0
 }
 
 func compareEntries(a, b entry) int {
@@ -185,13 +218,12 @@ func (e *entry) isInReviewQueue() bool {
 
 // ticket reads the entry's ticket from the file that it was made of.
 func (e *entry) ticket(file io.ReaderAt) (api.Ticket, error) {
-	text := make([]byte, e.to-e.from)
-	if _, err := file.ReadAt(text, e.from); err != nil {
+	text := bufio.NewReader(io.NewSectionReader(file, e.from, math.MaxInt64))
+	if _, err := text.ReadBytes(':'); err != nil {
 		return api.Ticket{}, err
 	}
-	_, text, _ = bytes.Cut(text, []byte(":"))
 	var c notice.Customer
-	if err := json.Unmarshal(text, &c); err != nil {
+	if err := json.NewDecoder(text).Decode(&c); err != nil {
 		return api.Ticket{}, err
 	}
 	t := ticketOf(e.name, &c)

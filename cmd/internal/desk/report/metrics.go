@@ -23,6 +23,7 @@ type Metrics struct {
 	events, errors                       *prometheus.CounterVec
 	watched, dropped                     prometheus.Counter
 	customers, skipped, pending, refused *prometheus.GaugeVec
+	stages                               *prometheus.GaugeVec
 	stopped, held                        prometheus.Gauge
 }
 
@@ -36,6 +37,7 @@ func NewMetrics(outputs ...string) *Metrics {
 	m.watched = m.counter("watched_seconds_total", "Time during which the service followed the infected list and flows arrived.").WithLabelValues()
 	m.dropped = m.counter("dropped_total", "Tracked customers and queued events that were dropped, by reason.", "reason").WithLabelValues(erasedKey)
 	m.customers = m.gauge("customers", "Customers who were last reported as infected or as quiet, those in the walled garden, and those with findings that wait for review.", "state")
+	m.stages = m.gauge("stage_customers", "Customers of the last 30 days at each stage from infected to verified, as on the console's Overview. Stages overlap, so do not sum them.", "stage")
 	m.skipped = m.gauge("skipped_hosts", "Hosts on the infected list that cannot be reported.", "reason")
 	m.pending = m.gauge("pending_events", "Events that an output has not accepted yet.", "output")
 	m.refused = m.gauge("refused_mails", "Mails that the SMTP server has refused for good, and that are set aside.", "output")
@@ -94,6 +96,9 @@ func (m *Metrics) show(st *state, dropped int) {
 	m.customers.WithLabelValues(string(notice.Quiet)).Set(float64(s.Quiet))
 	m.customers.WithLabelValues(api.TicketReview).Set(float64(len(s.Review)))
 	m.customers.WithLabelValues(api.GardenWalled).Set(float64(s.Walled))
+	for stage, customers := range countStages(st, time.Now()) {
+		m.stages.WithLabelValues(stage).Set(float64(customers))
+	}
 	m.dropped.Add(float64(dropped))
 }
 

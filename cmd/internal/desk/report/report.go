@@ -56,6 +56,8 @@ type Deps struct {
 	SubscribersFile string
 	// Console is the URL at which people open the console, without a slash at its end.
 	Console string
+	// Desk shows the same store in this process. It may be nil.
+	Desk *Desk
 }
 
 // Service is flowhound report. It is safe for concurrent use.
@@ -261,6 +263,7 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 	keys.useReportFile(s.deps.SubscribersFile)
 	var dropped int
 	st, err := s.deps.Store.update(func(st *state) (err error) {
+		st.desk = s.deps.Desk
 		if dropped, err = keys.adopt(st); err != nil {
 			return err
 		}

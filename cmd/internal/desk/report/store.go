@@ -60,6 +60,8 @@ type state struct {
 	// changed state is on disk but not yet in place: a full disk leaves no line about what did not
 	// happen, and nothing happens without its line.
 	audit func() error
+	// desk, unless nil, is told of the changed state at the same point.
+	desk *Desk
 }
 
 func (s Store) path(name string) string { return filepath.Join(string(s), name) }
@@ -145,7 +147,22 @@ func (s Store) updateAfter(lock func(dir *os.File) error, change func(*state) er
 	if audit == nil && bytes.Equal(text, before) {
 		return st, nil
 	}
-	return st, atomicfile.WriteIf(s.path(stateName), content(text), audit)
+	return st, atomicfile.WriteIf(s.path(stateName), content(text), func() error {
+		s.tellDesk(st, text)
+		if audit == nil {
+			return nil
+		}
+		return audit()
+	})
+}
+
+func (s Store) tellDesk(st *state, text []byte) {
+	if st.desk == nil {
+		return
+	}
+	if file, err := os.Stat(s.path(stateName) + atomicfile.TempSuffix); err == nil { // else the desk reads the file
+		st.desk.expect(st, text, file)
+	}
 }
 
 func (s Store) write(name string, text []byte) error {
