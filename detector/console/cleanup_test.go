@@ -88,12 +88,11 @@ func TestSearchFindsForgottenCustomer(t *testing.T) {
 	b := peer.Browse(t)
 	found := json.RawMessage(`{"result": "no_traffic", "hosts": [{"pseudonym": "h", "subscriber": "alice"}]}`)
 	b.Open(serveToDesk(t, map[string]any{"status": well, "lookup": found, "tickets": pageOf(api.Ticket{State: api.TicketQuiet})}) + "/lookup")
-	b.Await("!document.querySelector('#search').disabled")
-	b.Eval("document.querySelector('#search').value = 'alice@isp.example'")
-	b.Eval("document.querySelector('.find button').click()")
+	b.Eval("document.querySelector('#find').value = 'alice@isp.example'")
+	b.Eval("document.querySelector('.find').requestSubmit()")
 	b.Await("document.querySelector('#lookup').open")
 	b.Eval("document.querySelector('#lookup .main').click()")
-	b.Await("document.querySelector('#looked-up a')?.search == '?pseudonym=h'")
+	b.Await("location.search == '?pseudonym=h'")
 }
 
 // The wait of an open ticket is shorter after each poll. That must not add a line to the audit file.
@@ -102,17 +101,14 @@ func TestWaitingTicketIsRevealedOnce(t *testing.T) {
 	var polls, reveals atomic.Int64
 	tickets := func() any {
 		wait := &api.Wait{Seconds: float64(80_000 - 3600*polls.Load())}
-		return pageOf(api.Ticket{Pseudonym: "h", State: api.TicketNotified, Wait: wait})
+		return pageOf(api.Ticket{Pseudonym: alice, State: api.TicketNotified, Wait: wait})
 	}
 	reveal := func() any {
 		reveals.Add(1)
-		return json.RawMessage(`{"hosts": [{"pseudonym": "h", "subscriber": "alice"}]}`)
+		return json.RawMessage(`{"hosts": [{"pseudonym": "` + alice + `", "subscriber": "alice"}]}`)
 	}
 	b.Open(serveToDesk(t, map[string]any{"status": well, "tickets": tickets, "reveal": reveal}) + "/tickets?list=recent")
-	b.Await("document.querySelector('#toggle-names')")
-	b.Eval("document.querySelector('#toggle-names').click()")
-	b.Eval("document.querySelector('#reveal input').value = 'daily review'")
-	b.Eval("document.querySelector('#reveal .main').click()")
+	giveReason(b, "daily review")
 	b.Await("document.querySelector('.who').innerText.includes('alice')")
 	polls.Add(1)
 	b.Await("document.querySelector('main').innerText.includes('another 21 h')")

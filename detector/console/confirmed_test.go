@@ -31,10 +31,13 @@ func TestConfirmed(t *testing.T) {
 	b.Eval("scrollTo(0, 0)")
 	shoot(b, "confirmed-wide")
 	seen := b.Eval("document.querySelector('main').innerText").(string)
-	for _, want := range []string{"2 confirmed botnets: 1 still active", "active now", "17", "2026-12-17 00:10 UTC, 3 h before the newest data"} {
+	for _, want := range []string{"2 confirmed botnets: 1 still active", "active now", "17", "3 h before the newest data"} {
 		if !strings.Contains(seen, want) {
 			t.Errorf("want %q in\n%s", want, seen)
 		}
+	}
+	if exact := b.Eval("document.querySelector('#confirmed time').title"); exact != "2026-12-17 00:10:00 UTC" {
+		t.Errorf("the second one was last active at %q", exact)
 	}
 	if n := b.Eval("document.querySelectorAll('#case-1').length"); n != 1. {
 		t.Errorf("case 1 is listed %v times", n)

@@ -137,7 +137,7 @@ type heading struct {
 // Headings returns those of the table. Way is set where the list is sorted, and the link reverses that.
 func (c *customers) Headings() []heading {
 	list := []heading{
-		{column: column{Title: "Pseudonym", Class: "name wide"}}, {column: column{Title: "Bot score", Class: "n", Sort: "score"}},
+		{column: column{Title: "Customer", Class: "name wide"}}, {column: column{Title: "Bot score", Class: "n", Sort: "score"}},
 		{column: column{Title: "State"}}, {column: column{Title: "Findings", Class: "wide"}},
 		{column: column{Title: "First seen", Sort: "first_seen"}}, {column: column{Title: "Last seen", Sort: "last_seen"}},
 	}

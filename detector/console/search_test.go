@@ -66,7 +66,7 @@ func TestSearchBoxWaitsForScript(t *testing.T) {
 	b := peer.Browse(t)
 	base := serveSearchable(t)
 	const takesText = "!document.querySelector('#search').disabled"
-	pages := []string{"/", "/customers", "/cases", "/lookup"}
+	pages := []string{"/customers", "/cases"}
 	for _, page := range pages {
 		b.Open(base + page)
 		b.Await(takesText)
@@ -79,6 +79,11 @@ func TestSearchBoxWaitsForScript(t *testing.T) {
 			t.Errorf("%s: the box takes text without its script", page)
 		}
 	}
+	b.Eval("document.querySelector('#find').value = 'alice'; document.querySelector('.find').requestSubmit()")
+	b.Await("location.pathname == '/lookup'")
+	if query := b.Eval("location.search"); query != "" {
+		t.Errorf("the header's box has put %q into the URL", query)
+	}
 }
 
 // With JavaScript the same texts do not leave the browser, and stay in the box.
@@ -87,11 +92,12 @@ func TestSearchKeepsAddresses(t *testing.T) {
 	base := serveSearchable(t)
 	for page, searches := range map[string][]string{"/": personalSearches[:1], "/cases": personalSearches[:1], "/customers": personalSearches} {
 		b.Open(base + page)
+		b.Eval("window.box = document.querySelector('#search') ?? document.querySelector('#find'); true")
 		for _, search := range searches {
-			b.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", search))
-			b.Eval("document.querySelector('.find button').click()")
+			b.Eval(fmt.Sprintf("box.value = %q", search))
+			b.Eval("box.form.requestSubmit()")
 			b.Await("document.querySelector('#unsearched').open")
-			if got := b.Eval("location.search + document.querySelector('#search').value"); got != search {
+			if got := b.Eval("location.search + box.value"); got != search {
 				t.Errorf("%s, %q: got %q in the URL and the box", page, search, got)
 			}
 			b.Eval("document.querySelector('#unsearched button').click()")
@@ -104,7 +110,7 @@ func TestSearchKeepsAddresses(t *testing.T) {
 		}
 	}
 	b.Eval("document.querySelector('#search').value = 'mirai'")
-	b.Eval("document.querySelector('.find button').click()")
+	b.Eval("document.querySelector('.filter button').click()")
 	b.Await("location.search.includes('search=mirai')")
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", b.Faults)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"maps"
 	"math"
 	"net/url"
 	"slices"
@@ -41,13 +42,13 @@ var ticketLists = []ticketList{
 	{"recent", "Recent tickets", []string{api.TicketNotified, api.TicketDiscarded, api.TicketQuiet, api.TicketRetracted}, 20},
 }
 
-// tickets is what the page of tickets says. Its address can name one list, an offset in it, and a case.
+// tickets is what the page of tickets says. Its address can name one list or stage, an offset in it, and a case.
 type tickets struct {
 	Service  api.ReportService
 	Repairs  []problem.Problem // what keeps notices from being sent
 	Sections []ticketSection
 	Case     string
-	IsNarrow bool   // it shows one list or one case
+	Stage    string
 	ReadOnly bool   // the login may not send
 	Problem  string // why there is nothing to show, "" if there is
 }
@@ -61,16 +62,12 @@ type ticketSection struct {
 
 func newTickets(s source) any {
 	asked := s.by.URL.Query()
-	t := &tickets{Case: asked.Get("case"), ReadOnly: readOnly(s.by), Repairs: s.problemsOf("notices")}
-	lists := ticketLists
-	only := slices.IndexFunc(lists, func(l ticketList) bool { return l.Name == asked.Get("list") })
-	if only >= 0 {
-		lists = lists[only : only+1]
-	}
-	t.IsNarrow = only >= 0 || t.Case != ""
+	t := &tickets{Case: asked.Get("case"), Stage: asked.Get("stage"), ReadOnly: readOnly(s.by), Repairs: s.problemsOf("notices")}
+	lists := listsOf(asked)
+	isAlone := len(lists) == 1
 	for _, l := range lists {
-		query := url.Values{"state": l.states, "case": {t.Case}, "top": {strconv.Itoa(l.top)}}
-		if only >= 0 {
+		query := url.Values{"state": l.states, "case": {t.Case}, "stage": {t.Stage}, "top": {strconv.Itoa(l.top)}}
+		if isAlone {
 			query.Set("top", strconv.Itoa(l.pageSize()))
 			query.Set("offset", asked.Get("offset"))
 		}
@@ -80,18 +77,56 @@ func newTickets(s source) any {
 			return t
 		}
 		t.Service = section.Service
-		section.Pages = t.pages(section, only >= 0)
-		if section.Total > 0 || only >= 0 || section.IsReview() {
+		section.Pages = t.pages(section, isAlone)
+		if section.Total > 0 || isAlone || section.IsReview() {
 			t.Sections = append(t.Sections, section)
 		}
 	}
 	return t
 }
 
+// listsOf returns the one list that an address names, or else all.
+func listsOf(asked url.Values) []ticketList {
+	if stage := asked.Get("stage"); stage != "" {
+		return []ticketList{{Name: stage, Title: api.StageTitle(stage)}}
+	}
+	for _, l := range ticketLists {
+		if l.Name == asked.Get("list") {
+			return []ticketList{l}
+		}
+	}
+	return ticketLists
+}
+
+// Views returns links to the stages that a desk works through, each with its length.
+func (t *tickets) Views() []link {
+	counts := t.Sections[0].Stages
+	view := func(label, stage string) link {
+		query := url.Values{"case": {t.Case}, "stage": {stage}}
+		maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
+		return link{label, strings.TrimSuffix("tickets?"+query.Encode(), "?"), stage == t.Stage}
+	}
+	links := []link{view("All", "")}
+	for _, v := range ticketViews {
+		if n := counts[v.Value]; n > 0 {
+			links = append(links, view(finding.English.Sprintf("%s (%d)", v.Text, n), v.Value))
+		}
+	}
+	return links
+}
+
+var ticketViews = []choice{
+	{api.StageOpen, "Open"}, {api.StageWalled, "Walled"}, {api.StageProbation, "On probation"},
+	{api.StageCleaned, "Cleaned"}, {api.StageVerified, "Verified"}, {api.StageReturned, "Returned"},
+}
+
 // pages returns the links to the tickets that a section does not show.
 func (t *tickets) pages(s ticketSection, isAlone bool) (links []link) {
 	add := func(label string, offset int) {
 		query := url.Values{"list": {s.Name}}
+		if t.Stage != "" {
+			query = url.Values{"stage": {t.Stage}}
+		}
 		if t.Case != "" {
 			query.Set("case", t.Case)
 		}

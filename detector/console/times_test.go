@@ -62,7 +62,7 @@ func TestTimesHaveAZone(t *testing.T) {
 		if said != want {
 			t.Errorf("%s in %s: got %v, want %s", utc, zone, said, want)
 		}
-		if found := b.Eval(`[...document.querySelectorAll("main time, #heard")].every((x) => / (UTC|[+-]\d\d:\d\d)$/.test(x.textContent))`); found != true {
+		if found := b.Eval(`[...document.querySelectorAll("main time, #heard")].every((x) => / (UTC|[+-]\d\d:\d\d)$/.test(x.matches(".ago") ? x.title : x.textContent))`); found != true {
 			t.Errorf("%s: a time has no zone: %v", zone, b.Eval("document.body.innerText"))
 		}
 	}
@@ -70,6 +70,20 @@ func TestTimesHaveAZone(t *testing.T) {
 	f("Europe/Berlin", "2026-07-01T03:10:00Z", "2026-07-01 05:10 +02:00 05:10:00 +02:00")
 	f("America/St_Johns", "2026-12-17T03:10:00Z", "2026-12-16 23:40 -03:30 23:40:00 -03:30")
 	f("UTC", "2026-12-17T03:10:00Z", "2026-12-17 03:10 UTC 03:10:00 UTC")
+}
+
+// A desk's wrong clock must not make an active bot look old.
+func TestRelativeTimesFollowTheAppliance(t *testing.T) {
+	b := peer.Browse(t)
+	list := someCases(1)
+	list.Cases[0].Since = time.Now().Add(-3 * time.Hour)
+	b.Call("Page.enable", nil, nil)
+	b.Call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": "{ const real = Date.now; Date.now = () => real() + 9e8 }"}, nil)
+	b.Open(serve(t, map[string]any{"status": well, "cases": list}) + "/cases")
+	b.Await("document.querySelector('#heard').textContent && Date.now() > new Date()")
+	if got := b.Eval("document.querySelector('td time').textContent"); got != "3 h ago" {
+		t.Errorf("got %q, want 3 h ago", got)
+	}
 }
 
 // On a phone, two times with their zones fit into one line below a curve.

@@ -45,6 +45,9 @@ export function table(caption, columns, rows) {
     el("tbody", { role: "rowgroup" }, rows.map((row) => el("tr", { role: "row" }, row.map((content, i) => cell(columns[i], content))))));
 }
 
+// listCard is a card around a list or a table.
+export const listCard = (...children) => el("section", { class: "card list" }, children);
+
 // fact is one entry of a list of facts.
 export const fact = (name, ...value) => el("div", {}, el("dt", {}, name), el("dd", {}, value));
 

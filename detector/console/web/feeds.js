@@ -1,4 +1,4 @@
-// The lists of customers.
+// The threat feeds.
 import { live } from "./live.js";
 
 live();

@@ -1,6 +1,6 @@
 // What every page has: the search, logout, and times that stay current.
 import { byId } from "./dom.js";
-import { forgetReason } from "./reason.js";
+import { forgetReason, mayReveal } from "./reason.js";
 import { watchSearch } from "./search.js";
 import { remove } from "./server.js";
 import { distance } from "./words.js";
@@ -30,5 +30,5 @@ byId("log-out")?.addEventListener("click", logOut);
 setInterval(age, every);
 // A page from the browser's cache would show its names without an audit line, even after logout.
 addEventListener("pageshow", ({ persisted }) => {
-  if (persisted) location.reload();
+  if (persisted && mayReveal) location.reload();
 });

@@ -1,10 +1,11 @@
 // The path from packet to notice, and how far behind each part of it is.
-import { byId, el, show } from "./dom.js";
+import { byId, el, listCard, show } from "./dom.js";
+import { named, showNames } from "./names.js";
 import { get, Refusal, unless, watch } from "./server.js";
 import { noticeStage, readTickets } from "./ticket.js";
-import { clock, count, plural, span } from "./words.js";
+import { clock, count, now, plural, span } from "./words.js";
 
-const age = (time) => (Date.now() - Date.parse(time)) / 1000;
+const age = (time) => (now() - Date.parse(time)) / 1000;
 
 // Each stage tells its name, what it does, how far it is behind, the topic of its
 // problems, and whether it is unused.
@@ -47,24 +48,33 @@ const ranking = (d) => {
 
 const cases = (c) => ["Cases", c instanceof Refusal ? c.message : `${count(c.open)} open of ${count(c.total)}`, "", "cases"];
 
-const stage = ([name, text, behind, , unused], look) => el("li", { class: look ? "look" : unused ? "unused" : null },
-  el("h2", {}, name), el("p", {}, text), el("p", { class: "behind" }, look ? `⚠ ${look.title}` : behind));
+function stageState(look, unused) {
+  if (look) return el("span", { class: "state hot" }, "needs attention");
+  return unused ? el("span", { class: "state" }, "not in use") : el("span", { class: "state fine" }, "OK");
+}
 
-const step = (p, i) => el("li", { class: p.level },
-  el("strong", {}, p.page && p.page !== "health" ? el("a", { href: p.page, id: `step-${i}` }, p.title) : p.title),
-  el("p", {}, p.text, p.command ? el("code", {}, p.command) : null));
+const stage = ([name, text, behind, , unused], look) => el("li", { class: look ? "card look" : "card" },
+  el("div", { class: "title" }, el("h2", {}, name), stageState(look, unused)),
+  el("p", {}, text), el("p", { class: "behind" }, look ? named(look.title) : behind));
 
-const checklist = (problems) => el("section", { class: "card" }, el("h2", {}, "What to do first"),
+function step(p, i) {
+  const isElsewhere = p.page && p.page !== "health";
+  return el("li", { class: p.level },
+    el("div", {}, el("h3", {}, named(p.title)), el("p", {}, named(p.text ?? ""), p.command ? el("code", {}, p.command) : null)),
+    isElsewhere ? el("a", { class: "button", href: p.page, id: `step-${i}` }, p.action ?? "Show") : null);
+}
+
+const checklist = (problems) => listCard(el("h2", {}, "What to do first"),
   problems.length ? el("ol", { class: "steps" }, problems.map(step)) : el("p", {}, "Nothing to do."));
 
-const collectors = (d) => [el("h2", {}, "Collectors"),
-  el("ul", {}, d.collectors.map((c) => el("li", {}, c.name, c.left_out ? ": late, the analysis does not wait for it" : ": on time")))];
+const collectors = (d) => listCard(el("h2", {}, "Collectors"),
+  el("ul", {}, d.collectors.map((c) => el("li", {}, c.name, c.left_out ? ": late, the analysis does not wait for it" : ": on time"))));
 
 // ring lists the detectors that share the hosts; one that is alone has none.
-const ring = (members) => members?.length ? [el("h2", {}, "Detectors"),
+const ring = (members) => members?.length ? listCard(el("h2", {}, "Detectors"),
   el("ul", {}, members.map((m) => el("li", {}, `${m.name}: ${plural(m.hosts, "host")} in ${plural(m.shards, "shard")}, `,
     m.missed ? el("strong", { class: "hot" }, `missing for ${span(age(m.missed))}: ${m.why}`)
-      : m.heard > "1970" ? `last seen ${span(age(m.heard))} ago` : el("strong", { class: "hot" }, "unreachable"))))] : null;
+      : m.heard > "1970" ? `last seen ${span(age(m.heard))} ago` : el("strong", { class: "hot" }, "unreachable"))))) : null;
 
 function draw([status, exporters, found, { members }, tickets, { problems }]) {
   const { collector: c, detector: d } = status.roles;
@@ -79,12 +89,13 @@ function draw([status, exporters, found, { members }, tickets, { problems }]) {
   show(byId("main"),
     el("h1", {}, status.ready ? "FlowHound is processing new data" : "FlowHound is not ready",
       status.ready && faulty.length ? [", but ", el("span", { class: "hot" }, `these stages need attention: ${faulty.join(", ")}`)] : null),
-    next > Date.now() ? el("p", { class: "muted" }, `Flows exported now will appear in cases at about ${clock(next)}.`) : null,
+    next > now() ? el("p", { class: "muted" }, `Flows exported now will appear in cases at about ${clock(next)}.`) : null,
     el("ol", { class: "path" }, stages.map((s) => stage(s, problemOf(s)))),
     checklist(problems),
     d ? collectors(d) : null, ring(members),
     el("p", { class: "muted" }, `Version ${status.version}. Monitoring endpoints: `,
       el("a", { href: "metrics" }, "metrics"), ", ", el("a", { href: "api/v1/status" }, "status")));
+  showNames();
 }
 
 // The time makes every answer new: ages grow also where all else stands still.

@@ -1,5 +1,5 @@
 // The exporters: who is heard, who is not, and what to do about it.
-import { byId, el, show, table } from "./dom.js";
+import { byId, el, listCard, show, table } from "./dom.js";
 import { get, watch } from "./server.js";
 import { count, help, percent, plural, span } from "./words.js";
 
@@ -13,7 +13,7 @@ const protocol = (version) => ({ 10: "IPFIX", 105: "sFlow" })[version] ?? `NetFl
 
 const state = (e) => e.problem || e.advice
   ? [el("strong", { class: e.problem ? "hot" : "warn" }, e.problem || "warning"), " ", e.advice ?? ""]
-  : [el("span", { class: "fine" }, "✓ OK")];
+  : [el("span", { class: "state fine" }, "OK")];
 
 const notes = (e) => (e.notes ?? []).map((text) => el("div", {}, el("small", {}, text)));
 
@@ -25,7 +25,7 @@ const lost = (e) => (e.lost ? `${count(e.lost)} (${percent(e.lost / (e.lost + e.
 const clock = (e) => (!e.records ? "" : Math.abs(e.clock_skew) < 2 ? "none" : `${span(Math.abs(e.clock_skew))} ${e.clock_skew < 0 ? "behind" : "ahead"}`);
 
 const row = (e) => [
-  e.name, el("span", {}, ...state(e), ...notes(e)), e.last_seen_seconds == null ? "never" : `${span(e.last_seen_seconds)} ago`,
+  el("span", {}, e.name), el("span", {}, ...state(e), ...notes(e)), e.last_seen_seconds == null ? "never" : `${span(e.last_seen_seconds)} ago`,
   e.versions.map(protocol).join(", "), count(e.rate), count(e.records), lost(e), count(e.dropped),
   e.sampling ? `1:${e.sampling}` : "", directions(e), clock(e),
 ];
@@ -51,13 +51,13 @@ const code = (text) => el("code", {}, text);
 function customers({ prefixes, probes, share }) {
   if (prefixes == null) return null;
   const propose = [" ", code("flowhound customers"), " proposes prefixes from the traffic. It needs the pseudonymisation key."];
-  return [el("h2", {}, "Customers"), prefixes === 0
+  return listCard(el("h2", {}, "Customers"), prefixes === 0
     ? el("p", { class: "blind" }, code("collector.customers"), " is empty. Inbound probes fill the graph and the contact log, which shortens the window. ",
       "Cases cannot distinguish customers from outside hosts.", propose)
     : el("p", {}, `Prefixes: ${count(prefixes)}. Probes dropped: ${count(probes)}. Records with no customer at either end: ${percent(share)}.`),
   share >= manyWithoutCustomer
     ? el("p", { class: "blind" }, "That share is high: ", code("collector.customers"), " is wrong or incomplete, or the routers export transit traffic.", propose)
-    : null];
+    : null);
 }
 
 async function read() {
@@ -72,7 +72,7 @@ function draw({ all, ...fit }) {
   show(byId("main"),
     el("h1", {}, look.length ? `${count(look.length)} of ${plural(all.length, "router")} ${look.length === 1 ? "needs" : "need"} attention`
       : all.length > 1 ? `All ${count(all.length)} routers are exporting flows` : all.length ? "The router is exporting flows" : "No flows received yet"),
-    all.length ? exporters([...look, ...fine])
+    all.length ? listCard(exporters([...look, ...fine]))
       : el("p", {}, "Configure a router to export NetFlow, IPFIX or sFlow to this machine."),
     customers(fit));
 }
