@@ -418,6 +418,10 @@ paths:
           in: query
           description: The number of entries to skip in `members`.
           schema: {type: integer, minimum: 0, maximum: 1000000, default: 0}
+        - name: clients
+          in: query
+          description: Adds `clients` to a case of the kind `shared-servers`.
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: The case with its members and history.
@@ -509,6 +513,10 @@ paths:
           in: query
           description: Return only tickets in one of these states.
           schema: {type: array, items: {$ref: "#/components/schemas/TicketState"}}
+        - name: index
+          in: query
+          description: Adds `index` to the response.
+          schema: {type: boolean, default: false}
         - name: stage
           in: query
           description: Return only the tickets of customers in this stage.
@@ -2659,6 +2667,10 @@ components:
         - type: object
           required: [clears, ports, sizes, history, members, former]
           properties:
+            clients:
+              description: The pseudonyms of the clients that the case remembers, by the pseudonym of their server. A confirmed server also has the bots that have left it. Present only on request.
+              type: object
+              additionalProperties: {type: array, items: {type: string}}
             clears:
               description: The condition that would end the case, as text. Empty if the case is gone.
               type: string
@@ -2944,6 +2956,19 @@ components:
           description: The number of tickets in each state. The filters apply, except for `state`.
           type: object
           additionalProperties: {type: integer}
+        index:
+          description: All matching tickets in short form, regardless of `top` and `offset`. Present only on request.
+          type: array
+          items:
+            type: object
+            required: [pseudonym, state]
+            properties:
+              pseudonym: {description: The pseudonym of the customer., type: string}
+              state: {description: The state of the ticket., type: string}
+              stage: {description: The narrowest `TicketStage` other than those of the garden., type: string}
+              walled: {description: True if the line is in the walled garden., type: boolean}
+              cases: {description: The cases of its findings. 0 stands for a finding without a case., type: array, items: {type: integer}}
+              sources: {description: The pseudonyms of the addresses of its evidence flows., type: array, items: {type: string}}
         stages:
           description: The number of customers in each `TicketStage`. The filters apply, except for `state` and `stage`.
           type: object

@@ -46,6 +46,34 @@ type CaseServer struct {
 	ListedUntil time.Time `json:"listed_until,omitzero"`
 }
 
+// clientsByServer returns the clients that a campaign remembers of each server, all by pseudonym: those of its kept
+// links, and the bots that its verdict has followed there, also if they have left.
+func clientsByServer(x *cases.Case) map[string][]string {
+	if x.Campaign == nil {
+		return nil
+	}
+	name := func(m cases.Member) string { return m.Host.Pseudonym.Text(m.Generation) }
+	clients := map[string][]string{}
+	for _, pair := range x.Pairs {
+		client, server := x.Members[pair[0]], x.Members[pair[1]]
+		if x.Campaign.HasServer(client.Host.Pseudonym) {
+			client, server = server, client
+		}
+		clients[name(server)] = append(clients[name(server)], name(client))
+	}
+	for _, t := range x.Tracks {
+		server := t.Host.Pseudonym.Text(t.Generation)
+		for _, bot := range t.Bots {
+			clients[server] = append(clients[server], name(bot))
+		}
+	}
+	for server, names := range clients {
+		slices.Sort(names)
+		clients[server] = slices.Compact(names)
+	}
+	return clients
+}
+
 // newCaseServer returns an endpoint of a campaign as people read it.
 func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Proposal) CaseServer {
 	t := x.Track(p.Host)

@@ -126,6 +126,8 @@ type CaseDetails struct {
 	Former  []CaseMember `json:"former"`  // who left in the last week, the last one first
 	// Servers are those of a case of the kind shared-servers, the one with the most known bots first.
 	Servers []CaseServer `json:"servers,omitempty"`
+	// Clients has the known clients of these servers, all by pseudonym. It is nil unless it was asked for.
+	Clients map[string][]string `json:"clients,omitempty"`
 	// Usage is how most clients use its listed server, "" if no usage has a majority.
 	Usage finding.Usage `json:"usage,omitempty"`
 }
@@ -327,6 +329,9 @@ func (a *API) getCase(w http.ResponseWriter, r *http.Request) error {
 	answer.Former = first(top, answer.Former)
 	a.tellContacts(r.Context(), e, a.detector.Cases(), x, answer.Members, answer.Former)
 	answer.setRoles()
+	if r.URL.Query().Get("clients") == "true" {
+		answer.Clients = clientsByServer(x)
+	}
 	for _, known := range a.detector.Cases().Alike(x) {
 		answer.Evidence = append(slices.Clip(answer.Evidence), likeness(known))
 	}

@@ -23,6 +23,18 @@ type Tickets struct {
 	Offset int `json:"offset"`
 	// Tickets has the review queue first, from the longest wait, and then the others, from the newest.
 	Tickets []Ticket `json:"tickets"`
+	// Index has all Total tickets in the same order. It is nil unless it was asked for.
+	Index []IndexedTicket `json:"index,omitempty"`
+}
+
+// IndexedTicket is what it takes to count a ticket, and to join it with a list of hosts.
+type IndexedTicket struct {
+	Pseudonym string   `json:"pseudonym"`
+	State     string   `json:"state"`
+	Stage     string   `json:"stage,omitempty"` // the narrowest of [Stages], beside the garden's
+	Walled    bool     `json:"walled,omitempty"`
+	Cases     []uint32 `json:"cases,omitempty"`   // of its findings, 0 for one without
+	Sources   []string `json:"sources,omitempty"` // pseudonyms of the addresses of its evidence flows
 }
 
 // The states of flowhound report. If several apply, the first one counts.

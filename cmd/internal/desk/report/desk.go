@@ -56,6 +56,7 @@ type Selection struct {
 	Case        uint32
 	Stage       string // one of [api.Stages]
 	Offset, Top int
+	WithIndex   bool // see [api.Tickets.Index]
 }
 
 // Tickets returns a page of tickets. It does not wait for the store's lock.
@@ -196,6 +197,11 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 			continue
 		}
 		page.Total++
+		if s.WithIndex {
+			page.Index = append(page.Index, api.IndexedTicket{
+				Pseudonym: e.name, State: state, Stage: stands.stage, Walled: e.isWalled, Cases: e.cases, Sources: e.sources,
+			})
+		}
 		if page.Total > s.Offset && len(chosen) < s.Top {
 			chosen = append(chosen, e)
 		}
