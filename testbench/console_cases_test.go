@@ -86,24 +86,24 @@ func TestConsoleOfC2Cases(t *testing.T) {
 	}
 	doubted := v.Eval("document.querySelector('tr:has(.blind) a').getAttribute('href')").(string)
 	look("c2-doubted", doubted, "set the verdict harmless: mistake")
-	v.Eval("document.querySelector('.title button').click()")
+	v.Eval("document.querySelector('#decision .main').click()")
 	v.Eval(`{ const f = document.querySelector("#judge form"); f.verdict.value = "harmless mistake"; f.verdict.dispatchEvent(new Event("change")); f.by.value = "anna" }`)
 	v.awaitText("#judge-effect", "their notices are retracted")
 	v.check("the effect of a verdict")
 	v.Eval("document.querySelector('#judge .main').click()")
-	v.awaitText("h1", ": harmless")
+	v.awaitText(".heading .state.fine", "harmless")
 	look("c2-overview", "", found[largest].Says)
 
 	page := "case?number=" + v.botnet
-	look("c2-case", page, "Members (1 to 100 of 106)")
+	look("c2-case", page, "1 to 25 of 105")
 	if got := text("#entry dd"); !strings.HasPrefix(got, "demo-feed|not named|unknown|105|") {
 		t.Errorf("got the entry %q, want its feed and its 105 clients", got)
 	}
-	v.Eval("document.querySelector('#members-next').click()")
-	v.Await("document.querySelector('#members')?.innerText.includes('101 to 106 of 106')")
-	v.check("the second page of members")
-	if got := text("#members ~ table td strong"); got != "yes|yes|yes|yes|yes|yes" || text("#entry") == "" {
-		t.Errorf("got the customers %q on the second page, want six below the feed entry", got)
+	v.Eval("document.querySelector('#members-last').click()")
+	v.Await("document.querySelector('#members')?.innerText.includes('101 to 105 of 105')")
+	v.check("the last page of members")
+	if got := text("#members td.name"); strings.Count(got, "p1.") != 5 || text("#entry") == "" {
+		t.Errorf("got the customers %q on the last page, want five below the feed entry", got)
 	}
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages have faults: %q", b.Faults)

@@ -38,7 +38,7 @@ func TestConsole(t *testing.T) {
 	v.look("customers?sort=first_seen", "First seen")
 	v.look("cases", "Case "+v.botnet)
 	v.look("cases?level=probably+harmless&sort=hosts", "probably harmless")
-	v.look("case?number="+v.botnet, "Members")
+	v.look("case?number="+v.botnet, "Who talks to whom")
 	v.look("host?pseudonym="+demo.Suspects[0].Pseudonym, "When this host clears")
 	v.behaviour("scan", "Port scan", "Evidence flow")
 	v.behaviour("c2", "C2 connection", "named by")
@@ -126,7 +126,7 @@ func (v *viewer) behaviour(kind, title, text string) {
 	if v.Eval(fmt.Sprintf("document.querySelector('.findings').innerText.includes(%q) && document.querySelector('.timeline rect') !== null", text)) != true {
 		v.t.Errorf("%s: want %q and a timeline in\n%s", kind, text, v.Eval("document.querySelector('main').innerText"))
 	}
-	v.look(address(".findings a"), "from the first to the last evidence")
+	v.look(address(".findings a"), map[string]string{"scan": "from the first to the last evidence", "c2": "yes, by a feed"}[kind])
 }
 
 // find searches for a case as a person does. Back leads to the list that was there before.

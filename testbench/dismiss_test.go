@@ -56,7 +56,7 @@ func TestDismissInConsole(t *testing.T) {
 
 	v.open("case?number=1", "1 dismissed")
 	v.awaitText("main", "To clear only one customer")
-	v.awaitText(fmt.Sprintf("[id=%q] + .state", a.pseudonym(mailRelay)), "dismissed")
+	v.awaitText(fmt.Sprintf("[data-reveal=%q] + .state", a.pseudonym(mailRelay)), "dismissed")
 	v.check("a case with a dismissed member")
 	v.open("customers", "1 infected customer")
 	v.look(v.Eval("document.querySelector('#view-dismissed').getAttribute('href')").(string), "mail relay, ticket 7")

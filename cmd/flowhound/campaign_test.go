@@ -293,27 +293,27 @@ func TestCampaignInConsole(t *testing.T) {
 	awaitCase("pool", mine, func(d api.CaseDetails) bool { return len(d.Servers) == 2 })
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
 	page := "case?number=" + number
-	v.look(page, "12 of the 30 customers", "vendor's cloud", "Servers (2)", "TCP 48101", "C2 candidate", "proposed", "left out",
-		"other customers use it too", "known bot", "other client")
+	v.look(page, "12 of the 30 customers", "vendor's cloud", "30 customers, 2 servers", "TCP 48101", "C2 candidate", "proposed", "left out",
+		"Other customers use it too", "12 known bots", "18 others", "waits for a verdict")
 	v.run([]string{"case", number, "--top", "50", "--server", x.http}, "TCP 48101  30       12", "is left out, because", "other client")
 	confirm := func(ticked string) {
 		v.press("#judge-" + number)
 		v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'botnet malware'; form.verdict.dispatchEvent(new Event('change'))")
 		v.Await("document.getElementById('judge-effect').innerText.includes('confirmed as C2 servers')")
-		v.Await(fmt.Sprintf("[...form.server].map((box) => box.checked).join() === %q", ticked))
+		v.Await(fmt.Sprintf("[...form.server ?? []].map((box) => box.checked).join() === %q", ticked))
 		v.check("verdict")
 		v.Eval("form.by.value = 'anna'; form.requestSubmit()")
 		v.Await("!document.getElementById('judge').open")
 	}
 	confirm("true,false")
-	v.reads("until 20")
+	v.reads("confirmed botnet", "expires in 30 days")
 
 	second := func(s *situations) {
 		mine(s)
 		s.hold(slices.Concat(c.bots, []netip.Addr{c.latecomer}), outsider(46, 12), 5555)
 	}
 	awaitCase("second server", second, func(d api.CaseDetails) bool { return d.UnreviewedServers == 1 })
-	v.look(page, "1 server joined after the verdict", "no: joined later", "the verdict left it out")
+	v.look(page, "1 server joined after the verdict", "no, joined later", "The verdict left it out")
 	v.run([]string{"cases", "--server", x.http}, "1 server joined after the verdict")
 	if _, isWatched := x.desk(x.stateDir).watch[c.latecomer]; !isWatched {
 		t.Error("the client of the second server is not on the watch list")
@@ -326,8 +326,9 @@ func TestCampaignInConsole(t *testing.T) {
 	})
 
 	x.awaitMove(c, outsider(46, 20))
-	v.look(page, "took over the bots of a confirmed server", "moved: a new server has taken over 30 bots", "Timeline")
-	v.Await("document.querySelectorAll('#moves circle').length === 3")
+	v.look(page, "The botnet moved to a new server", "Took over the bots of p1.", "A new server has taken over 30 bots", "30 moved", "New C2 server", "Old C2 server")
+	v.Await("document.querySelectorAll('#servers .lane').length === 4")
+	v.Await("['live', 'past', 'spared'].every((kind) => document.querySelector('.links .' + kind))")
 	v.press("#judge-" + number)
 	v.Eval("form = document.querySelector('#judge form'); form.verdict.value = 'later waiting'; form.verdict.dispatchEvent(new Event('change'))")
 	v.Await("document.getElementById('judge-effect').innerText.includes('notices are retracted')")

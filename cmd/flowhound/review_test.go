@@ -54,7 +54,7 @@ func TestReviewInConsole(t *testing.T) {
 	first := a.awaitTickets(api.TicketReview, 3)[0]
 	number := fmt.Sprint(first.Findings[0].Case)
 	v.open("", "Review 3 notices")
-	v.open("case?number="+number, "waits for review 3", "The verdict botnet sends")
+	v.open("case?number="+number, "To review 3", "The verdict botnet sends")
 	v.look("host?pseudonym="+first.Pseudonym, "waits for review", "Send notice")
 	v.look("tickets", "Review queue (3)", "Port scan")
 	v.Eval("document.querySelector('[data-send]').click()")

@@ -63,6 +63,7 @@ func Handler(api http.Handler) http.Handler {
 		w.Header().Set("Content-Type", "text/css; charset=utf-8")
 		_, _ = w.Write([]byte(chart.Style))
 	})
+	mux.Handle("GET /case.json", serveCase(api))
 	mux.HandleFunc("GET /console/searches", servePattern(api))
 	mux.HandleFunc("GET /{$}", screened(api, func(w http.ResponseWriter, r *http.Request) {
 		if newQuery(r.URL.Query()) != (query{}) { // the list of cases was here

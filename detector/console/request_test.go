@@ -28,7 +28,7 @@ func TestAskingEndsWell(t *testing.T) {
 		c.History = append(c.History, api.CaseEvent{What: "revealed", By: by, Note: reason})
 		mu.Unlock()
 		b.Eval(`import("./console/server.js").then((s) => s.refresh())`)
-		b.Await("document.querySelector('main').innerText.includes('revealed, by " + by + "')")
+		b.Await("document.querySelector('main').innerText.includes('By " + by + "')")
 	}
 	url := serve(t, map[string]any{"status": well, "cases/1": tell, "cases/1/links": api.CaseLinks{Hosts: []api.LinkedHost{{}}, Links: [][2]uint32{}}})
 	b.Screen(390, 844, "dark")
@@ -53,7 +53,7 @@ func TestAskingEndsWell(t *testing.T) {
 	b.Eval("document.querySelector('#handed button').click()")
 	b.Open(url + "/case?number=1")
 	b.Await("document.querySelector('#asked')")
-	has("#asked", "Requested 20", "(ticket 7", "): flowhound-case-1.json", "Not answered yet")
+	has("#asked", "Requested just now", "(ticket 7", "): flowhound-case-1.json", "Not answered yet")
 	b.Eval("document.querySelector('#ask').scrollIntoView()")
 	shoot(b, "asked-before")
 	reveal("carl", "ticket 7") // one other host, for the same ticket

@@ -28,12 +28,13 @@ func TestReaderCannotJudge(t *testing.T) {
 			mux.ServeHTTP(w, api.WithLogin(r, api.Login{Name: "anna", Role: role}))
 		}))
 		t.Cleanup(server.Close)
-		for page, state := range map[string]string{"/cases": "td.act", "/case?number=1": ".title"} {
+		for page, state := range map[string]string{"/cases": "td.act", "/case?number=1": ".heading .state"} {
 			b.Open(server.URL + page)
 			b.Await("document.querySelector('#heard').textContent && document.querySelector('" + state + "')")
 			offers := b.Eval("Boolean(document.querySelector('main [id^=judge-], main [id^=pick-]'))")
-			says := b.Eval("document.querySelector('" + state + "').textContent.endsWith('open')")
-			if offers != (role == api.Triage) || says != (role == api.Read) {
+			says := b.Eval("document.querySelector('" + state + "').textContent.trim().startsWith('open')")
+			hasButtonInstead := role == api.Triage && page == "/cases"
+			if offers != (role == api.Triage) || says == hasButtonInstead {
 				t.Errorf("role %s, page %s: offers to judge: %v, says open: %v", role, page, offers, says)
 			}
 		}

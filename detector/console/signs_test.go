@@ -116,20 +116,28 @@ func TestSigns(t *testing.T) {
 	b.Open(server.URL + "/case?number=1")
 	b.Await("document.querySelector('.picture')")
 	has("likely a botnet")
-	has("This is the server that the other hosts beacon to: " + details.Members[0].Pseudonym)
-	has(details.Members[0].Pseudonym + "\tno\t0\t5 (the server)\t1970-01-01 00:00 UTC\t1970-01-01 00:05 UTC")
-	has("5 customers, 1 outside host")
-	has(details.Members[1].Pseudonym + "\tyes\t")
+	has("5 hosts call one server on TCP 8443")
+	has("1 customer, 1 server, 4 outside hosts")
+	r := caseReader{b, t}
+	r.has("#servers tbody", "p1.1.ssssss", "not decided")
+	r.has("#servers td.n", "5")
+	r.counts(`#servers time[datetime^="1970-01-01"]`, 1)
+	r.has("#members tbody", "p1.1.aaaaaa")
+	r.counts("#members tbody tr", 1)
 	has("hardly anybody else calls the server")
 	if b.Eval("document.querySelector('main').innerText.includes('94,432')") == true {
 		t.Error("the gain is there before anybody asked")
 	}
 	b.Eval("document.querySelector('#sure summary').click()")
 	has("e^−94,432")
-	if n := b.Eval("document.querySelectorAll('.picture .centre').length"); n != 1. {
-		t.Errorf("%v servers are marked in the picture", n)
-	}
-	if sides := b.Eval("[...document.querySelectorAll('.picture [data-host]')].filter((x) => x.tagName === 'circle' && x.getBBox().x < 320).map((x) => x.dataset.host).join()"); sides != details.Members[1].Pseudonym {
+	r.counts(".picture .node", 1)
+	r.counts(".links .suspect", 1)
+
+	details.Kind = "fan" // whose centre is no server
+	b.Open(serve(t, map[string]any{"status": well, "cases/1": details, "cases/1/links": links}) + "/case?number=1")
+	b.Await("document.querySelector('.graph')")
+	r.counts(".graph .centre", 1)
+	if sides := b.Eval("[...document.querySelectorAll('.graph [data-host]')].filter((x) => x.tagName === 'circle' && x.getBBox().x < 320).map((x) => x.dataset.host).join()"); sides != details.Members[1].Pseudonym {
 		t.Errorf("the circles on the left are %v, want the one customer", sides)
 	}
 	if len(b.Faults) > 0 {

@@ -94,6 +94,7 @@ func TestCaptionOfACurve(t *testing.T) {
 	b.Screen(390, 844, "light")
 	b.Open(url + "/case?number=1")
 	b.Await("document.querySelector('.curve')")
+	b.Eval("document.querySelector('#size').open = true")
 	if height := b.Eval("document.querySelector('.curve figcaption').offsetHeight").(float64); height > 30 {
 		t.Errorf("the caption is %v pixels high, want one line", height)
 	}

@@ -1,109 +1,166 @@
-// One case: who belongs together, why, since when, and what to do.
-import { caseAddresses } from "./address.js";
-import { byId, el, show } from "./dom.js";
-import { get, watch } from "./server.js";
-import { about, count, help, host, kind, listed, minute, plural, services } from "./words.js";
-import { expiry, isConfirmed, moves, servers, unreviewed } from "./campaign.js";
+// One case: its state, what waits, its servers, why they belong together, and its customers.
+import { capital, isCampaign, isConfirmed } from "./campaign.js";
 import { curve } from "./curve.js";
-import { doubt, entry } from "./entry.js";
-import { covers, judgeButton, told } from "./judge.js";
-import { former, members, perPage } from "./members.js";
-import { showNames } from "./names.js";
+import { decision, needsVerdict } from "./decision.js";
+import { byId, el, show } from "./dom.js";
+import { entry } from "./entry.js";
+import { events } from "./events.js";
+import { graph } from "./graph.js";
+import { judgeButton } from "./judge.js";
+import { joined, members } from "./members.js";
+import { named, nameOf, showNames } from "./names.js";
+import { selection } from "./paging.js";
 import { picture } from "./picture.js";
-import { level, signs, sure } from "./signs.js";
-import { caseTickets, readTickets } from "./ticket.js";
+import { mayReveal } from "./reason.js";
+import { requestButton } from "./request.js";
+import { get, watch } from "./server.js";
+import { revealServers, servers } from "./servers.js";
+import { signs, sure } from "./signs.js";
 import { during, timeline } from "./timeline.js";
-import { adviceForOne } from "./withdrawn.js";
+import { about, ago, count, help, kind, listed, plural, services, short } from "./words.js";
 
-const number = new URLSearchParams(location.search).get("number");
-const path = `api/v1/cases/${encodeURIComponent(number)}`;
-const offset = Math.max(0, Number.parseInt(new URLSearchParams(location.search).get("offset")) || 0); // members before this page
-const rows = 12; // members on the timeline
-let hasScrolled = false; // to the members, which a link to another page of them asks for
+const timelineRows = 12;
+let hasScrolled = false; // to the section that the address names
 
-const list = (items) => el("ul", {}, items.map((item) => el("li", {}, item)));
+const nameOfCase = (c) => capital(c.family ?? c.entry?.family ?? about(c).title ?? c.kind);
 
-const happened = (h) => el("tr", {}, el("td", {}, minute(h.time)),
-  el("td", {}, h.what, h.case ? el("a", { href: `case?number=${h.case}` }, ` case ${h.case}`) : null, h.reason ? `: ${h.reason}` : "", h.by ? `, by ${h.by}` : "", h.note ? `: ${h.note}` : ""));
+// Without customer prefixes, nobody knows which hosts are customers.
+const customers = (c, n) => plural(n, c.customers === undefined ? "host" : "customer");
 
-// centre names the host that all others of a case are linked with, which is the first if there is one.
-const centre = (c) => c.members[0]?.role ? el("p", {}, el("strong", {}, `This is ${about(c).centre}: `), host(c.members[0].pseudonym, "centre")) : null;
+function badge(c) {
+  const state = (text, colour = "") => el("span", { class: `state ${colour}` }, text);
+  if (isConfirmed(c)) return state("confirmed botnet", "hot");
+  if (c.state === "harmless") return state("harmless", "fine");
+  if (c.state === "later") return state("put off");
+  if (c.state !== "open") return state(c.state);
+  return state(`open: ${c.confidence ?? c.level}`, c.level === "probably harmless" ? "" : "warn");
+}
 
-// breakdown counts customers and outside hosts, if customer prefixes are known.
-const breakdown = (c) => c.customers === undefined ? null
-  : el("p", {}, el("strong", {}, `${plural(c.customers, "customer")}, ${plural(c.outside_hosts, "outside host")}`),
-    c.dismissed ? [" · ", el("a", { href: "dismissals", id: "dismissals" }, `${count(c.dismissed)} dismissed`)] : null,
-    c.customers ? [" · ", el("a", { href: `customers?case=${c.number}`, id: "infected" }, "show infected customers")] : null);
+// signature says who gave the verdict in force, and when it ends.
+function signature({ case: c, expires }) {
+  const { is = "open", by, time } = c.verdict ?? {};
+  if (is === "open") return ["found ", ago(c.since)];
+  const given = [by ? ["by ", el("bdi", {}, by), " "] : null, time ? ago(time) : null];
+  if (c.until) return [given, ", reopens ", ago(c.until)];
+  if (!expires) return given;
+  return [given, c.expired ? ", expired " : ", expires ", ago(expires)];
+}
 
-// linked says whether links are a part of a case: hosts that a rule found have some only with a centre.
-const linked = (c) => !c.key || Boolean(c.members[0]?.role);
+// description is the case's own sentence, which has its centre by the short pseudonym.
+const description = ({ case: c, centre }) => [named(centre ? c.says.replace(short(centre), centre) : c.says), ". "];
+
+function stillInfected({ case: c, counts, infected }) {
+  if (!counts.all) return null;
+  if (counts.all === 1) return infected ? "Its one member is still infected." : "Its one member does not count as infected now.";
+  if (infected === counts.all) return `All ${customers(c, counts.all)} are still infected.`;
+  return `${count(infected)} of its ${customers(c, counts.all)} ${infected === 1 ? "is" : "are"} still infected.`;
+}
+
+function end(c) {
+  const merge = c.history.findLast((h) => h.what === "merged into" || h.what === "came back");
+  if (!merge?.case) return ["The case is gone, and was last seen ", ago(c.seen), "."];
+  return ["This case has merged into ", el("a", { href: `case?number=${merge.case}` }, `case ${merge.case}`), ". Set a verdict there."];
+}
+
+function summary(view) {
+  const { case: c, moves: [move] } = view;
+  if (c.life === "gone") return [description(view), end(c)];
+  if (c.state === "dismissed") return [description(view), "All its customers are dismissed, so it needs no verdict and raises no alert."];
+  if (c.state === "harmless") return [description(view), "That counts against nobody."];
+  if (!isConfirmed(c)) return description(view);
+  if (move) return ["The botnet moved to a new server ", ago(move.confirmed), ". ", stillInfected(view)];
+  if (isCampaign(c) && view.confirmed) return [`The botnet has ${plural(view.confirmed, "confirmed C2 server")}. `, stillInfected(view)];
+  return [description(view), stillInfected(view)];
+}
+
+function top(view) {
+  const c = view.case;
+  const hasVerdict = c.verdict && c.verdict.is !== "open";
+  return el("div", { class: "top" },
+    el("div", { class: "title" },
+      el("div", { class: "heading" },
+        el("h1", {}, nameOfCase(c)), el("p", { class: "muted" }, `Case ${c.number}`), badge(c), el("p", { class: "muted" }, signature(view))),
+      needsVerdict(c) ? null : judgeButton(c, hasVerdict ? "Change verdict…" : "Set verdict…", { id: `judge-${c.number}` })),
+    el("p", { class: "says" }, summary(view)));
+}
+
+const card = (title, note, ...content) => el("section", { class: "card" },
+  el("div", { class: "title" }, el("h2", {}, title), el("p", { class: "note" }, note)), content);
 
 // activity draws when each host of a rule's case did what it is there for.
-function activity(c) {
-  const bots = c.members.filter((m) => !m.role);
-  const drawn = bots.slice(0, rows).map((m) => during(el("a", { href: `host?pseudonym=${m.pseudonym}`, class: "code", title: m.pseudonym }, `${m.pseudonym.slice(0, 13)}…`),
-    m.last_contact ?? c.seen, m.first_contact, m.since));
-  const all = c.hosts - (c.members.length - bots.length);
-  return drawn.length ? [el("h2", {}, "Timeline"), timeline(drawn, c.seen,
-    `${drawn.length < all ? `The newest ${drawn.length} of ${count(all)}` : "All"} ${c.customers === undefined ? "hosts" : "customers"}. Each line runs from the first to the last evidence.`)] : null;
+function activity({ case: c, customers: page }) {
+  const drawn = page.rows.filter(joined).slice(0, timelineRows);
+  if (!drawn.length) return el("p", { class: "muted" }, "The list below has no member to draw.");
+  const rows = drawn.map((m) => during(nameOf(m.pseudonym), m.last_contact ?? c.seen, m.first_contact, m.since));
+  const part = rows.length < page.total ? `The first ${rows.length} of the list below. ` : "";
+  return timeline(rows, c.seen, `${part}Each line runs from the first to the last evidence.`);
 }
 
 // size draws the number of hosts, if that has ever changed.
-const size = (c) => [el("h2", {}, "Size"), c.sizes.some((s) => s.hosts !== c.hosts)
-  ? curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts") : el("p", {}, `${plural(c.hosts, "host")}, unchanged since `, minute(c.since), ".")];
-
-const facts = (c) => [help("Trend", c.life), ", since ", minute(c.since), " · ", kind(c), " · ",
-  c.seeds ? [el("strong", { class: "hot" }, plural(c.seeds, "host"), " in a feed"), listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")], linked(c) ? ` · ${services(c.ports)}` : null];
-
-// mergedInto points from a case that has merged to the one that goes on.
-function mergedInto(c) {
-  const merge = c.history.findLast((h) => h.what === "merged into" || h.what === "came back");
-  if (c.life !== "gone" || !merge?.case) return null;
-  return el("p", { class: "blind" }, "This case has merged into ", el("a", { href: `case?number=${merge.case}` }, `case ${merge.case}`), ". Set a verdict there.");
+function size(c) {
+  if (c.sizes.every((s) => s.hosts === c.hosts)) return null;
+  return el("details", { id: "size" }, el("summary", {}, `Size over time: ${c.life}`), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts"));
 }
 
-// headline is the confidence of a case, unless a person or a rule has cleared it.
-const headline = (c) => ["harmless", "dismissed"].includes(c.state) ? el("strong", { class: "level harmless" }, c.state) : level(c);
+function drawing(view) {
+  const { case: c, counts } = view;
+  const hosts = [customers(c, counts.all)];
+  const isAttack = view.servers.rows[0]?.standing === "victim";
+  if (view.server_count) hosts.push(plural(view.server_count, isAttack ? "victim" : "server"));
+  if (counts.outside) hosts.push(plural(counts.outside, "outside host"));
+  const note = hosts.join(", ");
+  if (view.picture) return card("Who talks to whom", note, picture(view), size(c));
+  if (view.graph) return card("Who talks to whom", note, graph(view.graph, c), size(c));
+  return card("Timeline", note, activity(view), size(c));
+}
 
-function draw([c, links, page, tickets]) {
-  document.title = `Case ${c.number}: ${c.says} · FlowHound`;
+// covers says which customers of a case its verdict botnet covers.
+function covers(c) {
+  const covered = `The verdict covers ${plural(c.reviewed_members ?? 0, "member")}`;
+  if (c.verdict?.future_members) return `${covered} and all future ones.`;
+  return c.unreviewed_members ? `${covered}, and not the ${count(c.unreviewed_members)} that joined later.` : `${covered}.`;
+}
+
+function indicators({ case: c, centre }) {
+  const hasLinks = !c.key || centre; // hosts that a rule found have some only with a centre
+  const matches = c.seeds ? [plural(c.seeds, "host"), " in a feed", listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")];
+  return el("section", { class: "card" },
+    el("h2", {}, "Indicators"),
+    signs(c),
+    c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
+    sure(c,
+      el("p", {}, kind(c), " · ", help("Trend", c.life), " · ", matches, hasLinks ? ` · ${services(c.ports)}` : null),
+      el("ul", {}, c.evidence.map((text) => el("li", {}, text))),
+      isConfirmed(c) ? el("p", { id: "covers" }, covers(c)) : null,
+      el("p", {}, c.clears)));
+}
+
+const request = (c) => el("section", { class: "card prose" },
+  el("h2", {}, "Names and addresses"),
+  el("p", {}, "This login sees only ", help("Pseudonym", "pseudonyms"),
+    ". An operator with the pseudonymisation key can reveal the addresses, and the names of known subscribers."),
+  requestButton(c));
+
+function draw([view, revealed]) {
+  const { case: c, sender } = view;
+  document.title = `${nameOfCase(c)}, case ${c.number} · FlowHound`;
   show(byId("main"),
-    el("div", { class: "title" }, el("h1", {}, `Case ${c.number}: `, headline(c)), judgeButton(c)),
-    el("p", { class: "says" }, c.says),
-    mergedInto(c),
-    doubt(c),
-    expiry(c),
-    unreviewed(c),
-    breakdown(c),
-    c.verdict && (c.state !== "open" || isConfirmed(c)) ? el("p", {}, "Verdict: ", told(c.verdict)) : null,
-    covers(c),
-    centre(c),
-    el("p", { class: "muted" }, facts(c)),
-    servers(c),
-    moves(c),
-    el("div", { class: "beside" },
-      el("div", {}, linked(c) ? picture(links, c) : null, c.key ? activity(c) : null, size(c)),
-      el("div", {},
-        entry(c),
-        c.state === "open" && about(c).advice ? [el("h2", {}, "What to do"), el("p", {}, `${about(c).advice} Then set a verdict.`), adviceForOne(c)] : null,
-        c.state === "dismissed" ? el("p", {}, "All customers of this case are dismissed, so it needs no verdict and raises no alert.") : null,
-        caseTickets(c, tickets),
-        el("h2", {}, "Indicators"), signs(c), c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
-        sure(c, list(c.evidence), c.clears ? el("p", {}, c.clears) : null),
-        caseAddresses(c),
-        el("h2", {}, "History"), el("table", { class: "plain" }, el("tbody", {}, c.history.toReversed().map(happened))))),
-    members(c, page.members, offset),
-    former(c));
+    top(view),
+    sender.warning ? el("p", { class: "blind bad" }, `⚠ ${sender.warning} `, el("a", { href: "tickets" }, "Tickets")) : null,
+    decision(view),
+    servers(view, revealed),
+    entry(view, revealed?.hosts ?? []),
+    el("div", { class: "beside" }, drawing(view), el("div", { class: "column" }, indicators(view), events(view))),
+    members(view),
+    mayReveal ? null : request(c));
   showNames();
-  if (location.hash === "#members" && !hasScrolled) byId("members").scrollIntoView();
+  if (!hasScrolled) byId(location.hash.slice(1))?.scrollIntoView();
   hasScrolled = true;
 }
 
-// read gets the case with its first members, which describe it, and with those of this page.
-function read() {
-  const first = get(`${path}?top=${perPage}`);
-  const page = offset > 0 ? get(`${path}?top=${perPage}&offset=${offset}`) : first;
-  return Promise.all([first, get(`${path}/links`), page, readTickets({ case: number, top: 0 })]);
+async function read() {
+  const view = await get(`case.json?${selection}`);
+  return [view, await revealServers(view)];
 }
 
 watch(read, draw);

@@ -1,11 +1,11 @@
 // Takes a person's verdict on a case, or on several.
 import { isConfirmed } from "./campaign.js";
-import { chosen, offer, reveal, vouched } from "./choice.js";
+import { chosen, offer, reveal, vouched, withdrawOffer } from "./choice.js";
 import { byId, el, show } from "./dom.js";
 import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
-import { get, post, refresh, Refusal } from "./server.js";
-import { count, minute, plural } from "./words.js";
+import { explain, get, post, refresh, Refusal } from "./server.js";
+import { ago, plural } from "./words.js";
 
 const dialog = byId("judge");
 const form = dialog.querySelector("form");
@@ -15,16 +15,26 @@ let listsServers; // whether a case that is asked about is of shared servers
 let hasListing; // whether the verdict on one lists servers now
 let judged; // of the cases that are asked about, by number, the place of the verdict that was seen
 let seen; // of the same cases, the epoch whose members were shown
+let offering; // the reading of the servers to choose from, if there are any
 
 const place = (c) => c.place ?? c.verdict?.place ?? 0;
 
-// judgeButton shows a case's verdict, and lets a person give another one if their role allows it.
-export function judgeButton(c) {
-  if (c.life === "gone" && !c.listed_servers) return c.state;
-  if ("readOnly" in document.body.dataset) return c.state + (c.family ? `: ${c.family}` : "");
-  const button = el("button", { type: "button", class: "main", id: `judge-${c.number}`, "aria-label": `Set verdict for case ${c.number}, currently ${c.state}` },
-    c.state === "open" ? "Set verdict" : c.state, c.family ? `: ${c.family}` : null);
-  button.addEventListener("click", () => ask([c]));
+// mayJudge says that the login may give a verdict, and that the case still takes one.
+function mayJudge(c) {
+  if ("readOnly" in document.body.dataset) return false;
+  return c.life !== "gone" || c.listed_servers > 0;
+}
+
+// judgeButton opens the dialog for a case, null unless it may be judged. With repeats, the verdict in force is chosen.
+export function judgeButton(c, label, attributes, { repeats } = {}) {
+  if (!mayJudge(c)) return null;
+  const button = el("button", { type: "button", ...attributes }, label);
+  button.addEventListener("click", () => {
+    ask([c]);
+    if (!repeats) return;
+    form.verdict.value = `${c.verdict.is} ${c.verdict.reason}`;
+    choose();
+  });
   return button;
 }
 
@@ -58,14 +68,7 @@ byId("main").addEventListener("click", ({ target }) => {
 });
 
 // told says who judged a case, and what.
-export const told = (v) => [v.is, v.reason ? `, ${v.reason}` : "", v.by ? ` by ${v.by}` : "", v.time ? [", ", minute(v.time)] : "", v.note ? `: ${v.note}` : ""];
-
-// covers says which customers of a case its verdict botnet covers.
-export function covers(c) {
-  if (!isConfirmed(c)) return null;
-  const rest = c.verdict?.future_members ? " and all future ones" : c.unreviewed_members ? `, and not the ${count(c.unreviewed_members)} that joined later` : "";
-  return el("p", { id: "covers" }, `The verdict covers ${plural(c.reviewed_members ?? 0, "member")}${rest}.`);
-}
+const told = (v) => [v.is, v.reason ? `, ${v.reason}` : "", v.by ? ` by ${v.by}` : "", v.time ? [", ", ago(v.time)] : "", v.note ? `: ${v.note}` : ""];
 
 function ask(cases) {
   const [c] = cases.length === 1 ? cases : [];
@@ -82,19 +85,11 @@ function ask(cases) {
   offerFamilies().catch((error) => console.info(error.message)); // a name can be written without
   signIn(form.by).catch((error) => console.info(error.message));
   form.querySelector("[value=open]").hidden = !c || c.state === "open" && !isConfirmed(c);
-  offer(c);
+  withdrawOffer();
   choose();
   dialog.showModal();
-  if (c && listsServers && !c.servers) offerServers(c).catch((error) => console.info(error.message)); // else the proposed ones are listed
-}
-
-// offerServers reads those of a case in the list.
-async function offerServers({ number }) {
-  const c = await get(`api/v1/cases/${number}?top=0`);
-  if (!dialog.open || judged.size !== 1 || !judged.has(number)) return;
-  seen.set(number, c.seen);
-  offer(c);
-  choose();
+  offering = c && listsServers ? offer(c.number) : null; // for several cases, the proposed ones are listed
+  offering?.then(choose, (error) => { fault.textContent = explain(error); });
 }
 
 // offerFamilies lists those that other cases have, so that one family keeps one name.
@@ -137,7 +132,7 @@ function choose() {
 // judges again then overwrites it.
 async function judge(number, verdict) {
   try {
-    await post(`api/v1/cases/${number}/verdict`, { ...verdict, after: judged.get(number), seen_at: seen.get(number) });
+    await post(`api/v1/cases/${number}/verdict?top=0`, { ...verdict, after: judged.get(number), seen_at: seen.get(number) });
     judged.delete(number);
     picked.delete(number);
   } catch (error) {
@@ -156,9 +151,11 @@ form.addEventListener("submit", async (event) => {
   const [is, reason = ""] = form.verdict.value.split(" ");
   const verdict = {
     is, reason, days: form.days.disabled ? 0 : Number(form.days.value), family: form.family.disabled ? "" : form.family.value.trim(),
-    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(), servers: chosen(), vouched: vouched(),
+    future_members: !form.future.disabled && form.future.checked, by: form.by.value.trim(), note: form.note.value.trim(),
   };
   try {
+    if (is === "botnet") await offering; // if that has failed, nobody has seen which servers would be confirmed
+    Object.assign(verdict, { servers: chosen(), vouched: vouched() });
     checkRemark("note", verdict.note);
     checkRemark("family", verdict.family);
     checkRemark("name", verdict.by);
@@ -169,6 +166,6 @@ form.addEventListener("submit", async (event) => {
     if (judged.size) throw new Refusal(refusals.filter(Boolean).join("; ")); // the others are judged
     dialog.close();
   } catch (error) {
-    fault.textContent = error instanceof Refusal ? error.message : "FlowHound is not responding.";
+    fault.textContent = explain(error);
   }
 });

@@ -1,77 +1,122 @@
-// Draws members of a case and the links among them. Where customers are known they are circles on
-// the left, and outside hosts are squares on the right.
+// Draws the customers of a case in groups on the left, its servers on the right, and the links that are known.
+// The labels are in SVG too, as the content security policy allows no positions in a style attribute.
+import { isCampaign, isConfirmed } from "./campaign.js";
 import { el, svg } from "./dom.js";
-import { disc, layout } from "./layout.js";
-import { count, plural } from "./words.js";
+import { nameOf, ownerOf } from "./names.js";
+import { tone } from "./servers.js";
+import { ago, count } from "./words.js";
 
-const width = 640, edge = 18;
+// Sizes in px.
+const dotPitch = 13;
+const leastGroup = 56;
+const groupGap = 14;
+const nodeHeight = 84;
+const nodeGap = 34;
 
-// fit scales places so that they fill the picture.
-function fit(places, height) {
-  const range = (i) => {
-    const all = places.map((p) => p[i]);
-    return [Math.min(...all), Math.max(...all)];
-  };
-  const [[left, right], [top, bottom]] = [range(0), range(1)];
-  const scale = Math.min((width - 2 * edge) / (right - left || 1), (height - 2 * edge) / (bottom - top || 1));
-  return places.map(([x, y]) => [width / 2 + (x - (left + right) / 2) * scale, height / 2 + (y - (top + bottom) / 2) * scale]);
-}
+const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
-// sides gives each side of the network's edge a disc. A centre that has company stands between the two.
-function sides(hosts, height) {
-  const places = [];
-  for (const [customers, x, way] of [[true, width / 4, 1], [false, (3 * width) / 4, -1]]) {
-    const side = [...hosts.keys()].filter((i) => Boolean(hosts[i].customer) === customers);
-    const shift = side.length > 1 && hosts[side[0]].role ? 30 : 0;
-    if (shift) places[side.shift()] = [width / 2 - way * 40, height / 2];
-    const radius = Math.min(width / 4 - edge - shift, height / 2 - edge, 34 * Math.sqrt(side.length - 1));
-    disc(side.length).forEach(([dx, dy], i) => { places[side[i]] = [x - way * shift + radius * dx, height / 2 + radius * dy]; });
-  }
-  return places;
-}
+const groupHeight = (g) => Math.max(leastGroup, dotPitch * g.dots.length);
 
-function mark(h, [x, y], size, split) {
-  const isKnown = h.seed || h.known_bot;
-  const r = h.role ? 13 : isKnown ? size + 2 : size;
-  const common = { class: [h.role && "centre", isKnown && "seed"].filter(Boolean).join(" ") || null, "data-host": h.pseudonym };
-  const title = svg("title", {}, [h.role === "caller" ? "client" : h.role, h.seed && "feed match", h.known_bot && "known bot", h.pseudonym].filter(Boolean).join(" "));
-  return split && !h.customer
-    ? svg("rect", { x: x - 0.9 * r, y: y - 0.9 * r, width: 1.8 * r, height: 1.8 * r, ...common }, title)
-    : svg("circle", { cx: x, cy: y, r, ...common }, title);
-}
-
-// heading names a side, with how many of its hosts are drawn.
-const heading = (text, drawn, all) => el("span", {}, `${text}: ${drawn < all ? `${count(drawn)} of ` : ""}${count(all)}`);
-
-// outlined explains the thick outlines, if there are any.
-function outlined(hosts) {
-  if (hosts.some((h) => h.known_bot)) return " Known bots have a thick outline.";
-  return hosts.some((h) => h.seed) ? " Hosts in a threat feed have a thick outline." : "";
-}
-
-// picture draws what /api/v1/cases/N/links tells of a case.
-export function picture({ hosts, links }, c) {
-  const split = c.customers !== undefined;
-  const height = hosts.length > 12 ? 340 : 180;
-  const places = (split ? sides(hosts, height) : fit(layout(hosts.length, links), height)).map((p) => p.map((at) => Math.round(10 * at) / 10));
-  const lines = hosts.map(() => "");
-  for (const [a, b] of links) lines[b] += `M${places[a]}L${places[b]}`;
-  const strength = Math.min(0.45, 3 / Math.sqrt(links.length)); // few lines are strong, many are light
-  const size = hosts.length > 150 ? 3.5 : hosts.length > 12 ? 5 : 8;
-  const centre = hosts[0]?.role;
-  const drawing = svg("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-labelledby": "picture-text" },
-    split ? svg("path", { class: "border", d: `M${width / 2},0V${height}` }) : null,
-    svg("g", { "stroke-opacity": strength, "stroke-width": Math.max(0.6, 3 * strength) }, lines.filter(Boolean).map((d) => svg("path", { d }))),
-    hosts.map((h, i) => mark(h, places[i], size, split)).reverse(), // the centre on top
-    centre ? svg("text", { x: places[0][0], y: places[0][1] + 36 }, centre) : null);
-  drawing.addEventListener("click", ({ target }) => {
-    if (target.dataset.host) location.href = `host?pseudonym=${target.dataset.host}`;
+// placeGroups stretches the groups over the height, and gives each dot its y.
+function placeGroups(groups, height) {
+  const stretch = (height - groupGap * (groups.length - 1)) / sum(groups.map(groupHeight));
+  let next = 0;
+  return groups.map((g) => {
+    const [top, size] = [next, stretch * groupHeight(g)];
+    next += size + groupGap;
+    const dots = g.dots.map((dot, i) => ({ ...dot, cleaned: g.name === "cleaned", y: top + size * (i + 0.5) / g.dots.length }));
+    return { ...g, top, size, dots };
   });
-  const customers = hosts.filter((h) => h.customer).length;
-  const part = hosts.length < c.hosts ? `${count(hosts.length)} of ${plural(c.hosts, "member")}` : plural(c.hosts, "member");
+}
+
+function placeNodes(c, nodes, height) {
+  const share = (i) => nodes.length === 1 ? 0.5 : i / (nodes.length - 1);
+  return nodes.map((s, i) => ({ ...s, tone: tone(c, s), top: share(i) * (height - nodeHeight) }));
+}
+
+const box = (y, height, content) => svg("foreignObject", { y, height, width: "100%" }, content);
+
+function groupName(g, isOnly) {
+  const s = g.count === 1 ? "" : "s";
+  const names = { behind: "not seen to move", known: `known bot${s}`, other: isOnly ? `customer${s}` : `other${s}` };
+  return names[g.name] ?? g.name;
+}
+
+function groupLabel(g, _, all) {
+  const details = [[g.review, "to review"], [g.walled, "walled"], [g.verified, "verified"]].filter(([n]) => n);
+  return box(g.top, g.size, el("p", {},
+    el("strong", {}, `${count(g.count)} ${groupName(g, all.length === 1)}`),
+    el("small", { class: "more" }, details.map(([n, what]) => `${count(n)} ${what}`).join(", "))));
+}
+
+const nodeTitles = {
+  waiting: "Waits for a decision", confirmed: "C2 server", proposed: "Proposed as C2", central: "Server", victim: "Victim",
+  replaced: "Old C2 server", elsewhere: "C2 of another case", left_out: "Left out", former: "Former server",
+};
+
+function node(s) {
+  const isNew = s.successor && s.standing === "confirmed";
+  return box(s.top, nodeHeight, el("p", { class: `node ${s.tone}` },
+    el("small", {}, isNew ? "New C2 server" : nodeTitles[s.standing], s.count > 1 ? `, pool of ${count(s.count)}` : null),
+    el("strong", {}, nameOf(s.pseudonym), s.count > 1 ? ", …" : null),
+    el("small", {}, ownerOf(s.pseudonym))));
+}
+
+// move labels the gap below a successor, if the next node is the server that it took over from.
+function move(s, i, nodes) {
+  const below = nodes[i + 1];
+  if (!below?.named.includes(s.parent)) return null;
+  const top = s.top + nodeHeight;
+  return box(top, below.top - top, el("p", { class: "move" }, el("span", {}, "↑ moved ", ago(s.listed_since))));
+}
+
+// linesTo returns the links of the node at a place. Those of a cleaned or walled line carry no traffic now.
+function linesTo(s, place, dots) {
+  const linked = dots.filter((dot) => dot.nodes.includes(place));
+  return linked.map((dot, i) => {
+    const end = s.top + nodeHeight / 2 + 1.4 * (i - (linked.length - 1) / 2);
+    const hasEnded = (dot.cleaned || dot.walled) && s.tone !== "spared";
+    return { kind: hasEnded ? "past" : s.tone, d: `M0 ${dot.y}C55 ${dot.y} 45 ${end} 100 ${end}` };
+  });
+}
+
+function kindOf(dot) {
+  if (dot.cleaned) return "cleaned";
+  return dot.known_bot ? "known" : "plain";
+}
+
+// A dot is strokes of no length, which keep their shape in a stretched drawing.
+const strokes = { known: ["known", "dot"], plain: ["dot"], cleaned: ["dot clean", "hole"] };
+
+const mark = ({ kind, d }) => (strokes[kind] ?? [kind]).map((name) => svg("path", { class: name, d }));
+
+function legend(c, marks) {
+  const meanings = {
+    known: "has other evidence too", plain: "customer", cleaned: "cleaned",
+    live: "traffic now", suspect: "suspected C2 traffic", past: "earlier traffic", spared: "does not count",
+  };
+  if (isCampaign(c)) meanings.live = "C2 traffic now";
+  if (isCampaign(c)) meanings.plain = isConfirmed(c) ? "no other evidence" : "other client";
+  const drawn = Object.keys(meanings).filter((kind) => marks.some((m) => m.kind === kind));
+  const sample = (kind) => mark({ kind, d: strokes[kind] ? "M11 7h0" : "M1 7h20" });
+  return drawn.map((kind) => el("span", {}, svg("svg", { viewBox: "0 0 22 14", "aria-hidden": "true" }, sample(kind)), meanings[kind]));
+}
+
+// picture draws that of a case's view.
+export function picture(view) {
+  const { case: c, picture: p } = view;
+  const height = Math.max(sum(p.groups.map((g) => groupHeight(g) + groupGap)), p.nodes.length * (nodeHeight + nodeGap));
+  const groups = placeGroups(p.groups, height);
+  const nodes = placeNodes(c, p.nodes, height);
+  const dots = groups.flatMap((g) => g.dots);
+  const lines = nodes.flatMap((s, place) => linesTo(s, place, dots)).reverse(); // the first node's on top
+  const marks = [...lines, ...dots.map((dot) => ({ kind: kindOf(dot), d: `M0 ${dot.y}h0` }))];
+  const part = (drawn, all, what) => drawn < all ? el("span", {}, `${count(drawn)} of ${count(all)} ${what} drawn`) : null;
   return el("figure", { class: "picture" },
-    split ? el("div", { class: "sides" }, heading("● Customers", customers, c.customers), heading("■ Outside", hosts.length - customers, c.outside_hosts)) : null,
-    drawing,
-    el("figcaption", { id: "picture-text" }, centre ? `${part}: each is linked to the ${centre}.` : `${part} and the ${plural(links.length, "link")} between them.`,
-      outlined(hosts)));
+    svg("svg", { class: "groups", height }, groups.map(groupLabel)),
+    svg("svg", { class: "links", height, viewBox: `0 0 100 ${height}`, preserveAspectRatio: "none", role: "img", "aria-label": "Links from these customers to the following servers" },
+      marks.map(mark)),
+    svg("svg", { class: "nodes", height }, nodes.map((s, i) => [node(s), move(s, i, nodes)])),
+    el("figcaption", {}, legend(c, marks),
+      part(dots.length, view.counts.all, "customers"), part(sum(nodes.map((s) => s.count)), view.server_count, "servers")));
 }

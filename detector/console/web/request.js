@@ -2,7 +2,7 @@
 import { byId, el, save, show } from "./dom.js";
 import { checkRemark } from "./remark.js";
 import { get, Refusal } from "./server.js";
-import { minute, plural } from "./words.js";
+import { ago, plural } from "./words.js";
 
 const all = 1000000; // members that a request may have
 const dialog = byId("request");
@@ -33,7 +33,7 @@ const key = (number, member) => `asked ${number} ${member?.pseudonym ?? ""}`;
 // repeats in the history of the case. Its letters cannot look like an address.
 const mark = () => Array.from({ length: 6 }, () => "ghjkmnpqrstvwxz"[Math.floor(Math.random() * 15)]).join("");
 
-const was = (request, answers = []) => ["Requested ", minute(request.time), ` (${request.reason}): ${request.name}. `, outcome(request, answers)];
+const was = (request, answers = []) => ["Requested ", ago(request.time), ` (${request.reason}): ${request.name}. `, outcome(request, answers)];
 
 function outcome(request, answers) {
   const answer = answers.find((h) => h.note === request.reason);

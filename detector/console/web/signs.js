@@ -2,17 +2,12 @@
 import { el } from "./dom.js";
 import { count, help } from "./words.js";
 
-const colours = { "likely a botnet": "likely", "may be one": "maybe", unclear: "unclear", "probably harmless": "harmless" };
-
-// level is the short answer.
-export const level = (c) => el("strong", { class: `level ${colours[c.level]}` }, c.confidence ?? c.level);
-
 // suspected is what the indicators are about: one host is no botnet.
 const suspected = (c) => c.confidence?.endsWith("infected") ? "an infection" : "a botnet";
 
 // signs lists what speaks for a botnet and what against it, first what decided.
 export const signs = (c) => c.signs.length
-  ? el("ul", { class: "signs" }, c.signs.toSorted((a, b) => (c.level === "probably harmless" ? a.for - b.for : b.for - a.for)).map((s) => el("li", { class: s.for ? "for" : "against" }, el("span", {}, `${s.for ? "for" : "against"} ${suspected(c)}: `), s.text)))
+  ? el("ul", { class: "signs" }, c.signs.toSorted((a, b) => (c.level === "probably harmless" ? a.for - b.for : b.for - a.for)).map((s) => el("li", { class: s.for ? "for" : "against" }, el("span", {}, s.for ? `For ${suspected(c)}: ` : "Against: "), s.text)))
   : el("p", {}, "There are no indicators for or against a botnet.");
 
 // sure explains the numbers behind a case, for whoever asks.

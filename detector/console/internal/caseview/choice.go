@@ -1,0 +1,36 @@
+package caseview
+
+import (
+	"fmt"
+
+	"github.com/flowhound/flowhound/detector/api"
+)
+
+// Choice is what the verdict's dialog needs of a campaign. It describes a page of the servers, but has the ticks of
+// all, since a verdict withdraws each server that it does not name.
+type Choice struct {
+	Servers Page[Pool]        `json:"servers"`
+	Ticked  []string          `json:"ticked"`
+	Parents map[string]string `json:"parents"` // by successor
+}
+
+// ReadChoice returns the servers that a verdict can confirm. The proposed and the confirmed ones are ticked.
+func ReadChoice(get Getter, s Selection) (*Choice, error) {
+	var c api.CaseDetails
+	if err := get(fmt.Sprintf("/api/v1/cases/%d?top=0", s.Case), &c); err != nil {
+		return nil, err
+	}
+	choice := &Choice{Servers: pageOf(serversOf(&c), s.ServerOffset, serversPerPage), Parents: map[string]string{}}
+	isTicked := map[string]bool{}
+	for _, port := range c.Servers {
+		isChosen := port.Proposed || port.ListedBy == c.Number
+		if isChosen && !isTicked[port.Pseudonym] {
+			isTicked[port.Pseudonym] = true
+			choice.Ticked = append(choice.Ticked, port.Pseudonym)
+		}
+		if port.Parent != "" {
+			choice.Parents[port.Pseudonym] = port.Parent
+		}
+	}
+	return choice, nil
+}
