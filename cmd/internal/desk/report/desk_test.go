@@ -64,6 +64,7 @@ func TestTicketFromReviewToRetraction(t *testing.T) {
 	if got := b.ticket(d, name, api.TicketReview); got.Score != 85 || got.Since.IsZero() || got.Findings[0].Text != "scanned" {
 		t.Errorf("got %+v, want the score, the time and the finding", got)
 	}
+	b.wantStages(d, "infected", "review")
 	send := func(kind string) error {
 		_, err := d.Send(t.Context(), name, []string{kind}, "anna")
 		return err
@@ -92,15 +93,19 @@ func TestTicketFromReviewToRetraction(t *testing.T) {
 	if got := b.ticket(d, name, api.TicketUndelivered); !slices.Equal(got.Undelivered, []string{"late"}) {
 		t.Errorf("got %+v, want the output late", got)
 	}
+	b.wantStages(d, "infected", "unsent")
 	b.must(os.Mkdir(filepath.Dir(b.cfg.Outputs["late"].File), 0o700))
 	b.must(b.poll(0, 0))
 	notified := b.ticket(d, name, api.TicketNotified)
+	b.wantStages(d, "infected", "notified", "open")
 	b.must(b.poll(1, 1))
 	b.must(b.poll(1, 1))
 	quiet := b.ticket(d, name, api.TicketQuiet)
+	b.wantStages(d, "infected", "notified", "quiet")
 	b.harmless = []uint32{1}
 	b.must(b.poll(1, 1))
 	got := b.ticket(d, name, api.TicketRetracted)
+	b.wantStages(d)
 	keepsTimes := !got.FirstNotice.IsZero() && got.FirstNotice.Equal(notified.FirstNotice) && got.LastNotice.Equal(notified.LastNotice)
 	if !keepsTimes || quiet.Quiet.IsZero() || got.Retracted.IsZero() || got.Reason != "verdict" {
 		t.Errorf("got %+v after %+v and %+v", got, notified, quiet)
@@ -126,6 +131,8 @@ func TestSelectTickets(t *testing.T) {
 	f(Selection{Top: 2}, 3, 2)
 	f(Selection{Top: 2, Offset: 2}, 3, 1)
 	f(Selection{Top: 9, Case: 1}, 2, 2)
+	f(Selection{Top: 9, Stage: api.StageUnsent}, 2, 2)
+	f(Selection{Top: 9, Stage: api.StageDiscarded}, 1, 1)
 	f(Selection{Top: 9, States: []string{api.TicketHeld, api.TicketQuiet}}, 2, 2)
 	f(Selection{Top: 9, Pseudonyms: []string{b.name("198.51.100.9")}}, 0, 0)
 	b.ticket(d, b.name("198.51.100.3"), api.TicketDiscarded)
@@ -165,6 +172,7 @@ func TestTicketOfSubscriber(t *testing.T) {
 	n.finds("", "198.51.100.7", 1, 55)
 	n.step()
 	n.ticket(d, address, api.TicketAccounting)
+	n.wantStages(d, "infected", "accounting")
 	n.account(subscribers.Interim, "anna@isp.example", 0, 60, "198.51.100.7/32")
 	n.must(n.poll(1, 1))
 	got := n.ticket(d, address, api.TicketNotified)
