@@ -27,6 +27,9 @@ type Accounting struct {
 	Leases int `json:"leases"` // in memory
 	// Problem says why the table is falling behind, "" if it is not.
 	Problem string `json:"problem"`
+	// LastRecord is when RADIUS accounting was last accepted. Refused counts the packets that were not, since the start.
+	LastRecord time.Time `json:"last_record,omitzero"`
+	Refused    uint64    `json:"refused,omitempty"`
 }
 
 // growth notes when a counter last grew.
@@ -187,6 +190,12 @@ func (c *Collector) accounting() *Accounting {
 	a := Accounting{Leases: c.holders.Size(), Problem: c.holders.problem()}
 	if a == (Accounting{}) && !c.cfg.Subscribers.Configured() {
 		return nil
+	}
+	if server := c.holders.radius; server != nil {
+		a.LastRecord = c.holders.read().records.last.UTC().Truncate(time.Second)
+		for _, packets := range server.Counts().Refused {
+			a.Refused += packets
+		}
 	}
 	return &a
 }

@@ -36,6 +36,8 @@ type Status struct {
 	NoCustomer       float64 `json:"no_customer_share"`
 	// Accounting is nil without subscribers and port blocks.
 	Accounting *Accounting `json:"accounting,omitempty"`
+	// RateHistory is nil until a rate has been measured.
+	RateHistory *exporters.RateHistory `json:"rate_history,omitempty"`
 }
 
 // Status returns the state of the collector.
@@ -51,6 +53,7 @@ func (c *Collector) Status() Status {
 		return s
 	}
 	s.Accounting = c.accounting()
+	s.RateHistory = c.exporters.RateHistory()
 	s.NoCustomer = c.noCustomer.of(c.probeCounts)
 	for _, n := range c.probeCounts().Dropped {
 		s.Probes += n

@@ -1744,6 +1744,37 @@ components:
               description: The counts by kind of finding, largest first. A customer can count in several kinds.
               type: array
               items: {$ref: "#/components/schemas/Behaviour"}
+            botnets:
+              description: The confirmed cases, and those with servers or peers that alert or convict, largest first.
+              type: array
+              items: {$ref: "#/components/schemas/Botnet"}
+            without_botnet:
+              description: The number of infected customers that are in none of `botnets`.
+              type: integer
+
+    Botnet:
+      description: A case, with the customers that it convicts. Before a verdict, members that other evidence convicts count too.
+      allOf:
+        - {$ref: "#/components/schemas/Tally"}
+        - type: object
+          required: [number, kind, state, last_active]
+          properties:
+            number: {type: integer, description: The number of the case.}
+            kind: {type: string, description: The kind of the case.}
+            key: {type: string, description: "What its hosts have in common, such as `TCP 23`."}
+            family: {type: string, description: "The malware that its verdict names, or else a feed."}
+            state: {type: string, description: The state of the case.}
+            confirmed: {type: boolean, description: True if the verdict `botnet` is in force.}
+            hidden: {type: integer, description: The number of further customers that the verdict `botnet` would convict.}
+            last_active: {type: string, format: date-time, description: The end of the latest slice with traffic between members.}
+            expires: {type: string, format: date-time, description: "When the confirmation of a server with bots ends, if that is near or past."}
+            expired: {type: boolean, description: True if `expires` is past.}
+            remaining: {type: integer, description: The number of bots of its largest confirmed server that are not known to have stopped.}
+            server:
+              description: The server to which the bots moved last, or else the one with the most known bots.
+              allOf: [{$ref: "#/components/schemas/CaseServer"}]
+            servers: {type: integer, description: The number of its servers.}
+            peers: {type: integer, description: The number of outside hosts in a case without servers.}
 
     TrendPoint:
       description: The size of the infected list at one time.
@@ -3806,6 +3837,8 @@ components:
         text: {type: string, description: "The cause, for people. Its wording may change, and it may be empty."}
         command: {type: string, description: The shell command that mends it on this node.}
         page: {type: string, description: "The console's page for it, relative to `console`."}
+        action: {type: string, description: "What to do on that page, as the label of a button."}
+        server: {type: string, description: The pseudonym of the server that a decision is about. The title may have it too.}
 
     Status:
       description: The status of a node.
@@ -3859,6 +3892,15 @@ components:
             problem:
               description: Why the table is falling behind, such as silent accounting. Empty if it is not.
               type: string
+            last_record: {type: string, format: date-time, description: When RADIUS accounting was last accepted.}
+            refused: {type: integer, description: The number of RADIUS packets that were refused since the start.}
+        rate_history:
+          description: The flow rate of all exporters since the collector's start, for at most a day. Missing until it is measured.
+          type: object
+          required: [step_seconds, rates]
+          properties:
+            step_seconds: {type: number, description: The length of a step. It grows to 30 minutes.}
+            rates: {type: array, items: {type: number}, description: "The mean flow records per second in each of up to 48 steps, oldest first."}
         name:
           description: The name of the collector.
           type: string

@@ -34,7 +34,7 @@ func TestConsole(t *testing.T) {
 	v := viewer{b, t, "http://" + demo.Appliance.HTTPAddress() + "/", fmt.Sprint(demo.Cases[botnet].Number)}
 	v.look("routers", "All 3 routers are exporting flows") // first: minutes after the last flow they count as silent
 	v.coverage()
-	v.look("", fmt.Sprintf("%d infected customers", len(demo.Appliance.Detector().Scores().Infected)))
+	v.look("", fmt.Sprintf("%d customers", len(demo.Appliance.Detector().Scores().Infected)))
 	v.look("customers?sort=first_seen", "First seen")
 	v.look("cases", "Case "+v.botnet)
 	v.look("cases?level=probably+harmless&sort=hosts", "probably harmless")

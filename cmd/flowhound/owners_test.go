@@ -57,7 +57,7 @@ func TestOwnersInConsole(t *testing.T) {
 
 	v := reviewer{peer.Browse(t), t, console}
 	v.logIn("desk")
-	v.look("", "TCP 23, notices sent", "Triage 1 more open case")
+	v.look("", "24 notified", "2 things need your decision", "a C2 server? It may have 18 hidden bots", "Judge case "+number)
 	page := "case?number=" + number
 	x.awaitTickets(api.TicketNotified, 2*campaignScanners) // from now on the rows keep their order
 	v.open(page, "waits for a verdict", "not shown")

@@ -69,6 +69,7 @@ type Registry struct {
 	mu          sync.Mutex // guards all below
 	samples     map[netip.Addr]sample
 	sampledMS   int64
+	rates       rateLog
 	window      time.Duration
 	saturations map[int]saturation // by worker
 }
@@ -118,6 +119,7 @@ func (r *Registry) Sample(known []decode.Exporter, nowMS int64) (contradicting [
 	if tookMS >= 0 && tookMS < sampleEvery.Milliseconds() {
 		return nil
 	}
+	total := 0.0
 	samples := make(map[netip.Addr]sample, len(known))
 	for _, e := range known {
 		last, seen := r.samples[e.Address]
@@ -130,6 +132,10 @@ func (r *Registry) Sample(known []decode.Exporter, nowMS int64) (contradicting [
 		}
 		s.loss = last.loss.next(e, tookMS)
 		samples[e.Address] = s
+		total += s.rate
+	}
+	if len(r.samples) > 0 { // else no rate is known yet
+		r.rates.add(total, time.Duration(tookMS)*time.Millisecond)
 	}
 	r.samples, r.sampledMS = samples, nowMS
 	return contradicting

@@ -24,6 +24,9 @@ type Overview struct {
 	Trend []TrendPoint `json:"trend"`
 	// Behaviours have the most customers first. A customer counts in each that convicts it.
 	Behaviours []Behaviour `json:"behaviours"`
+	// Botnets have the most customers first. WithoutBotnet counts the infected customers that are in none of them.
+	Botnets       []Botnet `json:"botnets,omitempty"`
+	WithoutBotnet int      `json:"without_botnet,omitempty"`
 }
 
 // Tally counts infected customers, and those of them that are [Active] or new: see [Standing].
@@ -72,7 +75,10 @@ func (a *API) getOverview(w http.ResponseWriter, _ *http.Request) error {
 	if e == nil {
 		return errNoEpoch
 	}
-	return writeJSON(w, a.customers().overview(recent[0]))
+	c := a.customers()
+	o := c.overview(recent[0])
+	o.Botnets, o.WithoutBotnet = c.botnets(e, c.list(score.Infected))
+	return writeJSON(w, o)
 }
 
 func (c customers) overview(e epoch.Summary) Overview {

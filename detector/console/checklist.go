@@ -27,3 +27,25 @@ func pageLabel(address string) string {
 	name, _, _ := strings.Cut(address, "#")
 	return strings.ToUpper(name[:1]) + name[1:]
 }
+
+// step is an entry of the checklist on the first page.
+type step struct {
+	problem.Problem
+	Index  int
+	IsMain bool // it has the page's one filled button
+}
+
+func stepsOf(problems []problem.Problem, readOnly bool) (steps []step) {
+	main := slices.IndexFunc(problems, func(p problem.Problem) bool { return p.Page != "" })
+	for i, p := range problems {
+		onlyLooks := p.Action == "" || readOnly
+		if p.Page != "" && onlyLooks {
+			p.Action = pageLabel(p.Page)
+		}
+		steps = append(steps, step{p, i, i == main})
+	}
+	return steps
+}
+
+// NamesServer reports whether the title names the entry's server.
+func (s step) NamesServer() bool { return strings.Contains(s.Title, s.Server) }

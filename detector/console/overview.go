@@ -1,39 +1,43 @@
 package console
 
 import (
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/internal/problem"
 )
 
 // overview is what the first page says.
 type overview struct {
 	api.Overview
-	Problem string // why there is nothing to show, "" if there is
+	Problem string // why there are no counts, "" if there are
 	Blind   blind
-	Feeds   api.Feeds
-	Steps   []problem.Problem
-	// Withheld says why the login may not search by address, "" if it may.
-	Withheld string
-	// Notified has the open cases whose notices have all gone.
-	Notified map[uint32]bool
+	// Repairs are the faults and the missing set-up of the checklist, and Decisions its other entries.
+	Repairs, Decisions []step
+	Inputs             inputs
+	Funnel             funnel
+	Rows               []botnetRow
 }
 
 func newOverview(s source) any {
-	o := &overview{Blind: s.blind(), Withheld: whyNoReveal(s.by), Notified: map[uint32]bool{}}
+	o := &overview{Blind: s.blind()}
 	if err := s.get("/api/v1/overview", &o.Overview); err != nil {
 		o.Problem = err.Error()
 	}
-	_ = s.get("/api/v1/feeds", &o.Feeds) // it fails only if the overview does
+	var tickets api.Tickets
+	_ = s.get("/api/v1/tickets?top=0", &tickets) // the checklist says why they cannot be read
 	list := s.checklist()
-	o.Steps = list.Problems
-	for _, number := range list.NotifiedCases {
-		o.Notified[number] = true
+	for _, next := range stepsOf(list.Problems, readOnly(s.by)) {
+		if next.Level == problem.Decision {
+			o.Decisions = append(o.Decisions, next)
+		} else {
+			o.Repairs = append(o.Repairs, next)
+		}
 	}
+	o.Inputs = s.inputs(tickets.Service, list.Problems)
+	o.Funnel = funnel{tickets}
+	o.Rows = botnetRows(o.Botnets, list.NotifiedCases)
 	return o
 }
 
@@ -53,50 +57,26 @@ func (o *overview) Noun() string {
 	return noun(o.CustomersKnown) + "s"
 }
 
-// Change compares the number with that of a day ago, or with the oldest that is known. It is "" in the
-// first hour, while the list fills.
-func (o *overview) Change() string {
+// toned is a text with the class of its colour: "", fine, warn or hot.
+type toned struct{ Text, Tone string }
+
+// Change compares the number with the oldest of the trend. It is empty in the first hour, while the list fills.
+func (o *overview) Change() toned {
+	if o.Blind.Bad { // then fewer is no good news
+		return toned{"Flow data is missing", "hot"}
+	}
 	if len(o.Trend) == 0 || o.Epoch.End.Sub(o.Trend[0].Time) < time.Hour {
-		return ""
+		return toned{}
 	}
-	then := o.Trend[0]
-	for _, p := range o.Trend {
-		if o.Epoch.End.Sub(p.Time) >= 24*time.Hour {
-			then = p
-		}
-	}
-	period := span(o.Epoch.End.Sub(then.Time))
-	switch more := o.Infected - then.Infected; {
+	period := span(o.Epoch.End.Sub(o.Trend[0].Time))
+	switch more := o.Infected - o.Trend[0].Infected; {
 	case more > 0:
-		return finding.English.Sprintf("net change in %s: +%d", period, more)
+		return toned{finding.English.Sprintf("%d more than %s ago", more, period), "warn"}
 	case more < 0:
-		return finding.English.Sprintf("net change in %s: −%d", period, -more)
+		return toned{finding.English.Sprintf("%d fewer than %s ago", -more, period), "fine"}
 	}
-	return "no net change in " + period
+	return toned{Text: "as many as " + period + " ago"}
 }
 
 // Idle returns the number of infected customers that are not active.
 func (o *overview) Idle() int { return o.Infected - o.Active }
-
-// Share returns the length of a behaviour's bar, in percent of the longest.
-func (o *overview) Share(b api.Behaviour) int {
-	return max(1, 100*b.Infected/o.Behaviours[0].Infected)
-}
-
-// mostCases is how many cases are named for a behaviour.
-const mostCases = 3
-
-// Named returns the cases that are named for a behaviour. The key tells a rule's cases apart, unless
-// they have a centre. All others keep their titles.
-func (*overview) Named(b api.Behaviour) []api.BehaviourCase {
-	named := slices.Clone(b.Cases[:min(mostCases, len(b.Cases))])
-	for i := range named {
-		if all.KindOf(b.Kind).Centre.Role != "" {
-			named[i].Key = ""
-		}
-		if named[i].Key != "" {
-			named[i].Says = ""
-		}
-	}
-	return named
-}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"encoding/json"
 	"html"
 	"io"
 	"net/http"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
+	"github.com/flowhound/flowhound/federation/wire"
+	"github.com/flowhound/flowhound/internal/peer"
 	"github.com/flowhound/flowhound/internal/problem"
 )
 
@@ -42,40 +45,134 @@ func inOrder(t *testing.T, text string, want ...string) {
 	}
 }
 
-// The first page says without any script how many are infected, and what is most urgent.
-func TestOverview(t *testing.T) {
-	list := someCases(3)
-	now := list.Epoch.End
-	scan, flood := api.Tally{Infected: 1200, Active: 900, New: 30}, api.Tally{Infected: 2, Active: 1}
-	o := api.Overview{Epoch: list.Epoch, CustomersKnown: true, Tally: scan, Quiet: 7,
-		Trend: []api.TrendPoint{{Time: now.Add(-30 * time.Hour), Infected: 5}, {Time: now.Add(-24 * time.Hour), Infected: 1177}, {Time: now, Infected: 1200}},
-		Behaviours: []api.Behaviour{
-			{Kind: "scan", Title: "Port scan", Tally: scan, Cases: []api.BehaviourCase{{Number: 1, Key: "TCP 23", State: cases.Open, Tally: scan}}},
-			{Kind: "flood", Title: "DDoS flood", Tally: flood, Cases: []api.BehaviourCase{{Number: 2, State: cases.Open, Tally: flood}}},
-		}}
-	checklist := problem.List{NotifiedCases: []uint32{2}, Problems: []problem.Problem{
-		{Title: "Check case 1", Text: "Look.", Page: "case?number=1"}, {Title: "Reload", Text: "It has changed.", Command: "kill -HUP 7"},
-	}}
-	answers := map[string]any{"status": well, "problems": &checklist}
-	f := func(want ...string) {
-		t.Helper()
-		answers["overview"] = o
-		inOrder(t, html.UnescapeString(tags.ReplaceAllString(mainOf(t, serve(t, answers)), "")), want...)
+// morning is what the API answers at a busy desk.
+type morning struct {
+	t         *testing.T
+	overview  api.Overview
+	checklist problem.List
+	tickets   api.Tickets
+	feeds     api.Feeds
+	answers   map[string]any
+}
+
+func newMorning(t *testing.T) *morning {
+	type object = map[string]any
+	now := time.Now()
+	server, former := "p1.1."+strings.Repeat("a", 26), "p1.1."+strings.Repeat("b", 26)
+	moved := &api.CaseServer{Pseudonym: server, Proto: 6, Port: 5976, Parent: former, FirstUsed: now.Add(-3 * time.Hour)}
+	scan := api.Tally{Infected: 1200, Active: 900, New: 30}
+	m := &morning{t: t}
+	m.overview = api.Overview{
+		CustomersKnown: true, Tally: scan, Quiet: 7, WithoutBotnet: 21,
+		Trend:      []api.TrendPoint{{Time: now.Add(-7 * 24 * time.Hour), Infected: 1177}, {Time: now, Infected: 1200}},
+		Behaviours: []api.Behaviour{{Kind: "scan", Title: "Port scan", Tally: scan}},
+		Botnets: []api.Botnet{
+			{Number: 12, Family: "mirai", State: cases.Botnet, Confirmed: true, LastActive: now, Server: moved, Servers: 3000, Tally: scan},
+			{Number: 2, State: cases.Open, LastActive: now, Peers: 2733},
+			{Number: 17, State: cases.Open, LastActive: now, Server: &api.CaseServer{Pseudonym: former}, Servers: 1},
+			{Number: 3, Kind: "scan", Key: "TCP 23", Family: "<b>qakbot</b>", Confirmed: true, LastActive: now, Expires: now.Add(50 * time.Hour)},
+		},
 	}
-	f("1,200 infected customers", "30 new in the last 24 h", "net change in 24 h: +23",
-		"On the infected list", "900 active", "300 idle", "Not on the infected list", "7 quiet",
-		"What to do first\n\nCheck case 1", "Open case 1", "It has changed. kill -HUP 7", "Port scan", "Case 1, TCP 23", "Case 2, notices sent")
-	o.Behaviours[0].Cases = append(o.Behaviours[0].Cases, api.BehaviourCase{Number: 3, Key: "TCP 22", State: cases.Open, Tally: flood})
-	f("Case 1, TCP 23 (1,200 customers)", "Case 3, TCP 22 (2 customers)")
-	o.Behaviours[0].Cases = o.Behaviours[0].Cases[:1]
-	o.Behaviours, checklist = o.Behaviours[:1], problem.List{}
-	o.Behaviours[0].Cases[0].State, o.Behaviours[0].Cases[0].Family = cases.Botnet, "mirai"
-	f("TCP 23, botnet: mirai")
-	o.CustomersKnown = false
-	f("1,200 infected hosts")
-	o.CustomersKnown, o.Tally, o.Behaviours = true, api.Tally{}, nil
-	f("0 infected customers", "net change in 24 h: −1,177", "Nothing to do")
-	answers["exporters"] = []router{{Name: "edge", Problem: "silent for 7 min"}}
-	f("0 infected customers", "Flow data is missing")
-	inOrder(t, mainOf(t, serve(t, map[string]any{"problems": "damaged"})), "Nothing to show", "no such resource", "The checklist cannot be read")
+	m.overview.Epoch.End = now
+	m.checklist = problem.List{NotifiedCases: []uint32{2}, Problems: []problem.Problem{
+		{Level: problem.Fault, Title: "Reload", Text: "<b>It</b> has changed.", Command: "kill -HUP 7"},
+		{Level: problem.Decision, Title: "Is " + former + " a C2 server?", Text: "Look.", Page: "case?number=17", Action: "Judge case 17", Server: former},
+	}}
+	m.tickets.Service = api.ReportService{State: api.ReportRunning, Outputs: []api.ReportOutput{{Name: "desk"}, {Name: "garden"}}}
+	m.tickets.Stages = map[string]int{
+		"infected": 412, "review": 14, "accounting": 9, "notified": 389, "open": 117, "quiet": 58,
+		"cleaned": 214, "unverified": 24, "returned": 19, "verified": 171, "walled": 21, "probation": 3,
+	}
+	m.feeds.Feeds = []api.Feed{
+		{Feed: wire.Feed{Name: "threatfox", Newest: now}, State: wire.FeedOK},
+		{Feed: wire.Feed{Name: "inbox", Role: wire.Infected}, State: wire.FeedStale},
+	}
+	collector := object{
+		"accounting":   object{"leases": 9, "last_record": now},
+		"rate_history": object{"step_seconds": 1800, "rates": []int{40, 0, 30, 50}},
+	}
+	m.answers = object{
+		"overview": &m.overview, "problems": &m.checklist, "tickets": &m.tickets, "feeds": &m.feeds,
+		"status": object{"ready": true, "notices": []string{}, "roles": object{"collector": collector}},
+		"exporters": []object{
+			{"name": "core", "rate": 3000, "last_seen_seconds": 1, "subscriber_coverage": 1},
+			{"name": "edge", "rate": 1000, "last_seen_seconds": 4, "subscriber_coverage": 0.5},
+		},
+	}
+	return m
+}
+
+// says wants some texts in their order on the first page, without any script.
+func (m *morning) says(want ...string) {
+	m.t.Helper()
+	text := html.UnescapeString(tags.ReplaceAllString(mainOf(m.t, serve(m.t, m.answers)), ""))
+	inOrder(m.t, strings.Join(strings.Fields(text), " "), want...)
+}
+
+func TestOverview(t *testing.T) {
+	m := newMorning(t)
+	m.says("<b>It</b> has changed. kill -HUP 7", "1 thing needs your decision", "Is p1.1.bbbbbb a C2 server?", "Judge case 17",
+		"412 infected 100 %", "389 notified 94 % Rest: 14 in review, 9 awaiting accounting 214 cleaned",
+		"171 verified 41 % Rest: 24 not known yet, 19 returned", "21 walled, 3 on probation",
+		"30 new in 24 h", "1,200 customers 23 more than 7 days ago", "900 active, 300 idle", "7 quiet",
+		"Unknown case 17 needs a verdict", "<b>qakbot</b> case 3 expires", "Port scan, TCP 23",
+		"mirai case 12 confirmed p1.1.aaaaaa TCP 5976 moved", "from p1.1.bbbbbb and 2,998 more servers",
+		"case 2 notices sent None known: 2,733 outside peers", "without a known botnet: 21 customers", "Port scan (1,200)")
+	for range 500 {
+		m.overview.Botnets = append(m.overview.Botnets, m.overview.Botnets[2])
+	}
+	m.says("Botnets 12 of 504", "mirai case 12")
+	m.overview.CustomersKnown = false
+	m.says("1,200 hosts")
+
+	m.overview = api.Overview{CustomersKnown: true, Epoch: m.overview.Epoch, Trend: m.overview.Trend}
+	m.checklist, m.tickets.Stages = problem.List{}, nil
+	m.says("Nothing to do", "No customer has a ticket", "0 customers 1,177 fewer", "No botnet")
+	m.answers["exporters"] = []router{{Name: "edge", Problem: "silent for 7 min"}}
+	m.says("0 customers Flow data is missing")
+	m.answers = map[string]any{"problems": "damaged"}
+	m.says("The checklist cannot be read", "No decision is listed", "Nothing to show", "no such resource")
+}
+
+func TestIsDataArriving(t *testing.T) {
+	m := newMorning(t)
+	m.says("all is arriving", "4,000 a second 0 to 50 flows a second in the last 2 h", "2 of 2 routers, last packet 1 s ago",
+		"87 % of flows have a name None refused", "2 of 2 working", "All delivered To desk, garden")
+
+	m.checklist.Problems[0].Topic = "accounting"
+	m.feeds.Feeds[0].State = wire.FeedStale
+	m.tickets.Service.Outputs[1].Pending = 3
+	m.answers["exporters"] = []router{}
+	m.says("check flows, accounting, feeds, notices", "None received yet", "9 leases known Reload",
+		"1 of 2 working threatfox is stale", "3 events not delivered yet To garden")
+	m.tickets.Service.Halted = true
+	m.says("Notices Stopped")
+
+	m.checklist, m.tickets = problem.List{}, api.Tickets{}
+	m.feeds = api.Feeds{Warning: "No C2 feed is loaded. Bots are missed."}
+	m.answers["status"] = json.RawMessage(`{"roles": {"collector": {}}}`)
+	m.says("Accounting Not set up", "No C2 feed is loaded", "Not sent from this node", "Only the node that sends")
+	m.answers["status"] = json.RawMessage(`{"roles": {"detector": {"collectors": [{"name": "ams"}]}}}`)
+	m.says("no fault known", "1 of 1 collectors", "Only the collectors know")
+}
+
+func TestReaderIsNotAskedToJudge(t *testing.T) {
+	if got := stepsOf(newMorning(t).checklist.Problems, true)[1]; got.Action != "Open case 17" {
+		t.Errorf("got %+v, want a button that only opens the case", got)
+	}
+}
+
+func TestOverviewIsAccessible(t *testing.T) {
+	b := peer.Browse(t)
+	b.Open(serve(t, newMorning(t).answers))
+	b.Await("document.querySelector('#trend .axis')?.children.length === 8")
+	for _, width := range []int{390, 1280} {
+		for _, scheme := range []string{"light", "dark"} {
+			b.Screen(width, 1000, scheme)
+			isTooWide := b.Eval("document.documentElement.scrollWidth > document.documentElement.clientWidth") == true
+			if found := b.Axe(); found != "" || isTooWide {
+				t.Errorf("%d pixels, %s: too wide: %t, axe finds %q", width, scheme, isTooWide, found)
+			}
+		}
+	}
 }

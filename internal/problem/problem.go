@@ -20,6 +20,8 @@ type Problem struct {
 	Text    string `json:"text"`              // what is wrong and why, in sentences
 	Command string `json:"command,omitempty"` // the shell command that mends it
 	Page    string `json:"page,omitempty"`    // the console's page for it, as a relative URL
+	Action  string `json:"action,omitempty"`  // what to do on that page, as the label of a button
+	Server  string `json:"server,omitempty"`  // the pseudonym of the server that a decision is about
 }
 
 // List is the answer of /api/v1/problems.

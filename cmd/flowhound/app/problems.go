@@ -38,7 +38,7 @@ func (a *App) problems(r *http.Request) (any, error) {
 		TicketsOf: a.countTickets,
 		Parts:     a.partProblems(),
 	}
-	f.Tickets, f.TicketsErr = a.desk.Tickets(report.Selection{})
+	f.Tickets, f.TicketsErr = a.desk.Tickets(report.Selection{States: []string{api.TicketReview}, Top: 1})
 	a.addRoles(r.Context(), &f)
 	list := checklist.Of(f)
 	list.Console = consoleURL(cfg)

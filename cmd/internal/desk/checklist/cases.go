@@ -2,7 +2,6 @@ package checklist
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
@@ -96,77 +95,23 @@ func (c openCase) blocksNotices() bool {
 // isUrgent reports whether a case is worth an entry of its own.
 func (c openCase) isUrgent() bool { return c.convicts.Infected > 0 || c.Alarm }
 
-// urgency orders cases: an attack on a victim that goes on, then a case that blocks notices, then the one
-// with the most active customers, and then one that only alerts.
-func (c openCase) urgency() []int {
-	var attackers, blocks, alerts int
-	if all.KindOf(c.Kind).Centre.Role == finding.Victim {
-		attackers = c.convicts.Active
+// attackers counts the customers whose attack on a victim goes on.
+func (c openCase) attackers() int {
+	if all.KindOf(c.Kind).Centre.Role != finding.Victim {
+		return 0
 	}
+	return c.convicts.Active
+}
+
+// urgency orders cases with the same stake: a case that blocks notices, then the one with the most active
+// customers, and then one that only alerts.
+func (c openCase) urgency() []int {
+	var blocks, alerts int
 	if c.blocksNotices() {
 		blocks = 1
 	}
 	if c.Alarm {
 		alerts = 1
 	}
-	return []int{attackers, blocks, c.convicts.Active, c.convicts.Infected, alerts}
-}
-
-// checkDecisions lists a case before the review queue, because one verdict sends or clears all its notices.
-func (l *list) checkDecisions() {
-	var others []openCase
-	what := "open case"
-	// Without prefixes, most cases are of outside scanners.
-	if l.Detector != nil && (l.Detector.Overview.CustomersKnown || l.Demo) {
-		others, l.NotifiedCases = l.undecided()
-		if len(others) > 0 && others[0].isUrgent() {
-			l.checkCase(others[0])
-			others, what = others[1:], "more open case"
-		}
-		l.checkNewServers()
-	}
-	l.checkQueues()
-	if len(others) > 0 {
-		l.decide(casesTopic, entry{title: "Triage " + finding.Plural(len(others), what), page: "cases"})
-	}
-	l.checkUnreadReports()
-}
-
-func (l *list) checkCase(c openCase) {
-	kind := all.KindOf(c.Kind)
-	customers := c.convicts.Infected
-	if customers == 0 {
-		customers = c.accused()
-	}
-	number := strconv.Itoa(int(c.Number))
-	title := "Check case " + number + ": " + kind.Title
-	if customers > 0 && l.Detector.Overview.CustomersKnown {
-		title += ", " + finding.Plural(customers, "customer")
-	}
-	l.decide(casesTopic, entry{title: title, text: kind.Advice + " Then set a verdict.", page: "case?number=" + number})
-}
-
-// checkNewServers lists each confirmed case that has got servers since its verdict. Beyond the first
-// few, they share an entry.
-func (l *list) checkNewServers() {
-	const mostCases = 3
-	var found int
-	for _, c := range l.Detector.Cases.Confirmed {
-		if c.UnreviewedServers == 0 || c.State == cases.Open { // the open one has its entry
-			continue
-		}
-		found++
-		if found > mostCases {
-			continue
-		}
-		number := strconv.Itoa(int(c.Number))
-		l.decide(casesTopic, entry{
-			title: "Review " + finding.Plural(c.UnreviewedServers, "new server") + " of case " + number,
-			text:  "A server that joined after the verdict convicts nobody until you confirm it.",
-			page:  "case?number=" + number,
-		})
-	}
-	if found > mostCases {
-		l.decide(casesTopic, entry{title: "Review the new servers of " + finding.Plural(found-mostCases, "more case"), page: "cases"})
-	}
+	return []int{blocks, c.convicts.Active, c.convicts.Infected, alerts}
 }

@@ -3,6 +3,7 @@ package checklist
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
@@ -39,7 +40,7 @@ func TestOrderOfDecisions(t *testing.T) {
 	f("Triage", first+"Check case 2", "30 customers", "notices sent: [1]")
 
 	tickets.Counts[api.TicketHeld] = 1
-	f("notices sent", first+"Check case 2", "Triage 1 more open case")
+	f("notices sent", first+"Check case 2", "Triage 1 more case")
 	tickets.Counts[api.TicketHeld] = 0
 
 	campaign.Alarm = false // a lead
@@ -79,4 +80,45 @@ func TestNoVerdictOnScannersFromBeforeThePrefixes(t *testing.T) {
 	scan := &f.Detector.Cases.Cases[0]
 	scan.Kind, scan.Hosts, scan.State, scan.Alarm = "scan", 12, cases.Open, true
 	f.check(t)
+}
+
+// Customers that get no notice without a decision come before those that are known already.
+func TestMostAtStakeFirst(t *testing.T) {
+	f := finished()
+	list := make([]api.ListedCase, 3)
+	reported, campaign, confirmed := &list[0], &list[1], &list[2]
+	reported.Number, reported.Kind, reported.State, reported.Alarm = 1, "listed", cases.Open, true
+	reported.SetCustomers(5)
+	campaign.Number, campaign.Kind, campaign.State, campaign.Alarm = 2, shared.Servers, cases.Open, true
+	campaign.Says = "8 of its 20 clients scan"
+	campaign.SetCustomers(20)
+	confirmed.Number, confirmed.Kind, confirmed.State, confirmed.Family = 3, shared.Servers, cases.Botnet, "qakbot"
+	confirmed.Expires = now.Add(49 * time.Hour)
+	confirmed.SetCustomers(11)
+	f.Detector.Cases = api.Cases{Epoch: *f.Detector.Epoch, Cases: list, Confirmed: list[2:]}
+	botnets := []api.Botnet{
+		{Number: 2, Hidden: 12, Servers: 1, Server: &api.CaseServer{Pseudonym: "p1.1.new", Class: "candidate"}},
+		{Number: 3, Remaining: 11, Servers: 1, Server: &api.CaseServer{Pseudonym: "p1.1.old"}},
+	}
+	five := api.BehaviourCase{Number: 1, Tally: api.Tally{Infected: 5, Active: 5}}
+	f.Detector.Overview = api.Overview{CustomersKnown: true, Botnets: botnets, Behaviours: []api.Behaviour{{Cases: []api.BehaviourCase{five}}}}
+	f.Tickets.Counts = map[string]int{api.TicketReview: 5}
+	f.Tickets.Tickets = []api.Ticket{{Since: now.Add(-5 * time.Hour)}}
+	f.TicketsOf = func(uint32) map[string]int { return f.Tickets.Counts }
+
+	wantInOrder(t, textOf(Of(f)), "1 decision cases: Is p1.1.new a C2 server? It may have 12 hidden bots. 8 of its 20 clients scan.",
+		"qakbot expires in 2 days, but 11 bots remain", "Review 5 notices. The oldest has waited for 5 h", "Triage 1 more case")
+	if got := Of(f).Problems[1]; got.Action != "Renew case 3" || got.Server != "p1.1.old" {
+		t.Errorf("got %+v, want the renewal with its server", got)
+	}
+
+	botnets[0].Servers, botnets[1].Remaining = 3000, 13
+	confirmed.State, confirmed.Expired = cases.Open, true
+	wantInOrder(t, textOf(Of(f)), "1 decision cases: The confirmation of qakbot has expired, but 13 bots remain",
+		"2 decision cases: Are p1.1.new and 2,999 others C2 servers?")
+
+	for range 300 {
+		f.Detector.Cases.Cases = append(f.Detector.Cases.Cases, *campaign)
+	}
+	wantInOrder(t, textOf(Of(f)), "5 decision review", "6 decision cases: Triage 299 more cases")
 }

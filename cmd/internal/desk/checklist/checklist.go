@@ -36,7 +36,7 @@ type Facts struct {
 	Detector  *Detector            // nil without one
 	Feeds     []api.Feed
 
-	Tickets    api.Tickets
+	Tickets    api.Tickets // with the one that has waited longest for a review
 	TicketsErr error
 	// TicketsOf counts the tickets of a case by state.
 	TicketsOf func(number uint32) map[string]int
@@ -92,13 +92,15 @@ func Of(f Facts) problem.List {
 }
 
 // entry is a problem without its level and topic.
-type entry struct{ title, text, command, page string }
+type entry struct{ title, text, command, page, action, server string }
 
 func (l *list) add(level problem.Level, topic string, e entry) {
 	if topic != filesTopic && l.isOfUnreadableFile(e.text) {
 		return
 	}
-	l.Problems = append(l.Problems, problem.Problem{Level: level, Topic: topic, Title: e.title, Text: e.text, Command: e.command, Page: e.page})
+	l.Problems = append(l.Problems, problem.Problem{
+		Level: level, Topic: topic, Title: e.title, Text: e.text, Command: e.command, Page: e.page, Action: e.action, Server: e.server,
+	})
 }
 
 func (l *list) fault(topic string, e entry)  { l.add(problem.Fault, topic, e) }
@@ -114,7 +116,7 @@ func (l *list) checkParts() {
 	verbs := map[problem.Level]string{problem.Fault: "Repair", problem.Setup: "Set up", problem.Decision: "Decide on"}
 	for _, p := range l.Parts {
 		title := cmp.Or(p.Title, verbs[p.Level]+" the "+p.Topic)
-		l.add(p.Level, p.Topic, entry{title, p.Text, p.Command, p.Page})
+		l.add(p.Level, p.Topic, entry{title: title, text: p.Text, command: p.Command, page: p.Page})
 	}
 }
 

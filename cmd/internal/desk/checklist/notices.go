@@ -2,6 +2,7 @@ package checklist
 
 import (
 	"slices"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -95,6 +96,21 @@ func (l *list) checkQueues() {
 		})
 	}
 	if waiting := l.Tickets.Counts[api.TicketReview]; waiting > 0 {
-		l.decide("review", entry{title: "Review " + finding.Plural(waiting, "notice"), text: "Send each notice, or dismiss its finding.", page: "tickets"})
+		l.decide("review", entry{
+			title: "Review " + finding.Plural(waiting, "notice"), page: "tickets", action: "Review notices",
+			text: l.longestWait() + "Send each notice, or dismiss its finding.",
+		})
 	}
+}
+
+// longestWait returns a sentence about the review queue and a space, or "" in its first minute.
+func (l *list) longestWait() string {
+	if len(l.Tickets.Tickets) == 0 {
+		return ""
+	}
+	waited := l.Now.Sub(l.Tickets.Tickets[0].Since).Truncate(time.Minute)
+	if waited <= 0 {
+		return ""
+	}
+	return "The oldest has waited for " + roughly(waited) + ". "
 }
