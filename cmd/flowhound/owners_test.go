@@ -44,7 +44,7 @@ func TestOwnersInConsole(t *testing.T) {
 	}
 	settings := fmt.Sprintf("  subscribers: {radius: {listen: %q, from: [127.0.0.1], secret_file: %q}}\nasn_database: %q\n", bng.Server, secret, database)
 	var console string
-	x.appliance, console = startISPWithDesk(t, x.stateDir, receiver.URL, settings, "  max_per_hour: 1000\n")
+	x.appliance, console = startISPWithDesk(t, x.stateDir, receiver.URL, settings, "  automatic: [scan]\n  max_per_hour: 1000\n")
 	account := func() {
 		u := table.Update{Kind: table.Interim, Name: hostileLine, Session: "s1", NAS: "bng", Time: time.Now(), Elapsed: 3 * time.Hour}
 		u.Prefixes = []netip.Prefix{netip.PrefixFrom(campaigns[0].latecomer, 32)}

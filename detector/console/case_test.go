@@ -156,6 +156,7 @@ func TestCaseWithAMove(t *testing.T) {
 	r.counts(".links .live", 13+2)
 	r.counts(".links .past", 22+3) // to the old server, and from the walled lines to the new one
 	r.counts(".links .spared", 16)
+	r.has(".signs", "13 of 13 bots moved")
 	r.has("#history li", "Moved to p1.1.")
 	r.has("#members", "All 24", "To review 2", "Notified 16", "Cleaned 2", "Verified 4")
 	r.has("#members tbody tr", "waits for review")

@@ -121,12 +121,21 @@ function covers(c) {
   return c.unreviewed_members ? `${covered}, and not the ${count(c.unreviewed_members)} that joined later.` : `${covered}.`;
 }
 
-function indicators({ case: c, centre }) {
+// signsOfMove has an indicator if bots have gone to a successor. A walled or cleaned line cannot follow.
+function signsOfMove(groups = []) {
+  const free = (name) => groups.filter((g) => g.name === name).reduce((n, g) => n + g.count - g.walled, 0);
+  const moved = free("moved");
+  if (!moved) return [];
+  return [{ for: true, text: `${count(moved)} of ${plural(moved + free("behind"), "bot")} moved to the new server, not counting walled or cleaned lines` }];
+}
+
+function indicators(view) {
+  const { case: c, centre } = view;
   const hasLinks = !c.key || centre; // hosts that a rule found have some only with a centre
   const matches = c.seeds ? [plural(c.seeds, "host"), " in a feed", listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")];
   return el("section", { class: "card" },
     el("h2", {}, "Indicators"),
-    signs(c),
+    signs({ ...c, signs: [...c.signs, ...signsOfMove(view.picture?.groups)] }),
     c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
     sure(c,
       el("p", {}, kind(c), " · ", help("Trend", c.life), " · ", matches, hasLinks ? ` · ${services(c.ports)}` : null),

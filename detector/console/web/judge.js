@@ -25,14 +25,14 @@ function mayJudge(c) {
   return c.life !== "gone" || c.listed_servers > 0;
 }
 
-// judgeButton opens the dialog for a case, null unless it may be judged. With repeats, the verdict in force is chosen.
+// judgeButton opens the dialog for a case, null unless it may be judged. With repeats, its verdict botnet is chosen.
 export function judgeButton(c, label, attributes, { repeats } = {}) {
   if (!mayJudge(c)) return null;
   const button = el("button", { type: "button", ...attributes }, label);
   button.addEventListener("click", () => {
     ask([c]);
     if (!repeats) return;
-    form.verdict.value = `${c.verdict.is} ${c.verdict.reason}`;
+    form.verdict.value = `botnet ${c.verdict.reason ?? "malware"}`; // flowhound judge needs no reason
     choose();
   });
   return button;

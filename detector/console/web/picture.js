@@ -92,11 +92,13 @@ const mark = ({ kind, d }) => (strokes[kind] ?? [kind]).map((name) => svg("path"
 
 function legend(c, marks) {
   const meanings = {
-    known: "has other evidence too", plain: "customer", cleaned: "cleaned",
-    live: "traffic now", suspect: "suspected C2 traffic", past: "earlier traffic", spared: "does not count",
+    known: "known bot", plain: "customer", cleaned: "cleaned",
+    live: "traffic now", suspect: "suspected C2 traffic", past: "earlier", spared: "does not count",
   };
-  if (isCampaign(c)) meanings.live = "C2 traffic now";
-  if (isCampaign(c)) meanings.plain = isConfirmed(c) ? "no other evidence" : "other client";
+  if (isCampaign(c)) {
+    meanings.live = "C2 traffic now";
+    meanings.plain = isConfirmed(c) ? "no other sign" : "other client";
+  }
   const drawn = Object.keys(meanings).filter((kind) => marks.some((m) => m.kind === kind));
   const sample = (kind) => mark({ kind, d: strokes[kind] ? "M11 7h0" : "M1 7h20" });
   return drawn.map((kind) => el("span", {}, svg("svg", { viewBox: "0 0 22 14", "aria-hidden": "true" }, sample(kind)), meanings[kind]));

@@ -37,8 +37,8 @@ const state = (text, colour = "") => el("span", { class: `state ${colour}` }, te
 // A verdict on a case with a central server is about its members.
 function central(c) {
   if (c.state === "harmless") return state("no, harmless");
-  if (c.entry && !c.feeds) return state("no longer in a feed");
-  if (c.kind === "c2") return [state("yes, by a feed", "hot"), el("small", {}, `Named by ${c.feeds?.join(", ") ?? "a threat feed"}`)];
+  if (c.confidence === "no longer in a feed") return state(c.confidence);
+  if (c.kind === "c2") return [state("yes, by a feed", "hot"), el("small", {}, `Named by ${c.entry?.feeds.join(", ") ?? "a threat feed"}`)];
   return isConfirmed(c) ? state("server of this botnet", "hot") : state("not decided", "warn");
 }
 
@@ -63,8 +63,8 @@ const answers = {
 function clients(s) {
   if (!s.clients) return el("span", { class: "muted" }, "none now");
   const least = s.count > 1 ? "≥ " : "";
-  const awaitsDecision = ["proposed", "waiting", "left_out"].includes(s.standing);
-  return [least + count(s.clients), awaitsDecision ? el("small", {}, least + plural(s.known_bots, "known bot")) : null];
+  const hasKnownBots = s.known_bots > 0 && ["proposed", "waiting", "left_out"].includes(s.standing);
+  return [least + count(s.clients), hasKnownBots ? el("small", {}, least + plural(s.known_bots, "known bot")) : null];
 }
 
 // tone is the class of a server's lane, and of its node and lines in the picture.

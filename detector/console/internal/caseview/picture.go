@@ -21,8 +21,8 @@ type Picture struct {
 
 // The names of the groups.
 const (
-	groupNew     = "new"    // only at a present server, after a move
-	groupMoved   = "moved"  // at a replaced server and a present one
+	groupNew     = "new"    // only at a successor
+	groupMoved   = "moved"  // at a replaced server and a successor
 	groupBehind  = "behind" // only at a replaced server
 	groupKnown   = "known"  // other evidence convicts them
 	groupOther   = "other"
@@ -61,8 +61,7 @@ func pictureOf(get Getter, c *api.CaseDetails, pools []Pool, customers []Custome
 	for _, node := range p.Nodes {
 		links = append(links, linksOf(get, c, node))
 	}
-	before := clientsAt(c, pools, replaced)
-	now := clientsAt(c, pools, confirmed)
+	before, now := clientsOfMove(c, pools)
 	members := map[string][]*Customer{}
 	for i := range customers {
 		name := groupOf(&customers[i], before, now)
@@ -94,15 +93,18 @@ func nodesOf(pools []Pool) []Pool {
 	return nodes
 }
 
-// clientsAt returns those that the case remembers of the servers with a standing.
-func clientsAt(c *api.CaseDetails, pools []Pool, standing string) clients {
-	known := clients{}
+// clientsOfMove returns those that the case remembers of the replaced servers, and of their last successors.
+func clientsOfMove(c *api.CaseDetails, pools []Pool) (before, now clients) {
+	before, now = clients{}, clients{}
 	for _, p := range pools {
-		if p.Standing == standing {
-			known.addRemembered(c, p)
+		switch {
+		case p.Standing == replaced:
+			before.addRemembered(c, p)
+		case p.Successor:
+			now.addRemembered(c, p)
 		}
 	}
-	return known
+	return before, now
 }
 
 func (known clients) addRemembered(c *api.CaseDetails, p Pool) {
