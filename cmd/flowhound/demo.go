@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -23,6 +24,9 @@ import (
 	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/traffic"
 )
+
+// trafficFlags shape the measured network. Without them, the demo plays its story.
+var trafficFlags = []string{"hosts", "bots", "botnet", "seed", "view", "probes", "web", "no-prefixes", "sampling", "outbound", "known"}
 
 func newDemoCommand() *cobra.Command {
 	cmd := &cobra.Command{
@@ -70,6 +74,9 @@ The exit status is then 0 if all of these hold:
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		ctx, cancel := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 		defer cancel()
+		if *output != cli.JSON && !slices.ContainsFunc(trafficFlags, cmd.Flags().Changed) {
+			return playStory(ctx, cmd.OutOrStdout(), *keep)
+		}
 		c.Progress = cmd.ErrOrStderr()
 		run := runDemo
 		if cmd.Flags().Changed("sampling") {

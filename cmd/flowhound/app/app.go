@@ -53,6 +53,8 @@ type Deps struct {
 	Load func() (Config, error)
 	// Demo leaves faults and set-up out of the checklist: generated traffic arrives once, and then stops.
 	Demo bool
+	// DemoFolder makes the console show names without a login, unless it is nil. Only flowhound demo has one.
+	DemoFolder *DemoFolder
 	// Enclosure replaces the sockets and the log of an appliance of the role [All], unless it is nil.
 	Enclosure *Enclosure
 	// ReportClient returns a client of report.server. If it is nil, the appliance reports its own list.
@@ -90,6 +92,9 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
+	if err := deps.checkDemo(cfg, role); err != nil {
+		return nil, err
+	}
 	if deps.Now == nil {
 		deps.Now = time.Now
 	}
@@ -113,7 +118,7 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	a.addProblemRoutes()
 	a.noteApplied(cfg)
 	a.screenDecisions()
-	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.routes, deps.Logger)
+	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.admitVisitors(a.routes), deps.Logger)
 	a.http.logins.keyFile = a.revealKeyFile()
 	a.registry.MustRegister(a.http.logins.throttle.wrong)
 	return a, nil
@@ -143,12 +148,13 @@ func (a *App) parts() []lifecycle.Part {
 		}
 	}
 	hasSockets := a.deps.Enclosure == nil
-	add(hasSockets, lifecycle.Part{Name: "http", Start: a.http.start, Stop: a.http.stop, Failed: a.http.group.Failed})
+	servesHTTP := hasSockets || a.deps.Enclosure.ServesHTTP
+	add(servesHTTP, lifecycle.Part{Name: "http", Start: a.http.start, Stop: a.http.stop, Failed: a.http.group.Failed})
 	add(a.cfg.Profiling.Server != "", lifecycle.Part{Name: "profiling", Start: a.startProfiles, Stop: a.stopProfiles})
 	add(hasSockets && a.role != DetectorOnly, lifecycle.Part{Name: "sockets", Start: a.listen, Stop: a.closeSockets})
 	add(hasSockets, lifecycle.Part{Name: "log", Start: a.startLog, Stop: a.stopLog})
 	// The log has locked the state directory, so a second appliance there replaces no token.
-	add(hasSockets, lifecycle.Part{Name: "local socket", Start: a.offerLocal, Stop: a.stopLocal})
+	add(servesHTTP, lifecycle.Part{Name: "local socket", Start: a.offerLocal, Stop: a.stopLocal})
 	add(a.role == CollectorOnly, lifecycle.Part{Name: "forwarder", Start: a.startForwarder, Stop: a.stopForwarder,
 		Failed: func() <-chan error { return a.forwarder.Load().Failed() }})
 	add(a.role != DetectorOnly, lifecycle.Part{Name: "collector", Start: a.startCollector, Stop: a.stopCollector, StopsFirst: true,

@@ -15,6 +15,8 @@ type Enclosure struct {
 	Log        detector.Log
 	Flows      collector.Input
 	Accounting radius.Socket // used if the configuration has collector.subscribers.radius
+	// ServesHTTP opens the HTTP port and the local socket all the same. That needs the real clock.
+	ServesHTTP bool
 }
 
 // PortalHandler returns the API as a login in http.roles.portal gets it. It asks for no password.

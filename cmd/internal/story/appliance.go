@@ -22,7 +22,6 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/federation/memlog"
-	"github.com/flowhound/flowhound/internal/peer"
 )
 
 // The files in a story's folder.
@@ -48,11 +47,13 @@ const operator = "operator"
 type appliance struct {
 	outputs  map[string]output.Config
 	contacts *memlog.Log
-	said     peer.Said // the program logs of both
+	said     programLog // of both
 	random   random
+	demo     *app.DemoFolder // nil in a test
 
 	// These are nil while they are shut down.
 	run, report       *process
+	app               *app.App
 	api, portal       http.Handler
 	flows, accounting *socket
 }
@@ -105,25 +106,33 @@ func (w *world) start(c *call) error {
 }
 
 func (a *appliance) startRun(ctx context.Context) error {
+	if err := a.assemble(new(app.Enclosure)); err != nil {
+		return err
+	}
+	a.run = launch(ctx, a.app.Process())
+	return a.run.failure()
+}
+
+// assemble makes flowhound run, with the story's log and sockets in its enclosure.
+func (a *appliance) assemble(enclosure *app.Enclosure) error {
 	cfg, err := a.load()
 	if err != nil {
 		return err
 	}
-	enclosure := &app.Enclosure{Log: a.contacts}
+	enclosure.Log = a.contacts
 	a.flows = newSocket()
 	enclosure.Flows = a.flows
 	if cfg.Collector.Subscribers.RADIUS.Listen != "" {
 		a.accounting = newSocket()
 		enclosure.Accounting = a.accounting
 	}
-	started, err := app.New(cfg, app.All, app.Deps{Logger: a.logger(), Load: a.load, Enclosure: enclosure})
+	a.app, err = app.New(cfg, app.All, app.Deps{Logger: a.logger(), Load: a.load, Enclosure: enclosure, DemoFolder: a.demo})
 	if err != nil {
 		return err
 	}
-	a.api = started.LocalHandler()
-	a.portal = started.PortalHandler("portal")
-	a.run = launch(ctx, started.Process())
-	return a.run.failure()
+	a.api = a.app.LocalHandler()
+	a.portal = a.app.PortalHandler("portal")
+	return nil
 }
 
 // startReport starts nothing without customers, as flowhound report would refuse that.
@@ -131,6 +140,9 @@ func (a *appliance) startReport(ctx context.Context) error {
 	cfg, deps, err := a.loadReport()
 	if err != nil || len(deps.Customers) == 0 {
 		return err
+	}
+	if cfg.Runs(app.ReportService) { // the appliance sends the notices itself
+		return nil
 	}
 	service, err := admin.ReportProcess(cfg.Report, deps, a.loadReport)
 	if err != nil {
@@ -149,7 +161,7 @@ func (w *world) shutdown(c *call) error {
 
 func (a *appliance) shutdown() error {
 	err := errors.Join(a.report.stop(), a.run.stop())
-	a.run, a.report = nil, nil
+	a.run, a.report, a.app = nil, nil, nil
 	a.api, a.flows, a.accounting = nil, nil, nil
 	return err
 }

@@ -59,6 +59,7 @@ func (f *eventFile) read() error {
 	if err != nil {
 		return err
 	}
+	text = text[:bytes.LastIndexByte(text, '\n')+1] // in real time, the last line may be half written
 	for line := range bytes.Lines(text) {
 		var e event
 		if err := cmp.Or(json.Unmarshal(line, &e), json.Unmarshal(line, &e.fields)); err != nil {

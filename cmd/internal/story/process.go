@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"strings"
+	"sync"
 	"syscall"
 	"testing/synctest"
 	"time"
@@ -66,6 +68,24 @@ func (p *process) failure() error {
 	default:
 		return nil
 	}
+}
+
+// programLog keeps what processes log. It is safe for concurrent use.
+type programLog struct {
+	mu   sync.Mutex // guards text
+	text strings.Builder
+}
+
+func (l *programLog) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *programLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
 }
 
 // noManager keeps a process from talking to the systemd of whoever runs the tests.

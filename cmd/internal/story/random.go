@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 	"sync"
+	"testing"
 	"testing/cryptotest"
 )
 
@@ -23,13 +24,12 @@ func (r *random) Read(p []byte) (int, error) {
 
 // reseed gives crypto/rand its next seed. Keys and samples that are drawn next then do not depend on how
 // much the appliance has drawn.
-func (w *world) reseed() {
-	r := &w.appliance.random
+func (r *random) reseed(t *testing.T) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.seeds++
 	if r.seeds == 1 { // nothing runs yet
-		cryptotest.SetGlobalRandom(w.t, r.seeds) // which restores the reader after the test
+		cryptotest.SetGlobalRandom(t, r.seeds) // which restores the reader after the test
 		cryptorand.Reader = r
 	}
 	var seed [32]byte

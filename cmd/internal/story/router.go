@@ -24,19 +24,24 @@ type router struct {
 
 // export sends the records that wait, if that is due.
 func (r *router) export(now time.Time, send func(from netip.Addr, datagram []byte)) error {
-	if isDue := now.Truncate(r.exportEvery).Equal(now); !isDue {
+	if isDue := now.Truncate(r.exportEvery).Equal(now); !isDue || r.isDown {
 		return nil
 	}
+	return r.exportFirst(len(r.unsent), now, send)
+}
+
+// exportFirst sends the n records that have waited longest.
+func (r *router) exportFirst(n int, now time.Time, send func(from netip.Addr, datagram []byte)) error {
 	emit := func(datagram []byte) error {
 		send(r.address, datagram)
 		return nil
 	}
-	for i := range r.unsent {
+	for i := range n {
 		if err := r.encoder.Add(&r.unsent[i], now.UnixMilli(), emit); err != nil {
 			return err
 		}
 	}
-	r.unsent = r.unsent[:0]
+	r.unsent = slices.Delete(r.unsent, 0, n)
 	return r.encoder.Flush(now.UnixMilli(), emit)
 }
 

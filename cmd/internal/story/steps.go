@@ -88,6 +88,10 @@ func (w *world) wait(c *call) error {
 	if err != nil {
 		return err
 	}
+	return w.pass(length)
+}
+
+func (w *world) pass(length time.Duration) error {
 	for range length / time.Minute {
 		if err := w.finishMinute(); err != nil {
 			return err
@@ -100,19 +104,27 @@ func (w *world) wait(c *call) error {
 // BNG sends what is due.
 func (w *world) finishMinute() error {
 	now := time.Now().Truncate(time.Minute).Add(time.Minute)
-	w.traffic.generate(now, w.rng)
 	time.Sleep(time.Until(now))
-	if err := w.traffic.export(now, w.appliance.sendFlows); err != nil {
+	if err := w.simulateMinute(now); err != nil {
 		return err
 	}
-	if err := w.network.advance(now, w.rng); err != nil {
-		return err
-	}
-	if err := w.enforceGarden(now); err != nil {
-		return err
+	for _, r := range w.traffic.routers {
+		if err := r.export(now, w.appliance.sendFlows); err != nil {
+			return err
+		}
 	}
 	w.followClaims(now)
 	return w.sendAccounting()
+}
+
+// simulateMinute makes the flow records and the accounting of the minute that ends at a time. It sends nothing.
+func (w *world) simulateMinute(end time.Time) error {
+	w.traffic.generate(end, w.rng)
+	w.traffic.meter(end)
+	if err := w.network.advance(end, w.rng); err != nil {
+		return err
+	}
+	return w.enforceGarden(end)
 }
 
 func (w *world) write(c *call) error {

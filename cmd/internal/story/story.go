@@ -73,7 +73,8 @@ func tell(t *testing.T, s *script, cfg Config) (err error) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(begin))
-		w := newWorld(t, dir, cfg)
+		w := newWorld(t.Context(), dir, cfg)
+		w.reseed = func() { w.appliance.random.reseed(t) }
 		defer w.appliance.abandon()
 		err = w.play(s, cfg.Update)
 	})
@@ -92,12 +93,13 @@ func workFolder(t *testing.T) string {
 
 // world is all that a story has made so far. One goroutine uses it.
 type world struct {
-	t    *testing.T
 	ctx  context.Context // under which commands reach the appliance
 	dir  string
 	root func() *cobra.Command
 	rng  *rand.Rand
 	out  strings.Builder // what the step under way has printed
+
+	reseed func() // makes the keys of a test repeatable
 
 	appliance *appliance
 	network   network
@@ -108,9 +110,10 @@ type world struct {
 	decisions int // of the operator
 }
 
-func newWorld(t *testing.T, dir string, cfg Config) *world {
-	w := &world{t: t, dir: dir, root: cfg.Root, rng: rand.New(rand.NewPCG(1, 1+cfg.Network)), appliance: newAppliance(dir)}
-	w.ctx = query.WithTransport(t.Context(), w.appliance)
+func newWorld(ctx context.Context, dir string, cfg Config) *world {
+	w := &world{dir: dir, root: cfg.Root, rng: rand.New(rand.NewPCG(1, 1+cfg.Network)), appliance: newAppliance(dir)}
+	w.ctx = query.WithTransport(ctx, w.appliance)
+	w.reseed = func() {}
 	w.network = newNetwork()
 	w.traffic = newTraffic()
 	w.events.path = filepath.Join(dir, eventsFile)

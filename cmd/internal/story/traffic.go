@@ -87,8 +87,8 @@ func (t *traffic) queue(r *flow.Record, of *activity, next time.Time) {
 	t.records[at] = append(t.records[at], waiting{Record: *r, of: of})
 }
 
-// export hands the records of the minute that has just ended to their routers.
-func (t *traffic) export(now time.Time, send func(from netip.Addr, datagram []byte)) error {
+// meter hands the records of the minute that has just ended to their routers.
+func (t *traffic) meter(now time.Time) {
 	records := t.records[now.Unix()]
 	delete(t.records, now.Unix())
 	minute := now.Add(-time.Minute)
@@ -106,11 +106,7 @@ func (t *traffic) export(now time.Time, send func(from netip.Addr, datagram []by
 				router.unsent = append(router.unsent, seen.Record)
 			}
 		}
-		if err := router.export(now, send); err != nil {
-			return err
-		}
 	}
-	return nil
 }
 
 // giveAddress replaces the placeholder by the address that the line has in a minute. It reports false if
@@ -168,7 +164,7 @@ func (t *traffic) cutRecords(now time.Time) {
 			hasBegun := r.StartMS < now.UnixMilli()
 			if hasLongTimeout && hasBegun && !r.isCut && r.of.until.Equal(now) {
 				cut = append(cut, r.cutAt(now.UnixMilli()))
-				r.StartMS = now.UnixMilli() // the rest, which export drops
+				r.StartMS = now.UnixMilli() // the rest, which meter drops
 			}
 		}
 	}
