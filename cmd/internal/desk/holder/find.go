@@ -94,6 +94,13 @@ func (g Register) Find(text string) (found Found, err error) {
 	return found, err
 }
 
+// FindName is [Register.Find] for a text that is a subscriber's name, even if it looks like an address.
+func (g Register) FindName(name string) (Found, error) {
+	named := Match{Subscriber: name, Addr: g.Table.Subscriber(name)}
+	matches, err := withPseudonyms([]Match{named}, g.Keys)
+	return Found{Matches: matches}, err
+}
+
 // TopicOf returns what [Register.Find] asks its table about, for a text and the register's time.
 func TopicOf(text string, at time.Time) subscribers.Topic {
 	topic := subscribers.Topic{Name: text, At: at}
