@@ -13,6 +13,7 @@ info:
 
     By default the API listens on loopback and needs no login. `flowhound login add` enables HTTP
     basic authentication. `http.web_config` enables TLS, client certificates, or passwords of its own.
+    The console exchanges a password for a session cookie at `POST /api/v1/login`.
 
     After 10 wrong passwords from an address, each further one delays that address by up to a second.
     A request that has waited for 20 seconds gets status 429. A client that returns the cookie
@@ -22,8 +23,12 @@ info:
     previous one. If `http.roles` is empty, every login has the role `admin`. `x-role` gives the
     minimum role for each operation. An operation with `x-role: none` accepts any valid login.
     One with `x-right: reveal` also needs that right, which no role includes. It comes from
-    `flowhound login add --reveal` or `http.roles.reveal`. A login in `http.roles.portal` has no role,
-    and may only record a cleanup.
+    `flowhound login add --reveal` or `http.roles.reveal`. `x-role: public` needs no login.
+
+    The role `portal` may only record a cleanup. The role `support` may use `/api/v1/login` and
+    `/api/v1/lookup`. For a customer that its search has found in the last 2 hours, it may also get
+    the host and `/api/v1/tickets?host=`, reveal the pseudonym, and record or undo a cleanup.
+    A role from `flowhound login add --role` overrides `http.roles`.
 
     ## Conventions
 
@@ -964,6 +969,49 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "421": {$ref: "#/components/responses/UnknownHost"}
         "503": {$ref: "#/components/responses/NoDetector"}
+    post:
+      operationId: logIn
+      tags: [Nodes]
+      summary: Begin a session
+      description: The cookie of the response replaces the password for up to 12 hours, or until 2 hours pass without use. Its name differs between processes.
+      x-role: public
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, password]
+              properties:
+                name: {description: The login name., type: string}
+                password: {description: Its password., type: string, format: password}
+      responses:
+        "200":
+          description: The session has begun, and `Set-Cookie` has its token.
+          content:
+            application/json: {schema: {type: object}}
+        "400":
+          description: The request body is invalid.
+          content:
+            text/plain: {schema: {type: string}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
+    delete:
+      operationId: logOut
+      tags: [Nodes]
+      summary: End your session
+      x-role: public
+      security: []
+      responses:
+        "200":
+          description: The session of the request's cookie has ended, or there was none.
+          content:
+            application/json: {schema: {type: object}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/UnknownHost"}
 
   /api/v1/lookup:
     post:
@@ -989,6 +1037,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "415": {$ref: "#/components/responses/NotJSON"}
         "421": {$ref: "#/components/responses/UnknownHost"}
+        "429": {$ref: "#/components/responses/SupportLimit"}
         "500": {$ref: "#/components/responses/NoAudit"}
         "503": {$ref: "#/components/responses/NoEpoch"}
 
@@ -1020,6 +1069,7 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "415": {$ref: "#/components/responses/NotJSON"}
         "421": {$ref: "#/components/responses/UnknownHost"}
+        "429": {$ref: "#/components/responses/SupportLimit"}
         "500": {$ref: "#/components/responses/NoAudit"}
         "503": {$ref: "#/components/responses/NoEpoch"}
 
@@ -1233,6 +1283,11 @@ components:
   responses:
     BadRequest:
       description: A parameter or the request body is invalid.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Error"}}
+
+    SupportLimit:
+      description: A login with the role `support` has reached its limit of searches or customers.
       content:
         application/json: {schema: {$ref: "#/components/schemas/Error"}}
 
@@ -4335,7 +4390,7 @@ components:
         role:
           description: The role.
           type: string
-          enum: [read, triage, admin]
+          enum: [read, triage, admin, support]
         reveal:
           description: True if the login may use `/api/v1/lookup` and `/api/v1/reveal` on this node.
           type: boolean
@@ -4351,6 +4406,9 @@ components:
         search:
           description: An IP address, a prefix of up to 65,536 hosts, or a subscriber's name. For the public address of a CGNAT, write `ADDRESS:PORT`.
           type: string
+        partial:
+          description: Also find a customer of whom only a ticket is left. If no name equals `search`, find those that contain it, in any case. That needs at least 4 characters.
+          type: boolean
         time:
           description: When the subscriber held the address. The default is now.
           type: string
@@ -4369,15 +4427,17 @@ components:
           description: |
             The outcome.
 
-            - `found`: The detector knows some of the hosts.
+            - `found`: The detector knows some of the hosts, or with `partial`, one has a ticket.
             - `clean`: A prefix has traffic, but no host with a finding or a case.
             - `no_traffic`: The window has no traffic of the hosts.
             - `outside`: The address is not a customer's.
             - `unknown_name`: No subscriber has this name.
             - `uncertain`: Customers share the address, or two subscribers fit the time.
             - `unchecked`: This node runs no detector, so only the pseudonyms are known.
+            - `similar`: With `partial`, up to 5 names contain the text. `hosts` has them, ordered by name.
+            - `too_many`: With `partial`, more names contain the text. `hosts` is empty.
           type: string
-          enum: [found, clean, no_traffic, outside, unknown_name, uncertain, unchecked]
+          enum: [found, clean, no_traffic, outside, unknown_name, uncertain, unchecked, similar, too_many]
         says:
           description: The outcome, as text.
           type: string

@@ -125,6 +125,23 @@ func TestFirstLogin(t *testing.T) {
 	}
 }
 
+// One command makes a login that is no admin, also as the first one, and with a new password.
+func TestLoginWithRole(t *testing.T) {
+	t.Parallel()
+	const whoami = "/api/v1/login"
+	n := startNewcomer(t, "")
+	n.types(annasPassword, "login add sam --role admin", 1, "want support, portal, read or triage")
+	n.types(annasPassword, "login add sam --role support", 0, "none is an admin")
+	n.wantAnswer("sam:"+annasPassword, whoami, http.StatusOK, `"role":"support","reveal":true`)
+	n.types(annasPassword, "login add anna", 0, "role: admin")
+	n.types(annasPassword, "login add shop --role portal", 0, "role: portal")
+	n.types("a new password", "login add sam --reveal", 0, "role: support")
+	n.types("", "login list", 0, "support")
+	n.wantAnswer("sam:a new password", "/api/v1/infected", http.StatusForbidden, "the role support")
+	n.wantAnswer("shop:"+annasPassword, whoami, http.StatusForbidden, "the role portal")
+	n.wantAnswer("anna:"+annasPassword, whoami, http.StatusOK, `"role":"admin"`)
+}
+
 // Only a right password opens, changes apply at once, and no accident opens the console.
 func TestLoginChanges(t *testing.T) {
 	t.Parallel()

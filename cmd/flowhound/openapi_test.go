@@ -48,6 +48,7 @@ func TestOpenAPIResponses(t *testing.T) {
 	}
 	c.eventually(a, "GET /readyz", "")
 	c.succeed("GET /debug/pprof/{name}", "goroutine", "")
+	c.logInAndOut()
 	c.sendNotice(a)
 	c.triage(a)
 	c.dismiss(a)
@@ -88,6 +89,17 @@ func startWithRoles(t *testing.T) (a *appliance, log string) {
 	a = startRole(t, "run", config, appliance{http: "admin:hound@" + address, udp: udp})
 	a.await("readiness", hangTimeout, a.ready)
 	return a, log
+}
+
+// logInAndOut uses the routes that need no login.
+func (c *apiClient) logInAndOut() {
+	const in, out = "POST /api/v1/login", "DELETE /api/v1/login"
+	c.want(http.StatusOK, apiRequest{route: in, login: "unknown", body: `{"name": "read", "password": "hound"}`})
+	c.want(http.StatusForbidden, apiRequest{route: in, body: `{"name": "none", "password": "hound"}`})
+	c.want(http.StatusUnauthorized, apiRequest{route: in, body: `{"name": "read", "password": "wrong"}`})
+	c.want(http.StatusBadRequest, apiRequest{route: in, body: "[]"})
+	c.want(http.StatusOK, apiRequest{route: out, login: "unknown"})
+	c.succeeded[in], c.succeeded[out] = true, true
 }
 
 // triage reads each case and its first hosts, sets verdicts, and reads the lists again.

@@ -74,10 +74,14 @@ func need(r *http.Request, role Role) error {
 // getLogin tells the name that a verdict will have, the role, and whether the login may see addresses.
 func getLogin(w http.ResponseWriter, r *http.Request) error {
 	l := LoginOf(r)
+	role := l.Role.String()
+	if l.Support {
+		role = "support"
+	}
 	return writeJSON(w, struct {
 		Name   string `json:"name"`
 		Role   string `json:"role"`
 		Reveal bool   `json:"reveal"`
 		WhyNot string `json:"why_no_reveal,omitempty"`
-	}{l.Name, l.Role.String(), l.Reveal, l.WhyNoReveal()})
+	}{l.Name, role, l.Reveal, l.WhyNoReveal()})
 }

@@ -2,10 +2,12 @@ package app
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"os"
 	"slices"
@@ -18,6 +20,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/console"
 )
 
 // decoyHash is checked in place of an unknown user's, so that the time of a refusal tells no names.
@@ -34,13 +37,26 @@ type logins struct {
 	right    sync.Map   // by name, a digest of the hash and the password that fitted last
 	hashing  sync.Mutex // leaves wrong passwords one core
 	throttle *throttle
+	sessions login.Sessions
+	// sessionCookie returns the cookie's name. It differs between appliances, because a browser sends
+	// its cookies to all ports of a host.
+	sessionCookie func() string
+}
+
+func newLogins(cfg HTTPConfig, stateDir string, logger *slog.Logger) *logins {
+	l := &logins{cfg: cfg, stateDir: stateDir}
+	l.roles.Store(&cfg.Roles)
+	l.throttle = newThrottle(logger, l.has)
+	l.sessionCookie = sync.OnceValue(func() string { return "flowhound_session_" + rand.Text()[:8] })
+	return l
 }
 
 // accounts are the passwords that are in force.
 type accounts struct {
 	table login.Table // nil if no password is asked for
 	// whyNotStored says why the logins of the state directory do not apply, "" if they do.
-	whyNotStored string
+	whyNotStored  string
+	byCertificate bool // a client certificate is a login
 }
 
 // admit passes a request on with its login, unless that has no role. Health needs none.
@@ -50,31 +66,31 @@ func (l *logins) admit(next http.Handler) http.Handler {
 			next.ServeHTTP(w, api.WithLogin(r, api.Login{Role: api.Read}))
 			return
 		}
+		if isPublic(r) {
+			next.ServeHTTP(w, api.WithLogin(r, api.Login{}))
+			return
+		}
 		known, err := l.accounts()
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		name, err := l.authenticate(r, known.table)
+		session, hasSession := l.resume(r, known.table)
+		name := session.Name
+		if !hasSession {
+			name, err = l.authenticate(w, r, known.table)
+		}
 		if err != nil {
-			w.Header().Set("WWW-Authenticate", `Basic realm="FlowHound", charset="UTF-8"`)
-			http.Error(w, err.Error(), http.StatusUnauthorized)
+			l.askForLogin(w, r, err)
 			return
 		}
-		if known.table != nil {
-			l.throttle.setCookie(w, r)
-		}
-		who := api.Login{Name: name, Role: l.roles.Load().of(name)}
-		if slices.Contains(l.roles.Load().Portal, name) {
-			admitPortal(w, r, name, next)
+		who := l.rights(name, known)
+		who.Session = session.ID
+		if err := checkRole(who, r); err != nil {
+			l.sessions.End(l.token(r)) // it has no page on which to log out
+			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}
-		if who.Role == api.NoRole && r.URL.Path != "/healthz" && r.URL.Path != "/readyz" {
-			http.Error(w, fmt.Sprintf("login %q has no role in http.roles", name), http.StatusForbidden)
-			return
-		}
-		who.Withheld = l.whyNoReveal(name, known)
-		who.Reveal = who.Withheld == ""
 		if name == "" {
 			who.Name, _, _ = r.BasicAuth() // a proxy in front may have checked it; it gives no role
 		}
@@ -82,20 +98,32 @@ func (l *logins) admit(next http.Handler) http.Handler {
 	})
 }
 
+// isPublic reports whether a request is a part of logging in or out.
+func isPublic(r *http.Request) bool {
+	return routeOf(r) == logInRoute || routeOf(r) == logOutRoute || console.IsPublic(r)
+}
+
+func routeOf(r *http.Request) string { return r.Method + " " + r.URL.EscapedPath() }
+
 // cleanupRoute is the only one that a portal may use.
 const cleanupRoute = "POST /api/v1/cleanups"
 
-func admitPortal(w http.ResponseWriter, r *http.Request, name string, next http.Handler) {
-	if r.Method+" "+r.URL.Path != cleanupRoute {
-		http.Error(w, fmt.Sprintf("login %q is in http.roles.portal, and may only %s", name, cleanupRoute), http.StatusForbidden)
-		return
+// checkRole confines a portal, and a login without a role. The routes themselves check the other roles.
+func checkRole(who api.Login, r *http.Request) error {
+	isHealth := r.URL.Path == "/healthz" || r.URL.Path == "/readyz"
+	switch {
+	case who.Portal && routeOf(r) == cleanupRoute:
+		return nil
+	case who.Portal:
+		return fmt.Errorf("login %q has the role portal, and may only %s", who.Name, cleanupRoute)
+	case who.Role == api.NoRole && !isHealth:
+		return fmt.Errorf("login %q has no role in http.roles", who.Name)
 	}
-	next.ServeHTTP(w, api.WithLogin(r, api.Login{Name: name, Portal: true}))
+	return nil
 }
 
-// accounts reads the passwords of the web configuration, or else those of the state directory. The
-// exporter toolkit admits nobody else beside the first, and does not say whether it asked for a
-// password: it reads the file for each request, which may have changed since.
+// accounts reads the passwords of the web configuration, or else those of the state directory. It is
+// called for each request, so that changes apply at once.
 func (l *logins) accounts() (accounts, error) {
 	if l.cfg.WebConfig == noLogin {
 		return accounts{whyNotStored: "http.web_config is none, which turns logins off"}, nil
@@ -112,13 +140,13 @@ func (l *logins) accounts() (accounts, error) {
 		for name, hash := range c.Users {
 			table[name] = login.Login{Hash: string(hash)}
 		}
-		return accounts{table, "http.web_config has basic_auth_users, which are the only logins"}, nil
+		return accounts{table: table, whyNotStored: "http.web_config has basic_auth_users, which are the only logins"}, nil
 	}
 	table, err := login.Read(l.stateDir)
 	if err != nil {
 		return accounts{}, errors.New("the logins cannot be read: flowhound login list says why")
 	}
-	return accounts{table: table}, nil
+	return accounts{table: table, byCertificate: table == nil && asksWhoComes(&c)}, nil
 }
 
 // has reports whether a name is that of a login with a password.
@@ -128,13 +156,13 @@ func (l *logins) has(name string) bool {
 }
 
 // authenticate returns the name that a password proves, else that of the client's certificate, else "".
-func (l *logins) authenticate(r *http.Request, table login.Table) (string, error) {
+func (l *logins) authenticate(w http.ResponseWriter, r *http.Request, table login.Table) (string, error) {
 	if table != nil {
 		name, password, isGiven := r.BasicAuth()
-		if !isGiven || !l.fits(name, table[name].Hash, password) {
+		if !isGiven {
 			return "", errPassword
 		}
-		return name, nil
+		return name, l.checkPassword(w, r, credentials{name, password}, table)
 	}
 	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
 		return subject(r.TLS.VerifiedChains[0][0]), nil
@@ -143,6 +171,12 @@ func (l *logins) authenticate(r *http.Request, table login.Table) (string, error
 		return "", errors.New("no login is left, and other hosts reach this port")
 	}
 	return "", nil
+}
+
+// checkPassword returns [errPassword] or [errThrottled] unless a password is right.
+func (l *logins) checkPassword(w http.ResponseWriter, r *http.Request, given credentials, table login.Table) error {
+	fits := func() bool { return l.fits(given.Name, table[given.Name].Hash, given.Password) }
+	return l.throttle.check(w, r, given, fits)
 }
 
 // fits reports whether a password has a hash. bcrypt is slow on purpose, so it is asked once.

@@ -118,7 +118,9 @@ func New(cfg Config, role Role, deps Deps) (*App, error) {
 	a.addProblemRoutes()
 	a.noteApplied(cfg)
 	a.screenDecisions()
-	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.admitVisitors(a.routes), deps.Logger)
+	a.http = newHTTPServer(cfg.HTTP, cfg.StateDir, a.admitVisitors(a.confineSupport(a.routes)), deps.Logger)
+	a.routes.HandleFunc(logInRoute, a.http.logins.logIn)
+	a.routes.HandleFunc(logOutRoute, a.http.logins.logOut)
 	a.http.logins.keyFile = a.revealKeyFile()
 	a.registry.MustRegister(a.http.logins.throttle.wrong)
 	return a, nil

@@ -68,7 +68,8 @@ func TestPortalRecordsCleanups(t *testing.T) {
 		if !hasMethod {
 			method, path = http.MethodGet, pattern
 		}
-		if got, text := d.ask("ben", method, path, "{}"); pattern != cleanupRoute && got != http.StatusForbidden {
+		isOpen := slices.Contains([]string{cleanupRoute, logInRoute, logOutRoute}, pattern)
+		if got, text := d.ask("ben", method, path, "{}"); !isOpen && got != http.StatusForbidden {
 			t.Errorf("the portal got %d %s for %s, want 403", got, text, pattern)
 		}
 	}

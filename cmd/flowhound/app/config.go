@@ -96,7 +96,7 @@ type HTTPConfig struct {
 	Hosts []string `yaml:"hosts"`
 	// Roles assigns permissions to the logins. If `read`, `triage` and `admin` are
 	// empty, every login has the role `admin`. Otherwise, a login without a role can access only
-	// /healthz and /readyz.
+	// /healthz and /readyz. A role from `flowhound login add --role` overrides these lists.
 	Roles RolesConfig `yaml:"roles"`
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/flowhound/flowhound/collector"
 	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/detector"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // Enclosure is what an appliance has in place of its sockets and its NATS server. Such an appliance waits
@@ -21,7 +22,14 @@ type Enclosure struct {
 
 // PortalHandler returns the API as a login in http.roles.portal gets it. It asks for no password.
 func (a *App) PortalHandler(login string) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { admitPortal(w, r, login, a.routes) })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		who := api.Login{Name: login, Portal: true}
+		if err := checkRole(who, r); err != nil {
+			http.Error(w, err.Error(), http.StatusForbidden)
+			return
+		}
+		a.routes.ServeHTTP(w, api.WithLogin(r, who))
+	})
 }
 
 // contactLog returns the log that collector and detector share, once it has started.

@@ -16,7 +16,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	"github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/flowhound/flowhound/detector/console"
 	"github.com/flowhound/flowhound/internal/lifecycle"
@@ -49,11 +48,8 @@ type httpServer struct {
 }
 
 func newHTTPServer(cfg HTTPConfig, stateDir string, handler http.Handler, logger *slog.Logger) *httpServer {
-	s := &httpServer{cfg: cfg, logins: &logins{cfg: cfg, stateDir: stateDir}, logger: logger, group: lifecycle.NewGroup(context.Background())}
-	s.logins.roles.Store(&cfg.Roles)
-	s.logins.throttle = newThrottle(logger, s.logins.has)
-	admitted := s.logins.throttle.release(inPieces(handler, patience))
-	s.handler = cfg.guard(withhold(cfg.unguarded(), s.logins.admit(admitted)))
+	s := &httpServer{cfg: cfg, logins: newLogins(cfg, stateDir, logger), logger: logger, group: lifecycle.NewGroup(context.Background())}
+	s.handler = cfg.guard(withhold(cfg.unguarded(), s.logins.admit(inPieces(handler, patience))))
 	return s
 }
 
@@ -81,14 +77,8 @@ func (s *httpServer) start(ctx context.Context) error {
 }
 
 func (s *httpServer) serve(listener net.Listener) error {
-	// The throttle must also see what the exporter toolkit refuses. This hook runs once: after web.Serve has
-	// wrapped the handler, and before the first connection.
-	s.server.BaseContext = func(net.Listener) context.Context {
-		s.server.Handler = s.logins.throttle.wrap(s.server.Handler)
-		return context.Background()
-	}
 	if file := s.cfg.webConfigFile(); file != "" {
-		return web.Serve(listener, s.server, &web.FlagConfig{WebConfigFile: &file}, s.logger)
+		return s.serveWithToolkit(listener, file)
 	}
 	return s.server.Serve(listener)
 }

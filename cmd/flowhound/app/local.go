@@ -5,7 +5,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"slices"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/detector/api"
@@ -66,10 +65,10 @@ func (l *logins) usable(r *http.Request) (any, error) {
 		return nil, err
 	}
 	whyNot := cmp.Or(known.whyNotStored, l.cfg.unguarded())
-	roles, name := l.roles.Load(), r.PathValue("name")
-	if whyNot == "" && roles.of(name) == api.NoRole && !slices.Contains(roles.Portal, name) {
+	name := r.PathValue("name")
+	role, reveal := l.roles.Load().Grants(name)
+	if whyNot == "" && cmp.Or(known.table[name].Role, role) == api.NoRole.String() {
 		whyNot = "it has no role: list it in http.roles, and reload"
 	}
-	role, reveal := roles.Grants(name)
-	return login.Usable{WhyNot: whyNot, Role: role, Reveal: reveal}, nil
+	return login.Usable{WhyNot: whyNot, Role: role, Reveal: reveal, ByCertificate: known.byCertificate}, nil
 }

@@ -109,6 +109,6 @@ func TestStoredLogins(t *testing.T) {
 	tlsOnly := write(t, dir, "tls.yml", "tls_server_config: {cert_file: server.crt, key_file: server.key}")
 	f(HTTPConfig{Roles: RolesConfig{Read: ben, Reveal: ben}}, "http", "ben", own, `{"name":"ben","role":"read","reveal":true}`, "no role")
 	f(HTTPConfig{WebConfig: tlsOnly, Roles: RolesConfig{Reveal: ben}}, "https", "", "/metrics", "wrong user name", "")
-	f(HTTPConfig{WebConfig: write(t, dir, "users.yml", passwords)}, "http", "anna", own, "Unauthorized", "basic_auth_users")
+	f(HTTPConfig{WebConfig: write(t, dir, "users.yml", passwords)}, "http", "anna", own, "wrong user name or password", "basic_auth_users")
 	f(HTTPConfig{WebConfig: noLogin}, "http", "", own, `"name":""`, "turns logins off")
 }

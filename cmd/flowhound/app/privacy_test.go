@@ -54,7 +54,7 @@ func startDesk(t *testing.T) *desk {
 
 // startDeskWith returns when four customers are infected: ottoline, natalie behind a CGNAT, and two
 // addresses without a subscriber. 100.64.0.3 and 100.64.0.9 are clean.
-func startDeskWith(t *testing.T, webConfig string, roles RolesConfig) *desk {
+func startDeskWith(t *testing.T, webConfig string, roles RolesConfig, changes ...func(*Config)) *desk {
 	t.Helper()
 	d := &desk{t: t, said: new(peer.Said), begin: time.Now().Add(-time.Minute)}
 	d.listed = d.begin.UTC().Add(-48 * time.Hour).Truncate(time.Second)
@@ -73,6 +73,9 @@ func startDeskWith(t *testing.T, webConfig string, roles RolesConfig) *desk {
 	c.Subscribers.RADIUS.Listen = "127.0.0.1:0"
 	c.Subscribers.RADIUS.From = []config.Prefix{{Prefix: netip.MustParsePrefix("127.0.0.1/32")}}
 	c.Subscribers.RADIUS.SecretFile = write(t, dir, "secret", deskSecret)
+	for _, change := range changes {
+		change(&cfg)
+	}
 	logger := slog.New(slog.NewTextHandler(d.said, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	d.App = runRole(t, cfg, All, Deps{Logger: logger})
 	d.account()

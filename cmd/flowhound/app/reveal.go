@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/reveal"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/lifecycle"
 )
 
@@ -71,8 +72,9 @@ func (a *App) revealKeyFile() string {
 }
 
 // whyNoReveal says why a login may not see addresses, "" if it may. One that was not checked has the name "".
-func (l *logins) whyNoReveal(name string, known accounts) string {
-	hasRight := known.table[name].Reveal || slices.Contains(l.roles.Load().Reveal, name)
+func (l *logins) whyNoReveal(who api.Login, known accounts) string {
+	name := who.Name
+	hasRight := who.Support || known.table[name].Reveal || slices.Contains(l.roles.Load().Reveal, name)
 	usesStored := known.whyNotStored == ""
 	switch {
 	case l.keyFile == "":

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
+	"github.com/flowhound/flowhound/internal/route"
 )
 
 // request sends JSON with a name and the password "hound", unless the name is "".
@@ -86,7 +88,12 @@ func TestBorrowedName(t *testing.T) {
 	cfg.HTTP.WebConfig = write(t, dir, "web.yml", `tls_server_config:
   {cert_file: server.crt, key_file: server.key, client_ca_file: bob.crt, client_auth_type: RequireAndVerifyClientCert}`)
 	cfg.HTTP.Roles = RolesConfig{Triage: []string{"bob"}, Admin: []string{"anna"}, Reveal: []string{"anna"}}
-	url := "https://" + run(t, cfg).HTTPAddress() + "/api/v1/login"
+	a := run(t, cfg)
+	url := "https://" + a.HTTPAddress() + "/api/v1/login"
+	var usable login.Usable
+	if err := route.Get(t.Context(), a.LocalHandler(), login.UsablePath+"sam", &usable); !usable.ByCertificate {
+		t.Errorf("got %+v, %v, want flowhound login to learn of the certificates", usable, err)
+	}
 	for _, name := range []string{"", "anna"} {
 		if _, got := request(t, client(server, bob), name, "GET", url, ""); !strings.HasPrefix(got, `{"name":"bob","role":"triage","reveal":false,`) {
 			t.Errorf("bob's certificate and the name %q: got %s", name, got)

@@ -6,10 +6,13 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
+	"fmt"
 	"hash/maphash"
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"strings"
 	"sync"
 	"time"
 
@@ -27,10 +30,15 @@ const (
 	deviceCookie = "flowhound_device"
 )
 
+var errThrottled = errors.New("too many wrong passwords: try again later")
+
 // throttle counts, logs and slows down wrong passwords. It is safe for concurrent use.
 //
 // The passwords of a source are checked one at a time, and a wrong one delays the next. Right ones wait
 // too, or a guesser would take any delay for a refusal and go on. Only a [deviceCookie] skips the queue.
+//
+// Behind a proxy all clients are one source. So each client has a lane, and only the first of a lane
+// waits in the queue: parallel guesses delay the other clients by one turn.
 type throttle struct {
 	queues    [numQueues]passwordQueue
 	seed      maphash.Seed
@@ -40,6 +48,21 @@ type throttle struct {
 	logger  *slog.Logger
 	logging rate.Sometimes
 	isLogin func(name string) bool
+
+	mu    sync.Mutex // guards lanes, and their counts
+	lanes map[laneKey]*lane
+}
+
+// laneKey is one client of a source.
+type laneKey struct {
+	queue  *passwordQueue
+	client string
+}
+
+// lane exists while it has requests.
+type lane struct {
+	turn     chan struct{} // full while one of them is in the queue
+	requests int
 }
 
 type passwordQueue struct {
@@ -58,6 +81,7 @@ func newThrottle(logger *slog.Logger, isLogin func(string) bool) *throttle {
 		logger:  logger,
 		logging: rate.Sometimes{First: freeGuesses, Interval: time.Minute},
 		isLogin: isLogin,
+		lanes:   map[laneKey]*lane{},
 	}
 	for i := range t.queues {
 		t.queues[i] = passwordQueue{make(chan struct{}, 1), rate.NewLimiter(rate.Every(guessInterval), freeGuesses)}
@@ -65,28 +89,46 @@ func newThrottle(logger *slog.Logger, isLogin func(string) bool) *throttle {
 	return t
 }
 
-// wrap throttles a handler that refuses a password with the header WWW-Authenticate. What that handler
-// admits must go through [throttle.release].
-func (t *throttle) wrap(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		name, _, hasPassword := r.BasicAuth()
-		if !hasPassword { // as in a browser's first request
-			next.ServeHTTP(w, r)
-			return
-		}
-		if t.hasCookie(r) {
-			next.ServeHTTP(w, r)
-		} else {
-			t.queueOf(r.RemoteAddr).serve(w, r, next)
-		}
-		if asksForPassword(w) {
-			t.wrong.Inc()
-			t.logging.Do(func() { t.log(name) })
-		}
-	})
+// check asks fits when it is the request's turn. It returns [errPassword] for a wrong password, and
+// [errThrottled] if the turn does not come.
+func (t *throttle) check(w http.ResponseWriter, r *http.Request, given credentials, fits func() bool) error {
+	// The cookie's password was right once, but may have been changed since.
+	if t.hasCookie(r, given) && fits() {
+		return nil
+	}
+	queue := t.queueOf(r.RemoteAddr)
+	key := laneKey{queue, clientOf(r, given.Name)}
+	own := t.enter(key)
+	defer t.leave(key)
+	waiting, cancel := context.WithTimeout(r.Context(), maxQueueTime)
+	defer cancel()
+	if !takeTurn(waiting, own.turn) {
+		return errThrottled
+	}
+	defer func() { <-own.turn }()
+	if !takeTurn(waiting, queue.turn) {
+		return errThrottled
+	}
+	defer func() { <-queue.turn }()
+
+	if fits() {
+		setCookie(w, r, deviceCookie, t.cookieValue(given), 0)
+		return nil
+	}
+	t.wrong.Inc()
+	t.logging.Do(func() { t.log(given.Name) })
+	time.Sleep(queue.guesses.Reserve().Delay()) // also if the client has hung up
+	return errPassword
 }
 
-func asksForPassword(w http.ResponseWriter) bool { return w.Header().Get("WWW-Authenticate") != "" }
+func takeTurn(ctx context.Context, turn chan<- struct{}) bool {
+	select {
+	case turn <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
 
 // log leaves out the source, which may be a subscriber, and an unknown name, which may be a password.
 func (t *throttle) log(name string) {
@@ -99,60 +141,55 @@ func (t *throttle) log(name string) {
 // queueOf returns the queue of an IPv4 address, or of an IPv6 address's /64.
 func (t *throttle) queueOf(remote string) *passwordQueue {
 	socket, _ := netip.ParseAddrPort(remote)
-	source := socket.Addr().Unmap()
-	if source.Is6() {
-		source = netip.PrefixFrom(source, 64).Masked().Addr()
+	return &t.queues[maphash.Comparable(t.seed, sourceOf(socket.Addr()))%numQueues]
+}
+
+func sourceOf(a netip.Addr) netip.Addr {
+	a = a.Unmap()
+	if a.Is6() {
+		return netip.PrefixFrom(a, 64).Masked().Addr()
 	}
-	return &t.queues[maphash.Comparable(t.seed, source)%numQueues]
+	return a
 }
 
-// endTurnKey is the context key of the function that ends a request's turn.
-type endTurnKey struct{}
-
-// serve passes a request on when it is its turn.
-func (q *passwordQueue) serve(w http.ResponseWriter, r *http.Request, next http.Handler) {
-	waiting, cancel := context.WithTimeout(r.Context(), maxQueueTime)
-	defer cancel()
-	select {
-	case q.turn <- struct{}{}:
-	case <-waiting.Done():
-		http.Error(w, "too many wrong passwords: try again later", http.StatusTooManyRequests)
-		return
+// clientOf tells the clients of a source apart: by the address that a proxy has added, or else by the
+// user name. A forged header gains no guess, because the limit is that of the source.
+func clientOf(r *http.Request, name string) string {
+	hops := strings.Join(r.Header.Values("X-Forwarded-For"), ",")
+	last := hops[strings.LastIndex(hops, ",")+1:]
+	if a, err := netip.ParseAddr(strings.TrimSpace(last)); err == nil {
+		return sourceOf(a).String()
 	}
-	endTurn := sync.OnceFunc(func() { <-q.turn })
-	defer endTurn()
-	next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), endTurnKey{}, endTurn)))
-	if asksForPassword(w) {
-		time.Sleep(q.guesses.Reserve().Delay()) // also if the client has hung up
+	return name
+}
+
+func (t *throttle) enter(key laneKey) *lane {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lanes[key] == nil {
+		t.lanes[key] = &lane{turn: make(chan struct{}, 1)}
+	}
+	t.lanes[key].requests++
+	return t.lanes[key]
+}
+
+func (t *throttle) leave(key laneKey) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lanes[key].requests--
+	if t.lanes[key].requests == 0 {
+		delete(t.lanes, key)
 	}
 }
 
-// release ends the turn of an admitted request, so that a long answer delays nobody.
-func (*throttle) release(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if endTurn, hasTurn := r.Context().Value(endTurnKey{}).(func()); hasTurn {
-			endTurn()
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-// setCookie is for a request whose password was checked, and is right.
-func (t *throttle) setCookie(w http.ResponseWriter, r *http.Request) {
-	http.SetCookie(w, &http.Cookie{
-		Name: deviceCookie, Value: t.cookieValue(r), Path: "/",
-		Secure: r.TLS != nil, HttpOnly: true, SameSite: http.SameSiteLaxMode,
-	})
-}
-
-func (t *throttle) hasCookie(r *http.Request) bool {
+func (t *throttle) hasCookie(r *http.Request, given credentials) bool {
 	cookie, err := r.Cookie(deviceCookie)
-	return err == nil && hmac.Equal([]byte(cookie.Value), []byte(t.cookieValue(r)))
+	return err == nil && hmac.Equal([]byte(cookie.Value), []byte(t.cookieValue(given)))
 }
 
 // cookieValue depends on name and password, so that a login cannot use its cookie to guess others.
-func (t *throttle) cookieValue(r *http.Request) string {
+func (t *throttle) cookieValue(given credentials) string {
 	mac := hmac.New(sha256.New, []byte(t.cookieKey()))
-	mac.Write([]byte(r.Header.Get("Authorization")))
+	fmt.Fprintf(mac, "%q %q", given.Name, given.Password)
 	return hex.EncodeToString(mac.Sum(nil))
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
-// Wrong passwords are counted and logged, whether FlowHound or the exporter toolkit refuses them.
+// Wrong passwords are counted and logged, for stored logins and those of a web configuration.
 func TestWrongPasswordsLeaveTrace(t *testing.T) {
 	dir := t.TempDir()
 	c := client(writeCertificate(t, dir, "server"))
@@ -81,7 +81,7 @@ func (s throttled) ask(ctx context.Context, source, user, path, cookie string) t
 	r.SetBasicAuth(name, password)
 	r.Header.Set("Cookie", cookie)
 	w, start := httptest.NewRecorder(), time.Now()
-	s.logins.throttle.wrap(s.handler).ServeHTTP(w, r)
+	s.handler.ServeHTTP(w, r)
 	cookie, _, _ = strings.Cut(w.Header().Get("Set-Cookie"), ";")
 	return throttledAnswer{w.Code, time.Since(start), cookie}
 }

@@ -29,7 +29,7 @@ func NewLoginCommand() *cobra.Command {
 directory. Changes apply at once. From the first login on, the console and the API ask for
 one. Commands and flowhound report need none if they can read the state directory.
 
-Every login has the role admin, unless you assign roles in http.roles.`,
+A login has the role admin, unless you add it with --role, or assign roles in http.roles.`,
 		Example: "  flowhound login add anna --reveal",
 	}
 	cmd.AddCommand(newLoginAddCommand(), newLoginListCommand(), newLoginRemoveCommand())
@@ -41,15 +41,19 @@ func newLoginAddCommand() *cobra.Command {
 		Use:   "add NAME",
 		Short: "add a login, or replace its password and its right",
 		Long: `Adds a login, or replaces the one with that name. The command asks for the password on a
-terminal, and otherwise reads it from the first line of standard input.`,
-		Example: "  flowhound login add anna --reveal\n  flowhound login add prometheus < password.txt",
+terminal, and otherwise reads it from the first line of standard input.
+
+A role from --role overrides http.roles, and stays when the login gets a new password. To drop
+it, remove the login. The role support finds a caller, sees the name, and records the cleanup.`,
+		Example: "  flowhound login add anna --reveal\n  flowhound login add sam --role support\n  flowhound login add prometheus --role read < password.txt",
 		Args:    cli.WantOne("the login's name"),
 	}
 	open := addLoginFlags(cmd)
 	reveal := cmd.Flags().Bool("reveal", false, "let the login search and see addresses and subscribers' names; each use is audited")
+	role := cmd.Flags().String("role", "", "restrict the login to a `role`: support, portal, read or triage")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name := args[0]
-		if err := login.CheckName(name); err != nil {
+		if err := cmp.Or(login.CheckName(name), login.CheckRole(*role)); err != nil {
 			return err
 		}
 		store, err := open()
@@ -64,6 +68,7 @@ terminal, and otherwise reads it from the first line of standard input.`,
 		if err != nil {
 			return err
 		}
+		added.Role = *role
 		return store.add(name, added)
 	}
 	return cmd
@@ -132,18 +137,24 @@ func addLoginFlags(cmd *cobra.Command) func() (loginStore, error) {
 }
 
 func (s loginStore) add(name string, added login.Login) error {
-	usable := s.usable(name)
+	if added.Role != "" && s.usable(name, added).ByCertificate {
+		return fmt.Errorf("a first password would lock out those who log in by client certificate: list the certificate's name in http.roles.%s instead", added.Role)
+	}
 	verb := "added"
+	mayHaveAdmin := false
 	err := login.Update(s.dir, func(table login.Table) error {
 		if _, exists := table[name]; exists {
 			verb = "replaced"
 		}
-		table[name] = added
+		table.Set(name, added)
+		added = table[name]
+		mayHaveAdmin = table.MayHaveAdmin()
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+	usable := s.usable(name, added)
 	right := "without the right reveal"
 	if by := revealGrantedBy(added, usable); by != "" {
 		right = fmt.Sprintf("with the right reveal (granted by %s)", by)
@@ -151,6 +162,8 @@ func (s loginStore) add(name string, added login.Login) error {
 	s.announce(fmt.Sprintf("%s login %s, %s; role: %s", verb, name, right, usable.Role))
 	if usable.WhyNot != "" {
 		fmt.Fprintln(s.cmd.ErrOrStderr(), "warning: the login is not in force:", usable.WhyNot)
+	} else if !mayHaveAdmin {
+		fmt.Fprintln(s.cmd.ErrOrStderr(), "warning: the console asks everybody for a login, and none is an admin: add yours with flowhound login add NAME --reveal")
 	}
 	return nil
 }
@@ -163,7 +176,7 @@ func (s loginStore) list() error {
 	list := cli.Listing{Columns: []string{"login", "reveal", "role", "reveal_by"}}
 	unusable := map[string][]string{} // names by reason
 	for _, name := range slices.Sorted(maps.Keys(table)) {
-		usable := s.usable(name)
+		usable := s.usable(name, table[name])
 		by := revealGrantedBy(table[name], usable)
 		list.Rows = append(list.Rows, []any{name, by != "", usable.Role, by})
 		if usable.WhyNot != "" {
@@ -212,7 +225,7 @@ func (s loginStore) announce(change string) {
 }
 
 // usable asks the running appliance, whose configuration this command may not have been given.
-func (s loginStore) usable(name string) login.Usable {
+func (s loginStore) usable(name string, stored login.Login) login.Usable {
 	var usable login.Usable
 	usable.Role, usable.Reveal = s.roles.Grants(name) // unless the appliance tells them
 	err := fmt.Errorf("no appliance is running in %s", s.dir)
@@ -222,6 +235,7 @@ func (s loginStore) usable(name string) login.Usable {
 	if err != nil {
 		usable.WhyNot = fmt.Sprintf("%v; the rights shown follow this command's configuration (-c)", err)
 	}
+	usable.Role = cmp.Or(stored.Role, usable.Role)
 	return usable
 }
 
@@ -229,6 +243,9 @@ func (s loginStore) usable(name string) login.Usable {
 func revealGrantedBy(stored login.Login, usable login.Usable) string {
 	if usable.Role == login.PortalRole {
 		return ""
+	}
+	if usable.Role == login.SupportRole {
+		return "its role, for its callers"
 	}
 	var grants []string
 	if stored.Reveal {

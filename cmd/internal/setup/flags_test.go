@@ -175,12 +175,16 @@ func TestCertificateFollowsTheName(t *testing.T) {
 func TestNewPasswordGivesNoRight(t *testing.T) {
 	s := newSite(t, "", "")
 	old, _ := login.New("old password", false)
+	old.Role = login.SupportRole
 	if err := login.Update(s.dir, func(table login.Table) error { table["ben"] = old; return nil }); err != nil {
 		t.Fatal(err)
 	}
 	s.setUp("--login", "ben", "--password-file", s.input("new password"))
 	if table, err := login.Read(s.dir); err != nil || table["ben"].Reveal || table["ben"].Hash == old.Hash {
 		t.Errorf("got %v, %v, want a new hash without the right reveal", table, err)
+	}
+	if table, _ := login.Read(s.dir); table["ben"].Role != old.Role {
+		t.Errorf("got %v, want the role %s", table, old.Role)
 	}
 }
 

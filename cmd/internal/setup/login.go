@@ -27,7 +27,8 @@ var loginTopic = topic{
 // lacksLogin leaves the matter to a web configuration that somebody else wrote.
 func (s *session) lacksLogin() bool {
 	stored, _ := login.Read(s.node.stateDir)
-	return len(stored)+len(s.draft.logins) == 0 && !s.hasOwnWebConfig()
+	hasLogin := stored.MayHaveAdmin() || len(s.draft.logins) > 0
+	return !hasLogin && !s.hasOwnWebConfig()
 }
 
 func (s *session) askLogin() {
@@ -37,6 +38,9 @@ func (s *session) askLogin() {
 	stored, err := login.Read(s.node.stateDir)
 	s.fail(err)
 	old, exists := stored[name]
+	if old.Role != "" {
+		s.say("  this login keeps its role %s", old.Role)
+	}
 	if bcrypt.CompareHashAndPassword([]byte(old.Hash), []byte(password)) == nil {
 		return
 	}
@@ -65,7 +69,7 @@ func checkPassword(password string) error {
 // storeLogin writes an audit line too, once the node has keys.
 func (n node) storeLogin(name string, added login.Login) error {
 	err := login.Update(n.stateDir, func(table login.Table) error {
-		table[name] = added
+		table.Set(name, added)
 		return nil
 	})
 	keyFile := n.cfg.Machine().Keys

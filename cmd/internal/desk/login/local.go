@@ -25,10 +25,9 @@ type Usable struct {
 	// Role and Reveal are what http.roles gives the login. Before release 0.7.0, Role is "".
 	Role   string `json:"role"`
 	Reveal bool   `json:"reveal"`
+	// ByCertificate says that the appliance admits client certificates, and asks for no password so far.
+	ByCertificate bool `json:"by_certificate"`
 }
-
-// PortalRole is the Role of a login in http.roles.portal, which sees nothing.
-const PortalRole = "portal"
 
 // Local is how commands reach the API of the appliance on their machine, whatever logins and TLS
 // its HTTP port has. Only those who can read the state directory learn the token.

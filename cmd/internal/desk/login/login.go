@@ -1,5 +1,6 @@
 // Package login keeps the credentials of a state directory: the passwords that flowhound login
-// sets, and the token with which commands reach the appliance on their own machine.
+// sets, and the token with which commands reach the appliance on their own machine. It also has the
+// sessions of the console.
 package login
 
 import (
@@ -30,8 +31,9 @@ const (
 
 // Login is one user of the console and the API.
 type Login struct {
-	Hash   string `json:"hash"`   // of the password, by bcrypt
-	Reveal bool   `json:"reveal"` // it may see addresses and subscribers' names
+	Hash   string // of the password, by bcrypt
+	Reveal bool   // it may see addresses and subscribers' names
+	Role   string // which overrides http.roles; "" for none
 }
 
 // Table has the logins by name. A nil table means that logins are off. An empty one admits nobody.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/collector/pseudonym"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -18,6 +19,8 @@ type LookupRequest struct {
 	Search string    `json:"search"`        // an address, with or without a port, a prefix or a subscriber's name
 	Time   time.Time `json:"time,omitzero"` // at which the address was held; zero for now
 	Reason string    `json:"reason"`
+	// Partial also finds a customer by a part of the name, and one of whom only a ticket is left.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Lookup is the answer of /api/v1/lookup.
@@ -39,6 +42,8 @@ const (
 	UnknownName Result = "unknown_name" // no subscriber has the name
 	Uncertain   Result = "uncertain"    // the address has several holders
 	Unchecked   Result = "unchecked"    // there is no detector to ask
+	Similar     Result = "similar"      // a few names contain the text
+	TooMany     Result = "too_many"     // more than a few do
 )
 
 // Match is a host that a search stands for, under one pseudonym.
@@ -52,6 +57,13 @@ type Match struct {
 	List     string `json:"list"`
 	// Tenure is set for the holder of the address that was searched for.
 	Tenure *holder.Tenure `json:"tenure,omitempty"`
+
+	isAnothers bool // it is an address whose findings are those of another holder
+}
+
+// newMatch returns a match without what the detector knows of it.
+func (h *Handler) newMatch(m holder.Match) Match {
+	return Match{Pseudonym: m.Pseudonym, Address: printed(m.Host), Subscriber: m.Subscriber, Tenure: m.Tenure(h.deps.Now())}
 }
 
 // sighting is what the detector knows of the matches of a search.
@@ -69,6 +81,10 @@ func (h *Handler) lookup(r *http.Request) (any, error) {
 	if err := decode(r, &asked, `{"search": "ADDRESS", "reason": "subscriber called", "time": "2026-12-22T03:00:00Z"}`); err != nil {
 		return nil, err
 	}
+	login := api.LoginOf(r)
+	if err := h.countSearch(login, asked.Reason); err != nil {
+		return nil, err
+	}
 	c, err := h.begin(r, asked.Reason)
 	if err != nil {
 		return nil, err
@@ -80,20 +96,41 @@ func (h *Handler) lookup(r *http.Request) (any, error) {
 	if !asked.Time.IsZero() {
 		c.Now = asked.Time
 	}
-	found, err := c.Find(strings.TrimSpace(asked.Search))
-	if err != nil {
-		return nil, refuse(http.StatusBadRequest, "search: "+err.Error())
-	}
-	if found.Several && h.deps.Detector == nil {
-		return nil, refuse(http.StatusBadRequest, "search: this node runs no detector, so it takes no prefix")
-	}
-	seen, err := h.sight(r.Context(), c, found)
+	answer, err := h.search(r, c, asked)
 	if err != nil {
 		return nil, err
 	}
-	answer := Lookup{Hosts: seen.hosts}
-	answer.Result, answer.Says = h.conclude(c, found, seen)
+	if login.Support {
+		answer = forSupport(answer)
+		if err := h.grant(c, answer.Hosts); err != nil {
+			return nil, err
+		}
+	}
 	return answer, h.noteLookup(c, answer)
+}
+
+// search returns an answer that has no audit line yet.
+func (h *Handler) search(r *http.Request, c *call, asked LookupRequest) (answer Lookup, err error) {
+	text := strings.TrimSpace(asked.Search)
+	found, err := c.Find(text)
+	switch {
+	case err != nil:
+		return answer, refuse(http.StatusBadRequest, "search: "+err.Error())
+	case found.Several && api.LoginOf(r).Support:
+		return answer, refuse(http.StatusBadRequest, "search: want the caller's name or one address, not a network")
+	case found.Several && h.deps.Detector == nil:
+		return answer, refuse(http.StatusBadRequest, "search: this node runs no detector, so it takes no prefix")
+	}
+	seen, err := h.sight(r.Context(), c, found)
+	if err != nil {
+		return answer, err
+	}
+	answer.Hosts = seen.hosts
+	answer.Result, answer.Says = h.conclude(c, found, seen)
+	if asked.Partial {
+		return h.widen(r.Context(), c, text, found, answer)
+	}
+	return answer, nil
 }
 
 // sight asks the detector about each match. Of a prefix it keeps the hosts with a finding or a case.
@@ -115,7 +152,10 @@ func (h *Handler) sight(ctx context.Context, c *call, found holder.Found) (sight
 		}
 		if !found.Several || host.Case > 0 || host.BotScore > 0 {
 			listed[m.Addr] = true
-			seen.hosts = append(seen.hosts, Match{m.Pseudonym, printed(m.Host), m.Subscriber, true, host.BotScore, host.List, m.Tenure(h.deps.Now())})
+			match := h.newMatch(m)
+			match.Known, match.BotScore, match.List = true, host.BotScore, host.List
+			match.isAnothers = host.ListedAs != ""
+			seen.hosts = append(seen.hosts, match)
 		}
 	}
 	// A holder without traffic is listed too: else the findings of its address would seem to be its own.
@@ -123,7 +163,7 @@ func (h *Handler) sight(ctx context.Context, c *call, found holder.Found) (sight
 		isSilentHolder := !found.Several && !listed[m.Addr] && c.isSubscriber(m)
 		if isSilentHolder || h.deps.Detector == nil {
 			listed[m.Addr] = true
-			seen.hosts = append(seen.hosts, Match{Pseudonym: m.Pseudonym, Address: printed(m.Host), Subscriber: m.Subscriber, Tenure: m.Tenure(h.deps.Now())})
+			seen.hosts = append(seen.hosts, h.newMatch(m))
 		}
 	}
 	slices.SortStableFunc(seen.hosts, func(a, b Match) int { return cmp.Compare(b.BotScore, a.BotScore) })

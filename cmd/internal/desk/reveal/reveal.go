@@ -19,6 +19,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/desk/remark"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report"
+	"github.com/flowhound/flowhound/cmd/internal/desk/support"
 	"github.com/flowhound/flowhound/cmd/internal/desk/xarf"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -59,7 +60,8 @@ type Deps struct {
 // Handler serves the routes. It is safe for concurrent use.
 type Handler struct {
 	route.Mux
-	deps Deps
+	deps   Deps
+	ledger *support.Ledger
 
 	mu     sync.Mutex // guards reader
 	reader *subscribers.Reader
@@ -69,15 +71,15 @@ type Handler struct {
 
 // New returns the handler. It opens no file before the first request.
 func New(deps Deps) *Handler {
-	h := &Handler{deps: deps, reader: subscribers.NewReader(deps.SubscribersFile)}
+	h := &Handler{deps: deps, ledger: support.NewLedger(deps.Logger), reader: subscribers.NewReader(deps.SubscribersFile)}
 	h.handle("/api/v1/lookup", h.lookup)
 	h.handle("/api/v1/reveal", h.reveal)
 	return h
 }
 
-// handle serves a route to the logins that have the right.
-func (h *Handler) handle(path string, f func(*http.Request) (any, error)) {
-	h.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) {
+// Serve answers the logins that have the right with the value of f, or with its error.
+func Serve(f func(*http.Request) (any, error)) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if login := api.LoginOf(r); !login.Reveal {
 			write(w, nil, refuse(http.StatusForbidden, login.WhyNoReveal()))
 			return
@@ -86,6 +88,11 @@ func (h *Handler) handle(path string, f func(*http.Request) (any, error)) {
 		answer, err := f(r)
 		write(w, answer, err)
 	})
+}
+
+// handle serves a route to the logins that have the right.
+func (h *Handler) handle(path string, f func(*http.Request) (any, error)) {
+	h.Handle("POST "+path, Serve(f))
 	h.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Allow", http.MethodPost)
 		write(w, nil, refuse(http.StatusMethodNotAllowed, "method not allowed"))

@@ -1,0 +1,71 @@
+package app
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"testing"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/login"
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+// An agent logs in below the path of a proxy, finds a caller, and logs out. A session at a second
+// appliance on the same host goes on, until its login is removed.
+func TestLogInAndOutInBrowser(t *testing.T) {
+	b, d := peer.Browse(t), startSupportDesk(t)
+	proxy := httptest.NewServer(http.StripPrefix("/hound", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: d.HTTPAddress()})))
+	defer proxy.Close()
+	cfg := testConfig(t)
+	storeLogins(t, cfg.StateDir, "anna")
+	second := "http://" + run(t, cfg).HTTPAddress() + "/feeds"
+	reads := func(text string) {
+		t.Helper()
+		b.Await(fmt.Sprintf("document.readyState === 'complete' && document.body.innerText.includes(%q)", text))
+	}
+	check := func() {
+		t.Helper()
+		for width, scheme := range map[int]string{390: "dark", 1280: "light"} {
+			b.Screen(width, 800, scheme)
+			if found := b.Axe(); found != "" {
+				t.Errorf("%d px: %s", width, found)
+			}
+			if b.Eval("document.documentElement.scrollWidth").(float64) > float64(width) {
+				t.Errorf("%d px: the page scrolls sideways", width)
+			}
+		}
+	}
+	b.Open(second)
+	b.LogIn("anna", "hound")
+
+	b.Open(proxy.URL + "/hound/cases")
+	b.LogIn("sam", "wrong")
+	reads("user name or password.")
+	check()
+	b.LogIn("sam", "hound")
+	reads("This page is for the abuse desk")
+	check()
+	b.Eval("document.querySelector('a.main').click()")
+	reads("Log out")
+	b.Faults = nil // the refusal
+	b.Eval("{ const box = document.querySelector('#find'); box.value = 'Natal'; box.form.requestSubmit() }")
+	b.Await("document.querySelector('#lookup').open")
+	b.Eval("document.querySelector('#lookup .main').click()")
+	b.Await("document.querySelector('#looked-up a')")
+	b.Eval("document.querySelector('#looked-up a').click()")
+	b.Await("location.pathname === '/hound/host'")
+	reads("Log out")
+
+	b.Eval("document.querySelector('#log-out').click()")
+	reads("Password")
+	b.Eval("window.left = true; history.back()")
+	b.Await("!window.left && document.querySelector('#log-in')")
+
+	b.Open(second)
+	reads("Log out")
+	changeLogins(t, cfg.StateDir, func(table login.Table) { delete(table, "anna") })
+	b.Eval("import('./console/server.js').then((server) => { server.refresh() })")
+	reads("Your session has ended")
+}
