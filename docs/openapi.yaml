@@ -1947,6 +1947,13 @@ components:
             cleanup:
               description: The customer's latest cleanup of the last 30 days.
               allOf: [{$ref: "#/components/schemas/Cleanup"}]
+            outside:
+              description: True if the host has traffic, and is outside the customer prefixes. Omitted if none are known.
+              type: boolean
+            past_cleanups:
+              description: Its earlier and its undone cleanups, the latest first.
+              type: array
+              items: {$ref: "#/components/schemas/Cleanup"}
             before_cleanup:
               description: The findings that do not count, because nothing proves them newer than the cleanup.
               type: array
@@ -2156,6 +2163,12 @@ components:
         report:
           description: The customer's newest abuse report, if its row is from before the cleanup. Only the infected list has it.
           allOf: [{$ref: "#/components/schemas/Finding"}]
+        undone:
+          description: True if it was taken back. Only `past_cleanups` has this field.
+          type: boolean
+        undone_by:
+          description: The login that took it back, in place of `by`.
+          type: string
 
     LaterTraffic:
       description: For the kind `c2`, the use of a server that a verdict has confirmed, or has not ruled out, or that a case with an alert proposes. For an attack, what came after its evidence flow. It is no evidence, but keeps a ticket open.
@@ -3076,6 +3089,9 @@ components:
           description: The review queue comes first, from the longest wait. The other tickets follow, from the newest event.
           type: array
           items: {$ref: "#/components/schemas/Ticket"}
+        advice:
+          description: For the parameter `host`, what the present texts say of its findings. It quotes no report. `/api/v1/reveal` has the text that was sent.
+          allOf: [{$ref: "#/components/schemas/Advice"}]
 
     TicketStage:
       description: >-
@@ -3156,6 +3172,15 @@ components:
           description: The outputs, ordered by name.
           type: array
           items: {$ref: "#/components/schemas/ReportOutput"}
+        interval_seconds:
+          description: The time between two polls.
+          type: number
+        garden:
+          description: The name of the output that is a walled garden.
+          type: string
+        probation_seconds:
+          description: For how long a cleanup frees a walled line.
+          type: number
 
     ReportOutput:
       description: An output of `flowhound report`.
@@ -3311,6 +3336,10 @@ components:
         says:
           description: All this in a sentence.
           type: string
+        claimed:
+          description: The time of the newest cleanup that the state takes into account.
+          type: string
+          format: date-time
 
     Wait:
       description: What an open incident waits for.
@@ -3392,6 +3421,10 @@ components:
         says:
           description: The step in words.
           type: string
+        undelivered:
+          description: The outputs that lack the event.
+          type: array
+          items: {type: string}
 
     TicketOutcomes:
       description: What became of the tickets of a period. Retracted ones are left out.
@@ -4471,28 +4504,32 @@ components:
           type: string
         tenure:
           description: When the subscriber held the address or port. Only for the holder of an address.
-          type: object
-          required: [attribution]
-          properties:
-            session:
-              description: The Acct-Session-Id.
-              type: string
-            attribution:
-              description: "`confirmed` if records prove the holder at the time of the search."
-              type: string
-              enum: [confirmed, unconfirmed]
-            from:
-              description: The start. Missing for a static line without one.
-              type: string
-              format: date-time
-            until:
-              description: The end, or with `last_record` the latest end. Missing while the subscriber seems to have the address still.
-              type: string
-              format: date-time
-            last_record:
-              description: The last record of the session or lease. Missing if a record proves its end.
-              type: string
-              format: date-time
+          allOf: [{$ref: "#/components/schemas/Tenure"}]
+
+    Tenure:
+      description: When a subscriber held an address or port.
+      type: object
+      required: [attribution]
+      properties:
+        session:
+          description: The Acct-Session-Id.
+          type: string
+        attribution:
+          description: "`confirmed` if records prove the holder at the time of the search."
+          type: string
+          enum: [confirmed, unconfirmed]
+        from:
+          description: The start. Missing for a static line without one.
+          type: string
+          format: date-time
+        until:
+          description: The end, or with `last_record` the latest end. Missing while the subscriber seems to have the address still.
+          type: string
+          format: date-time
+        last_record:
+          description: The last record of the session or lease. Missing if a record proves its end.
+          type: string
+          format: date-time
 
     RevealRequest:
       description: A request for addresses. Set one of `pseudonym`, `case`, `pseudonyms` and `tickets`.
@@ -4576,6 +4613,69 @@ components:
           description: For a feed match, the services on which other hosts connect to it.
           type: array
           items: {$ref: "#/components/schemas/Service"}
+        cleanup_notes:
+          description: The notes of all its remembered cleanups, the latest first. Only for the field `pseudonym`.
+          type: array
+          items: {$ref: "#/components/schemas/CleanupNote"}
+        tenure:
+          description: Since when a subscriber has `address`. Only for the field `pseudonym`.
+          allOf: [{$ref: "#/components/schemas/Tenure"}]
+        advice:
+          description: The text of its newest notice, as the first output got it. Missing for a notice of release 0.7.0 or older. Only for the field `pseudonym`.
+          allOf: [{$ref: "#/components/schemas/Advice"}]
+
+    CleanupNote:
+      description: The note of a cleanup.
+      type: object
+      required: [time, text]
+      properties:
+        time:
+          description: The time of the cleanup.
+          type: string
+          format: date-time
+        text:
+          description: The note. A customer may have written it.
+          type: string
+
+    Advice:
+      description: The text of a notice for the subscriber.
+      type: object
+      required: [text, devices]
+      properties:
+        time:
+          description: When the notice was made. Omitted if no notice has this text.
+          type: string
+          format: date-time
+        text:
+          description: The whole text, as in an event's `subscriber_text`.
+          type: string
+        devices:
+          description: Its parts by device.
+          type: array
+          items: {$ref: "#/components/schemas/DeviceAdvice"}
+
+    DeviceAdvice:
+      description: What a notice says of one device.
+      type: object
+      required: [kinds, activity, steps]
+      properties:
+        kinds:
+          description: The kinds of the findings that point to the device.
+          type: array
+          items: {type: string}
+        activity:
+          description: What it did.
+          type: string
+        reported:
+          description: What an abuse report calls it.
+          type: string
+        guess:
+          description: Which device it probably is.
+          type: string
+        steps:
+          description: What the subscriber should do.
+          type: array
+          items: {type: string}
 
     RevealedFlow:
       description: An evidence flow with its source.

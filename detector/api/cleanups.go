@@ -20,6 +20,9 @@ type Cleanup struct {
 	Pseudonym string    `json:"pseudonym,omitempty"` // "" in the answer to a request that names a customer
 	Time      time.Time `json:"time"`
 	By        string    `json:"by,omitempty"`
+	// UndoneBy is set in place of By if Undone is. Only [Host.PastCleanups] has the two.
+	Undone   bool   `json:"undone,omitempty"`
+	UndoneBy string `json:"undone_by,omitempty"`
 	// Report is the customer's newest abuse report, if its row is from before the cleanup. Only [Infected] has it.
 	Report *score.Part `json:"report,omitempty"`
 }
@@ -74,6 +77,17 @@ func (c customers) undoneCleanups() (list []Cleanup) {
 		if past.Undone {
 			list = append(list, newCleanup(past.Cleanup))
 		}
+	}
+	return list
+}
+
+func (c customers) pastCleanupsOf(p flow.Pseudonym) (list []Cleanup) {
+	for _, past := range c.known.PastCleanupsOf(p) {
+		listed := newCleanup(past.Cleanup)
+		if past.Undone {
+			listed = Cleanup{Pseudonym: listed.Pseudonym, Time: listed.Time, Undone: true, UndoneBy: past.By}
+		}
+		list = append(list, listed)
 	}
 	return list
 }

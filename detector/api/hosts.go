@@ -48,6 +48,10 @@ type Host struct {
 	// Cleanup is its latest one, and BeforeCleanup are the findings that do not count because of it.
 	Cleanup       *Cleanup     `json:"cleanup,omitempty"`
 	BeforeCleanup []score.Part `json:"before_cleanup,omitempty"`
+	// PastCleanups are the earlier and the undone ones, the latest first.
+	PastCleanups []Cleanup `json:"past_cleanups,omitempty"`
+	// Outside says that it has traffic, and is outside the customer prefixes; false if none are known.
+	Outside bool `json:"outside,omitempty"`
 	// Customer says that it is within the customer prefixes; false if none are known.
 	Customer bool `json:"customer,omitempty"`
 	// Ranks are multiples of the average; a share is that of the hosts with a
@@ -190,6 +194,7 @@ func (h *Host) setScore(a *API, e *epoch.Epoch, p flow.Pseudonym) {
 		h.Cleanup = new(newCleanup(cleanup))
 		h.BeforeCleanup = all.lists.BeforeCleanup(cleanup.Host.Pseudonym)
 	}
+	h.PastCleanups = all.pastCleanupsOf(customer)
 	for _, part := range c.Parts {
 		if part.Convicts() {
 			h.Convicting++
@@ -227,6 +232,7 @@ func (a *API) explain(e *epoch.Epoch, x graph.Vertex, links hostPart) Host {
 	h.PeersTotal = int(links.Peers)
 	h.Peers = make([]Peer, len(links.Strongest))
 	lists := a.detector.Scores()
+	h.Outside = lists.CustomersKnown && !h.Customer
 	for i, p := range links.Strongest {
 		h.Peers[i] = p.Peer
 		h.Peers[i].BotScore = lists.Of(p.Host.Pseudonym).Score

@@ -16,6 +16,8 @@ type TicketEvent struct {
 	Incident string    `json:"incident"`
 	Kinds    []string  `json:"kinds,omitempty"`
 	Says     string    `json:"says,omitempty"` // [Tickets.Describe] sets it
+	// Undelivered has the outputs that lack the event.
+	Undelivered []string `json:"undelivered,omitempty"`
 }
 
 // Cleaned is the [TicketEvent] of a cleanup, and the reason of the event quiet that follows from one.

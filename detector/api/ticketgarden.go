@@ -8,6 +8,8 @@ type TicketGarden struct {
 	Since time.Time `json:"since,omitzero"` // when the line was last walled or released
 	// Until is the end of the warning time or of the probation. It is zero while the notice is not delivered.
 	Until time.Time `json:"until,omitzero"`
+	// Claimed is the time of the newest cleanup that the state takes into account.
+	Claimed time.Time `json:"claimed,omitzero"`
 	// ClaimsLeft is how many more cleanups would free the line.
 	ClaimsLeft int    `json:"claims_left"`
 	Says       string `json:"says,omitempty"` // [Tickets.Describe] sets it

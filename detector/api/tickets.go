@@ -18,6 +18,8 @@ type Tickets struct {
 	Summary []TicketCount `json:"summary,omitempty"`
 	// Host is the answer to the parameter host.
 	Host *HostTicket `json:"host,omitempty"`
+	// Advice is what the present texts say of that host's findings. It is not the text that was sent.
+	Advice *Advice `json:"advice,omitempty"`
 	// Total counts the tickets that were asked for, and Offset those of them before this page.
 	Total  int `json:"total"`
 	Offset int `json:"offset"`
@@ -58,6 +60,11 @@ type ReportService struct {
 	Stopped time.Time      `json:"stopped,omitzero"` // when the limit was exceeded
 	Blind   string         `json:"blind,omitempty"`  // why flows are missing
 	Outputs []ReportOutput `json:"outputs"`          // by name
+
+	IntervalSeconds float64 `json:"interval_seconds,omitempty"` // between two polls
+	// Garden is the output that is a walled garden, and ProbationSeconds for how long a cleanup frees a line.
+	Garden           string  `json:"garden,omitempty"`
+	ProbationSeconds float64 `json:"probation_seconds,omitempty"`
 }
 
 // ReportOutput is a receiver of events.

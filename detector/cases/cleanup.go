@@ -124,3 +124,14 @@ func (c *Cases) CleanupOf(p flow.Pseudonym) (Cleanup, bool) {
 	}
 	return c.Cleanups[i], true
 }
+
+// PastCleanupsOf returns those of a host by any of its names, the latest first. They must not be changed.
+func (c *Cases) PastCleanupsOf(p flow.Pseudonym) []PastCleanup {
+	p = c.names.newest(wire.Name{Pseudonym: p}).Pseudonym
+	from, _ := slices.BinarySearchFunc(c.PastCleanups, p, comparePastCleaned)
+	to := from
+	for to < len(c.PastCleanups) && c.PastCleanups[to].Host.Pseudonym == p {
+		to++
+	}
+	return c.PastCleanups[from:to]
+}

@@ -96,7 +96,8 @@ func (t ticketRoutes) ticketOf(ctx context.Context, name string, page *api.Ticke
 	if found.Status == api.OwnTicket {
 		found.Ticket.SeeLine(&host)
 	}
-	return &found, nil
+	page.Advice, err = t.desk.StandardAdvice(name, slices.Concat(host.Findings[:host.Convicting], host.BeforeCleanup))
+	return &found, err
 }
 
 func readTicketSelection(query url.Values) (report.Selection, error) {

@@ -81,21 +81,32 @@ func (k *keyring) seal(a account) notice.Sealed {
 	if a == (account{}) {
 		return notice.Sealed{}
 	}
-	aead, errKey := k.Cipher(k.Newest())
-	text, errText := json.Marshal(a)
-	if err := cmp.Or(errKey, errText); err != nil {
+	text, err := json.Marshal(a)
+	if err != nil {
 		panic(fmt.Sprintf("BUG: seal an account: %v", err))
 	}
-	return notice.Sealed{Generation: k.Newest(), Data: aead.Seal(nil, nil, text, nil)}
+	return k.sealBytes(text)
+}
+
+func (k *keyring) sealBytes(plain []byte) notice.Sealed {
+	aead, err := k.Cipher(k.Newest())
+	if err != nil {
+		panic(fmt.Sprintf("BUG: seal with the newest generation: %v", err))
+	}
+	return notice.Sealed{Generation: k.Newest(), Data: aead.Seal(nil, nil, plain, nil)}
+}
+
+func (k *keyring) openBytes(s notice.Sealed) ([]byte, error) {
+	aead, err := k.Cipher(s.Generation)
+	if err != nil {
+		return nil, err
+	}
+	return aead.Open(nil, nil, s.Data, nil)
 }
 
 // open returns the zero account for one that is erased or damaged. Its event identifies the customer without it.
 func (k *keyring) open(s notice.Sealed) (a account) {
-	aead, err := k.Cipher(s.Generation)
-	if err != nil {
-		return account{}
-	}
-	text, err := aead.Open(nil, nil, s.Data, nil)
+	text, err := k.openBytes(s)
 	if err != nil || json.Unmarshal(text, &a) != nil {
 		return account{}
 	}

@@ -41,7 +41,7 @@ func (c *courier) prepare(batch []queued) ([]output.Event, error) {
 	for i, q := range batch {
 		events[i].IsObsolete = !audience.admit(q)
 	}
-	output.Advise(events, c.texts.Load())
+	output.Advise(events, c.inUse.Load())
 	return events, nil
 }
 

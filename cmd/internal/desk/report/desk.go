@@ -106,6 +106,7 @@ func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
 		if len(s.Pseudonyms) == 0 {
 			t.History = nil
 		}
+		x.markUndelivered(&t, page.Service, cursors)
 		for _, source := range e.sources {
 			t.SourceOf = append(t.SourceOf, asked[source]...)
 		}

@@ -184,7 +184,7 @@ func gardenOf(g *notice.Garden, now time.Time) *api.TicketGarden {
 	if g == nil {
 		return nil
 	}
-	t := &api.TicketGarden{Since: g.Since, ClaimsLeft: notice.MaxProbations - g.Probations}
+	t := &api.TicketGarden{Since: g.Since, Claimed: g.Claimed, ClaimsLeft: notice.MaxProbations - g.Probations}
 	switch end := g.WarningEnd(); {
 	case g.IsWalled():
 		t.State = api.GardenWalled

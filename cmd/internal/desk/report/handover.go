@@ -28,6 +28,7 @@ func indexOfState(st *state) *index {
 	x.stopped = st.Stopped
 	x.clock = st.Clock
 	x.seq = st.Seq
+	x.wordings = st.Wordings
 	for _, name := range slices.Sorted(maps.Keys(st.Customers)) {
 		x.addCustomer(name, st.Customers[name], 0)
 	}
@@ -35,6 +36,7 @@ func indexOfState(st *state) *index {
 	for _, q := range st.Queue {
 		x.queue = append(x.queue, q.Seq)
 		newest[q.Pseudonym] = q.Seq
+		x.addUnsent(unsentOf(&q))
 	}
 	x.setQueued(newest)
 	for i := range st.SetAside {

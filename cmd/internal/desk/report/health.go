@@ -31,6 +31,9 @@ type health struct {
 	Interval time.Duration `json:"interval"`
 	Polled   time.Time     `json:"polled,omitzero"`
 	Error    string        `json:"error,omitempty"` // of the last poll
+	// Garden is the name of that output, "" without one.
+	Garden    string        `json:"garden,omitempty"`
+	Probation time.Duration `json:"probation,omitempty"`
 	// GardenError is why the detector could not be told who is walled.
 	GardenError string `json:"garden_error,omitempty"`
 	// Outputs has every output. The failure of one that works is zero.
@@ -71,6 +74,9 @@ func (h health) isRunning(now time.Time) bool {
 // describe returns the service's health without its outputs. stopped and c are those of the state.
 func (h health) describe(stopped time.Time, c clock, now time.Time) api.ReportService {
 	s := api.ReportService{Polled: h.Polled, Error: h.Error, Epoch: c.End, Stopped: stopped, Blind: c.Blind}
+	s.IntervalSeconds = h.Interval.Seconds()
+	s.Garden = h.Garden
+	s.ProbationSeconds = h.Probation.Seconds()
 	who := "flowhound report"
 	if h.InAppliance {
 		who = "The appliance's sender"
@@ -130,6 +136,10 @@ func (s *Service) startHealthLog() (*healthLog, error) {
 	l := &healthLog{deps: deps, seldom: again.Every(10 * time.Minute)}
 	l.now = health{Started: time.Now().UTC(), Interval: cfg.Interval, Outputs: map[string]failure{}, AuditFile: audit}
 	l.now.InAppliance = s.isInAppliance
+	if name := cfg.garden(); name != "" {
+		l.now.Garden = name
+		l.now.Probation = cfg.Outputs[name].GardenRules().Probation
+	}
 	for name := range cfg.Outputs {
 		l.now.Outputs[name] = failure{}
 	}
@@ -141,6 +151,8 @@ func saveIdleHealth(h health, deps Deps) (err error) {
 	before := deps.Store.health()
 	h.Ended = true
 	h.Polled = before.Polled
+	h.Garden = before.Garden
+	h.Probation = before.Probation
 	h.Outputs = before.Outputs // the console tells by them which tickets are undelivered
 	if h.AuditFile, err = filepath.Abs(deps.AuditFile); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -32,6 +33,8 @@ type index struct {
 	refusedBy  map[string][]string // the outputs that have refused a mail, by its customer
 	entries    []entry             // in the order of [api.Tickets]
 	courses    []course
+	unsent     map[string][]unsent // by customer
+	wordings   map[string]advice.Wording
 }
 
 // entry is a customer in an index.
@@ -49,7 +52,9 @@ type entry struct {
 	probationEnd int64 // Unix time
 }
 
-func newIndex() *index { return &index{refused: map[string]int{}, refusedBy: map[string][]string{}} }
+func newIndex() *index {
+	return &index{refused: map[string]int{}, refusedBy: map[string][]string{}, unsent: map[string][]unsent{}}
+}
 
 // isOf reports whether the index is that of a file. The service replaces the file, and never changes it.
 func (x *index) isOf(file fs.FileInfo) bool {
@@ -63,7 +68,7 @@ func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
 	d := json.NewDecoder(r)
 	version := 0
 	newest := map[string]uint64{}
-	values := map[string]any{"version": &version, "keys": &x.keys, "stopped": &x.stopped, "clock": &x.clock, "seq": &x.seq}
+	values := map[string]any{"version": &version, "keys": &x.keys, "stopped": &x.stopped, "clock": &x.clock, "seq": &x.seq, "wordings": &x.wordings}
 	err := readObject(d, func(key string) error {
 		switch {
 		case key == "customers":
@@ -166,15 +171,13 @@ func (x *index) addCustomer(name string, c *notice.Customer, from int64) {
 
 // readEvent reads a queued event, and notes it as its customer's newest.
 func (x *index) readEvent(d *json.Decoder, newest map[string]uint64) error {
-	var q struct {
-		Seq       uint64 `json:"seq"`
-		Pseudonym string `json:"pseudonym"`
-	}
+	var q unsent
 	if err := d.Decode(&q); err != nil {
 		return err
 	}
 	x.queue = append(x.queue, q.Seq)
 	newest[q.Pseudonym] = q.Seq
+	x.addUnsent(q)
 	return nil
 }
 
@@ -188,6 +191,9 @@ func (x *index) readRefused(d *json.Decoder) error {
 }
 
 func (x *index) addRefused(q *queued) {
+	u := unsentOf(q)
+	u.isRefused = true
+	x.addUnsent(u)
 	x.refused[q.For]++
 	x.refusedBy[q.Pseudonym] = append(x.refusedBy[q.Pseudonym], q.For)
 }
@@ -216,17 +222,23 @@ func (e *entry) isInReviewQueue() bool {
 	return e.state == api.TicketReview || e.state == api.TicketReleased
 }
 
-// ticket reads the entry's ticket from the file that it was made of.
-func (e *entry) ticket(file io.ReaderAt) (api.Ticket, error) {
+// customer reads the entry's customer from the file that it was made of.
+func (e *entry) customer(file io.ReaderAt) (*notice.Customer, error) {
 	text := bufio.NewReader(io.NewSectionReader(file, e.from, math.MaxInt64))
 	if _, err := text.ReadBytes(':'); err != nil {
+		return nil, err
+	}
+	c := new(notice.Customer)
+	return c, json.NewDecoder(text).Decode(c)
+}
+
+// ticket reads the entry's ticket from that file.
+func (e *entry) ticket(file io.ReaderAt) (api.Ticket, error) {
+	c, err := e.customer(file)
+	if err != nil {
 		return api.Ticket{}, err
 	}
-	var c notice.Customer
-	if err := json.NewDecoder(text).Decode(&c); err != nil {
-		return api.Ticket{}, err
-	}
-	t := ticketOf(e.name, &c)
+	t := ticketOf(e.name, c)
 	t.History = c.History()
 	return t, nil
 }

@@ -116,6 +116,7 @@ func (k *keyring) adopt(st *state) (dropped int, err error) {
 		for _, in := range c.Incidents {
 			if in.Last != nil {
 				k.reseal(in.Last)
+				k.resealLetter(in)
 			}
 		}
 	}

@@ -68,6 +68,7 @@ type Service struct {
 	automatic atomic.Pointer[[]string] // replaces that of cfg
 	backlog   atomic.Pointer[backlog]  // as it is on disk; never changed
 	texts     atomic.Pointer[advice.Texts]
+	inUse     atomic.Pointer[advice.Texts] // by the outputs: those of the stored letters
 	couriers  []*courier
 	metrics   *Metrics
 	pollNow   chan struct{}
@@ -261,13 +262,17 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 	}
 	defer keys.Wipe()
 	keys.useReportFile(s.deps.SubscribersFile)
+	texts := s.texts.Load()
 	var dropped int
 	st, err := s.deps.Store.update(func(st *state) (err error) {
 		st.desk = s.deps.Desk
 		if dropped, err = keys.adopt(st); err != nil {
 			return err
 		}
-		return change(st, keys)
+		if err := change(st, keys); err != nil {
+			return err
+		}
+		return s.keepLetters(st, keys, texts)
 	})
 	if err != nil {
 		return err
@@ -276,6 +281,7 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 		s.deps.Logger.Warn("customers and events dropped: their key generation is erased", "dropped", dropped)
 	}
 	s.metrics.show(st, dropped)
+	s.inUse.Store(texts)
 	s.backlog.Store(&st.backlog)
 	for _, c := range s.couriers {
 		err := errors.Join(c.ledger.ForgetRefusals(st.isOverAt(c.name)), c.ledger.Compact(st.idsInUse))

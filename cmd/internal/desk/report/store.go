@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/ledger"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/internal/again"
@@ -55,6 +56,8 @@ type state struct {
 	Clock clock `json:"clock"`
 	backlog
 	Garden string `json:"garden,omitempty"` // the name of that output
+	// Wordings has the files of texts that the incidents' letters need, by ID.
+	Wordings map[string]advice.Wording `json:"wordings,omitempty"`
 
 	// audit writes the audit lines of the change in hand, if it has any. The store calls it when the
 	// changed state is on disk but not yet in place: a full disk leaves no line about what did not

@@ -15,7 +15,8 @@ func (c Config) LoadTexts() (*advice.Texts, error) {
 	return texts, nil
 }
 
-// ReloadTexts reads the texts of a configuration. After an error, the service keeps those that it has.
+// ReloadTexts reads the texts of a configuration, which count from the next poll on. After an error, the service
+// keeps those that it has.
 func (s *Service) ReloadTexts(cfg Config) error {
 	texts, err := cfg.LoadTexts()
 	if err != nil {

@@ -47,7 +47,7 @@ func (r Request) check() error {
 // Revealed is the answer of /api/v1/reveal.
 type Revealed struct {
 	Hosts []Host `json:"hosts"`
-	// Warning says why the database of autonomous systems or the note of a cleanup could not be read.
+	// Warning says why the database of autonomous systems, a note or the text of a notice could not be read.
 	Warning string `json:"warning,omitempty"`
 }
 
@@ -69,6 +69,11 @@ type Host struct {
 	Services []api.HostService `json:"services,omitempty"`
 	// CleanupNote is the note of its latest cleanup. A list of hosts has none.
 	CleanupNote string `json:"cleanup_note,omitempty"`
+	// CleanupNotes has that note and the earlier ones, Tenure is that of a subscriber's Address, and Advice is the
+	// text of its newest notice. A list of hosts has none of them.
+	CleanupNotes []CleanupNote  `json:"cleanup_notes,omitempty"`
+	Tenure       *holder.Tenure `json:"tenure,omitempty"`
+	Advice       *api.Advice    `json:"advice,omitempty"`
 	// Notice is the event that the customer of a ticket gets once its findings are released.
 	Notice json.RawMessage `json:"notice,omitempty"`
 }
@@ -141,7 +146,7 @@ func (h *Handler) reveal(r *http.Request) (any, error) {
 	}
 	answer, err := h.identify(r.Context(), c, hosts)
 	if err == nil && asked.Pseudonym != "" {
-		err = h.addNote(c, &answer, hosts[0].Cleanup)
+		err = h.addForCall(c, &answer, hosts[0])
 	}
 	return answer, err
 }

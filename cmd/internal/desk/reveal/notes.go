@@ -3,6 +3,7 @@ package reveal
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/cleanup"
 	"github.com/flowhound/flowhound/collector/pseudonym"
@@ -35,18 +36,34 @@ func (h *Handler) cleanWithNote(ctx context.Context, asked api.CleanupRequest) (
 	return recorded, err
 }
 
-// addNote gives the only host of an answer the note of its latest cleanup, which may be nil.
-func (h *Handler) addNote(c *call, answer *Revealed, latest *api.Cleanup) error {
-	if latest == nil {
+// CleanupNote is the note of the cleanup with some time.
+type CleanupNote struct {
+	Time time.Time `json:"time"`
+	Text string    `json:"text"`
+}
+
+// addNotes gives the only host of an answer the notes of its cleanups.
+func (h *Handler) addNotes(c *call, answer *Revealed, host api.Host) error {
+	latest := host.Cleanup
+	if latest == nil { // any others are undone, and their notes deleted
 		return nil
 	}
-	note, err := h.store(c.Keys).Note(*latest)
-	if err != nil { // the desk still needs the address
-		answer.Warning = "The note of the cleanup cannot be read: " + err.Error()
+	shown := &answer.Hosts[0]
+	for _, cleaned := range append([]api.Cleanup{*latest}, host.PastCleanups...) {
+		note, err := h.store(c.Keys).Note(cleaned)
+		if err != nil { // the desk still needs the address
+			answer.Warning = "The note of the cleanup cannot be read: " + err.Error()
+		}
+		if note == "" {
+			continue
+		}
+		shown.CleanupNotes = append(shown.CleanupNotes, CleanupNote{cleaned.Time, note})
+		if cleaned.Time.Equal(latest.Time) {
+			shown.CleanupNote = note
+		}
 	}
-	if note == "" {
+	if shown.CleanupNotes == nil {
 		return nil
 	}
-	answer.Hosts[0].CleanupNote = note
 	return pseudonym.Note(h.deps.AuditFile, c.audit, "showed the note of the cleanup of "+latest.Pseudonym)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/attack"
+	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/reportfile"
 )
@@ -40,6 +41,8 @@ type Texts struct {
 	file  file
 	frame frame
 	zone  *time.Location
+
+	wording Wording
 }
 
 // Render returns the text for a subscriber: plain text, with a line for each paragraph and step.
@@ -66,8 +69,33 @@ func (t *Texts) renderSeveral(devices []Infection) string {
 	return joinParagraphs(paragraphs...)
 }
 
+// Devices returns what [Texts.Render] says of each device.
+func (t *Texts) Devices(findings ...Infection) (devices []api.DeviceAdvice) {
+	groups := group(findings)
+	for i, in := range byDevice(findings) {
+		d := t.advise(in)
+		for _, member := range groups[i] {
+			d.Kinds = append(d.Kinds, findings[member].Kind)
+		}
+		slices.Sort(d.Kinds)
+		d.Kinds = slices.Compact(d.Kinds)
+		devices = append(devices, d)
+	}
+	return devices
+}
+
 // describe returns the paragraphs about one device.
 func (t *Texts) describe(in Infection) string {
+	d := t.advise(in)
+	sentences := slices.DeleteFunc([]string{d.Reported, d.Guess}, func(s string) bool { return s == "" })
+	return fill(t.frame.body,
+		"{activity}", d.Activity,
+		"{device}", strings.Join(sentences, " "),
+		"{steps}", t.file.listSteps(d.Steps))
+}
+
+// advise returns the sentences about one device.
+func (t *Texts) advise(in Infection) api.DeviceAdvice {
 	activity := t.file.activityOf(in.Kind)
 	d, isGuessed := t.file.deviceOf(in)
 	if in.Attack != attack.None { // the guesses and their steps presume malware
@@ -75,14 +103,15 @@ func (t *Texts) describe(in Infection) string {
 		d = t.file.attacker()
 		isGuessed = false
 	}
-	sentences := t.file.quote(in.Reported)
-	if isGuessed || len(sentences) == 0 {
-		sentences = append(sentences, d.Guess)
+	advice := api.DeviceAdvice{
+		Activity: fill(activity, "{time}", t.formatTime(in.Time)),
+		Reported: strings.Join(t.file.quote(in.Reported), " "),
+		Steps:    t.file.Steps[d.Steps],
 	}
-	return fill(t.frame.body,
-		"{activity}", fill(activity, "{time}", t.formatTime(in.Time)),
-		"{device}", strings.Join(sentences, " "),
-		"{steps}", t.file.listSteps(d.Steps))
+	if isGuessed || advice.Reported == "" {
+		advice.Guess = d.Guess
+	}
+	return advice
 }
 
 func (t *Texts) formatTime(at time.Time) string {
@@ -112,9 +141,9 @@ func (f *file) activityOf(kind string) string {
 	return f.OtherActivity
 }
 
-func (f *file) listSteps(name string) string {
+func (f *file) listSteps(steps []string) string {
 	var lines []string
-	for i, step := range f.Steps[name] {
+	for i, step := range steps {
 		line := fill(f.Step, "{number}", strconv.Itoa(i+1), "{step}", step)
 		lines = append(lines, line)
 	}

@@ -83,5 +83,5 @@ func parse(name string, data []byte) (*Texts, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: zone %q: want a name such as Europe/Berlin or UTC", name, f.Zone)
 	}
-	return &Texts{file: f, frame: frameOf(f.Message), zone: zone}, nil
+	return &Texts{file: f, frame: frameOf(f.Message), zone: zone, wording: data}, nil
 }

@@ -38,6 +38,14 @@ type Incident struct {
 	Settled time.Time         `json:"settled,omitzero"`
 	Kinds   []string          `json:"kinds,omitempty"` // of its notices, see [Kinds]
 	History []api.TicketEvent `json:"history,omitempty"`
+	Letter  Letter            `json:"letter,omitzero"` // zero if none was kept
+}
+
+// Letter is the text for the subscriber of an incident's newest notice. The sender writes it.
+type Letter struct {
+	Seq     uint64 `json:"seq"`     // of the notice in the queue
+	Wording string `json:"wording"` // the ID of the file of texts that it is compressed with
+	Sealed
 }
 
 func (in *Incident) state() Type {
@@ -149,6 +157,7 @@ func (in *Incident) retraction() Reason {
 func (in *Incident) record(e Event) {
 	if e.ID == e.Incident {
 		in.First = e.Created
+		in.Letter = Letter{} // it may be that of the address's previous holder
 		in.Silence = 0
 	}
 	if e.Type.Accuses() {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
+	"github.com/flowhound/flowhound/detector/api"
 )
 
 // Advise gives each notice among some events its text for the subscriber. It does nothing if texts is nil.
@@ -19,6 +20,14 @@ func Advise(events []Event, texts *advice.Texts) {
 		}
 	}
 }
+
+// Advice returns the text that [Advise] gives a notice, with its parts.
+func (e *Event) Advice(texts *advice.Texts) api.Advice {
+	return api.Advice{Time: e.Created, Text: e.advise(texts), Devices: texts.Devices(e.infections()...)}
+}
+
+// HasAdvice reports whether the output's notices have the text for the subscriber.
+func (c Config) HasAdvice() bool { return c.Format != "xarf" }
 
 func (e *Event) advise(texts *advice.Texts) string {
 	isReturn := e.Type == notice.Returned && e.Reason != notice.Undone
