@@ -74,6 +74,10 @@ type viewer struct {
 func (v *viewer) open(path, text string) {
 	v.t.Helper()
 	v.Open(v.base + path)
+	if strings.HasPrefix(path, "host?") { // as a specialist does
+		v.Await("document.querySelector('main h1')")
+		v.Eval("document.querySelector('#evidence')?.setAttribute('open', '')")
+	}
 	v.Await(fmt.Sprintf("document.querySelector('main').innerText.includes(%q)", text))
 }
 
@@ -123,10 +127,10 @@ func (v *viewer) behaviour(kind, title, text string) {
 	v.open("", title)
 	v.open(address("#kind-"+kind), title+":")
 	v.look(address("td.name a"), "Infected: "+title)
-	if v.Eval(fmt.Sprintf("document.querySelector('.findings').innerText.includes(%q) && document.querySelector('.timeline rect') !== null", text)) != true {
+	if v.Eval(fmt.Sprintf("document.querySelector('#findings').innerText.includes(%q) && document.querySelector('.timeline rect') !== null", text)) != true {
 		v.t.Errorf("%s: want %q and a timeline in\n%s", kind, text, v.Eval("document.querySelector('main').innerText"))
 	}
-	v.look(address(".findings a"), map[string]string{"scan": "from the first to the last evidence", "c2": "yes, by a feed"}[kind])
+	v.look(address("#findings a"), map[string]string{"scan": "from the first to the last evidence", "c2": "yes, by a feed"}[kind])
 }
 
 // find searches for a case as a person does. Back leads to the list that was there before.

@@ -48,7 +48,7 @@ func TestDismissInConsole(t *testing.T) {
 	v.check("the dialog of a dismissal")
 	shoot("dialog")
 	save("mail relay, ticket 7")
-	v.awaitText("h1", "Not on the infected list: dismissed")
+	v.awaitText("#standing", "Not on the infected list: dismissed")
 	v.awaitText("#withdrawn", "Reason: mail relay, ticket 7")
 	v.awaitText("#withdrawn", "Dismissed by anna")
 	v.check("a dismissed finding")
@@ -80,7 +80,7 @@ func TestDismissInConsole(t *testing.T) {
 	save("a second look")
 	v.awaitText("#withdrawn", "a second look")
 	press("[id^=undo-]")
-	v.awaitText("h1", "Infected: Spam")
+	v.awaitText("#standing", "Infected: Spam")
 
 	v.Eval(`fetch("api/v1/cases/1/verdict", {method: "POST", headers: {"Content-Type": "application/json"}, body: '{"is": "harmless", "reason": "mistake"}'})`)
 	v.Screen(390, 844, "dark")

@@ -87,11 +87,9 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	v := reviewer{peer.Browse(t), t, console}
 	v.logIn("desk")
 	v.Screen(390, 844, "dark")
-	v.open("", "Find a customer")
-	v.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", relay))
-	v.Eval("document.querySelector('.find button').click()")
-	v.Await("document.querySelector('#lookup').open")
-	v.Eval("document.querySelector('#lookup .main').click()")
+	v.findCaller(relay.String())
+	v.reads(relay.String(), "appears to be infected", "Probably a Windows computer", "Not by FlowHound")
+	v.press("#evidence summary")
 	v.reads("Infected: Spam", "600 servers", "First notice")
 	v.check("caller")
 
@@ -107,7 +105,7 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	if got.Type != "retracted" || got.Address != relay.String() || got.Incident != opened.ID {
 		t.Errorf("got %+v, want the retraction of %+v", got, opened)
 	}
-	v.reads("Not on the infected list", "a mail relay", "retracted")
+	v.reads("our notice was a mistake", "Not on the infected list", "a mail relay", "retracted")
 	v.check("cleared")
 
 	v.open("customers", "notified")
@@ -133,36 +131,31 @@ func recordCleanup(v reviewer, a *appliance) {
 	pseudonym := a.awaitTickets(api.TicketNotified, 1)[0].Pseudonym
 	page := "host?pseudonym=" + pseudonym
 	v.open("tickets", "closes after another")
-	v.open(page, "Infected: Spam", "It closes after another")
+	v.open(page, "Record cleanup")
+	v.press("#evidence summary")
+	v.reads("Infected: Spam", "It closes after another")
 	v.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Asia/Kolkata"}, nil)
 	india := time.FixedZone("IST", 5*3600+1800)
-	record := func(at time.Time, note string) {
-		v.t.Helper()
-		v.press("#offer-cleanup")
-		if !at.IsZero() {
-			v.Eval(fmt.Sprintf("document.querySelector('#record-cleanup input').value = %q", at.In(india).Format("2006-01-02T15:04")))
-		}
-		v.Eval(fmt.Sprintf("document.querySelector('#record-cleanup [name=note]').value = %q", note))
-		v.check("cleanup-dialog")
-		v.press("#record-cleanup .main")
-		v.Await("!document.querySelector('#record-cleanup')")
-	}
 
-	beforeSpam := time.Now().Add(-time.Hour)
+	beforeSpam := time.Now().Add(-time.Hour).Truncate(time.Minute)
 	hostile := "<img src=x onerror=alert(1)> " + strings.Repeat("long", 40)
-	record(beforeSpam, hostile)
-	v.reads("Cleaned at "+beforeSpam.In(india).Format("2006-01-02 15:04 -07:00"), "There is newer evidence")
-	v.press("#show-address")
-	v.Eval("document.querySelector('#reveal input').value = 'a call'")
-	v.press("#reveal .main")
-	v.reads("Note of the last cleanup: " + hostile)
+	v.recordCleanup(beforeSpam.In(india), hostile)
+	v.Await(fmt.Sprintf("document.querySelector('#history [datetime=%q]')", beforeSpam.UTC().Format(time.RFC3339)))
+	v.reads("has shown again since the last cleanup", "Note by desk: “"+hostile)
 	v.check("cleanup-note")
+	v.recordCleanup(beforeSpam.Add(time.Minute).In(india), "a second try")
+	v.reads("after 2 cleanups", "a second try", hostile)
 	v.press("#undo-cleanup")
-	v.Await("!document.querySelector('#cleanup, #cleanup-note')")
-	record(time.Time{}, "")
-	v.Await("document.querySelector('h1').innerText.startsWith('Cleaned at')")
+	v.reads("later undone by desk")
+	v.Await("!document.querySelector('main').innerText.includes('a second try')")
+	v.recordCleanup(time.Time{}, "")
+	v.reads("A cleanup is recorded")
 	a.awaitTickets(api.TicketQuiet, 1)
-	v.look(page, "recorded by desk", "before the cleanup", "600 servers", "flows cannot tell yet", "notice (Spam)", "the customer cleaned up")
+	v.look(page, "Cleanup recorded by desk", "Too early to tell", "First notice")
+	v.press("#evidence summary")
+	v.reads("before the cleanup", "600 servers", "flows cannot tell yet", "the customer cleaned up")
+	v.Screen(1280, 1700, "light")
+	v.check("evidence")
 	v.look("tickets", "cleaned")
 	v.look("feeds", "No collector has a feed", "Scoreboard", "Hours to the end")
 

@@ -17,7 +17,7 @@ var noticed = time.Date(2026, 12, 17, 3, 10, 0, 0, time.UTC)
 
 // pageOf returns the answer of a running service that has one ticket.
 func pageOf(ticket api.Ticket) api.Tickets {
-	page := api.Tickets{Service: api.ReportService{State: api.ReportRunning}, Total: 1, Tickets: []api.Ticket{ticket}}
+	page := api.Tickets{Service: api.ReportService{State: api.ReportRunning, Outputs: []api.ReportOutput{}}, Total: 1, Tickets: []api.Ticket{ticket}}
 	page.Describe()
 	page.Host = &api.HostTicket{Status: api.OwnTicket, Ticket: &page.Tickets[0]}
 	return page
@@ -50,19 +50,23 @@ func TestForgottenCustomer(t *testing.T) {
 		t.Helper()
 		b.Open(serve(t, map[string]any{"status": status, "tickets": tickets}) + "/host?pseudonym=h")
 		b.Await("document.querySelector('h1')")
+		b.Eval("document.querySelector('#evidence').open = true")
 		return b.Eval("document.querySelector('main').innerText").(string)
 	}
 	b.Call("Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Berlin"}, nil)
 	text := read(pageOf(ticket))
-	inOrder(t, text, "Cleanup verified", "Only its ticket is remembered",
-		"sent about 3,000 probes a day until 2026-12-17 04:10 +01:00; none since, while the line was in use", "History", "notice (Port scan)")
+	inOrder(t, text, "cleanup is verified", "History", "First notice",
+		"sent about 3,000 probes a day until", "; none since, while the line was in use", "no traffic in the window")
+	if got := b.Eval("document.querySelector('#activities time').title"); got != "2026-12-17 04:10:00 +01:00" {
+		t.Errorf("got the last probe at %v, want 04:10 in Berlin", got)
+	}
 	if strings.Contains(text, "Record cleanup") {
 		t.Errorf("a closed ticket has the button:\n%s", text)
 	}
 	inOrder(t, read(pageOf(api.Ticket{Pseudonym: "h", State: api.TicketNotified, Wait: &api.Wait{Seconds: 3600}})), "Record cleanup", "It closes after")
 	walled := api.Ticket{Pseudonym: "h", State: api.TicketNotified, Garden: &api.TicketGarden{State: api.GardenWalled, ClaimsLeft: 3}}
 	inOrder(t, read(pageOf(walled)), "notified", "The line is in the walled garden")
-	inOrder(t, read(noTickets), "Nothing to show")
+	inOrder(t, read(noTickets), "no recent traffic")
 }
 
 // serveToDesk is serve for a login with the right reveal.

@@ -59,9 +59,10 @@ func TestHostPage(t *testing.T) {
 	b.Screen(1200, 800, "light")
 	b.Open(url + "/host?pseudonym=h")
 	b.Await("document.querySelector('main h1')")
-	inOrder(t, b.Eval("document.querySelector('main').innerText").(string), "Customer h", "Infected: Port scan\n", "This host tried 8,048 addresses",
-		"Evidence flow: 2026-12-26 12:45:01 UTC, TCP from port 51234 to port 23", "<b>one</b>", "a hint", "Timeline", "TCP 23\t100\t100\t100\t6 kB")
-	if rows := b.Eval("[...document.querySelectorAll('tbody tr')].filter((r) => r.checkVisibility()).length"); rows != 1. {
+	b.Eval("document.querySelector('#evidence').open = true")
+	inOrder(t, b.Eval("document.querySelector('main').innerText").(string), "signs of an infection", "This host tried 8,048 addresses",
+		"Evidence flow: 2026-12-26 12:45:01 UTC, TCP from port 51234 to port 23", "a hint", "<b>one</b>", "Infected: Port scan\n", "Timeline", "TCP 23\t100\t100\t100\t6 kB")
+	if rows := b.Eval("[...document.querySelectorAll('tbody tr:not(#findings *)')].filter((r) => r.checkVisibility()).length"); rows != 1. {
 		t.Errorf("%v rows are shown, want 1", rows)
 	}
 

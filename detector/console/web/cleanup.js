@@ -1,84 +1,98 @@
-// Records that a customer has cleaned its devices, and shows that on its page.
-import { mayDismiss, undo } from "./dismiss.js";
-import { el } from "./dom.js";
-import { behaviour } from "./findings.js";
-import { mayReveal } from "./reason.js";
-import { explain, post, refresh } from "./server.js";
-import { help, minute, zoneName } from "./words.js";
+// Records that a customer has cleaned its devices, and undoes that. The card is made once, so that a
+// refresh of the page does not disturb whoever types in it.
+import { el, show } from "./dom.js";
+import { canBeFreed, outlook } from "./line.js";
+import { explain, post, refresh, remove } from "./server.js";
+import { meaning } from "./situations.js";
+import { ago, zoneName } from "./words.js";
 
-// cleanedAt returns the time of a host's cleanup, unless it was infected again since. Its ticket may be undefined.
-export function cleanedAt(h, ticket) {
-  if (ticket?.cleaned) return ticket.cleaned;
-  if (!h.cleanup) return undefined;
-  const isLater = (time) => new Date(time) > new Date(h.cleanup.time);
-  const hasReturned = isLater(h.last_seen) || isLater(ticket?.last_notice);
-  return hasReturned ? undefined : h.cleanup.time;
+const { dataset } = document.body;
+const mayRecord = "support" in dataset || !("readOnly" in dataset);
+
+const field = (label, control) => el("label", { class: "field" }, el("span", {}, label), control);
+
+const title = el("h2", { tabindex: "-1" });
+const summary = el("p");
+const when = el("select", { name: "when" }, el("option", { value: "now" }, "Just now, or during this call"), el("option", { value: "earlier" }, "Earlier…"));
+const time = el("input", { name: "time", type: "datetime-local", required: "" });
+const zone = el("span");
+const timeField = field(["Time of the cleanup, in ", zone], time);
+const note = el("textarea", { name: "note", rows: "2", maxlength: "1000", placeholder: "What did the caller find, and do?" });
+const record = el("button", { class: "main" }, "Record cleanup");
+const effect = el("p", { class: "note" });
+const form = el("form", { id: "record-cleanup", autocomplete: "off" },
+  field("When", when), timeField, field("Note for the next colleague", note), record, effect);
+const undo = el("button", { type: "button", id: "undo-cleanup" });
+const fault = el("p", { class: "hot", role: "alert" });
+
+export const cleanupCard = el("section", { class: "card action", id: "cleanup" }, title, summary, form, undo, fault);
+
+let host; // that the card shows
+
+// changes counts those made here. A note is stored after its cleanup, so an answer in between lacks it.
+export let changes = 0;
+
+function showTime() {
+  const isNow = when.value === "now";
+  timeField.hidden = isNow;
+  time.disabled = isNow;
+  zone.textContent = zoneName(time.value ? new Date(time.value) : new Date());
 }
 
-function ask(pseudonym) {
-  const time = el("input", { name: "time", type: "datetime-local" });
-  const note = el("input", { name: "note", maxlength: "1000", autocomplete: "off" });
-  const zone = el("strong", {}, zoneName(new Date()));
-  const fault = el("p", { class: "hot", role: "alert" });
-  const cancel = el("button", { type: "button" }, "Cancel");
-  const save = el("button", { class: "main" }, "Record cleanup");
-  const form = el("form", { method: "dialog" },
-    el("h2", { id: "cleanup-title" }, "Record a cleanup"),
-    el("p", {}, "The ticket ends. A walled line is freed on probation, unless it has made too many false claims. Evidence from before the cleanup stops counting."),
-    el("p", {}, "Unlike Dismiss, this retracts nothing, and newer evidence opens a new ticket."),
-    el("label", {}, el("span", {}, "Time of the cleanup (default: now), in ", zone), time),
-    el("label", {}, "Note (optional; only logins that may see names can read it)", note),
-    fault,
-    el("menu", {}, cancel, save));
-  const dialog = el("dialog", { id: "record-cleanup", "aria-labelledby": "cleanup-title" }, form);
+// change keeps the buttons disabled until the page shows the result: a second click would undo another cleanup.
+async function change(request) {
+  record.disabled = true;
+  undo.disabled = true;
+  fault.textContent = await request().then(() => "", explain);
+  changes++;
+  await refresh();
+  record.disabled = false;
+  undo.disabled = false;
+  title.focus();
+}
 
+async function save() {
   // Without a time, the appliance's clock counts: that of the browser may be wrong.
-  const chosen = () => time.value ? new Date(time.value) : undefined;
-
-  time.addEventListener("input", () => {
-    zone.textContent = zoneName(chosen() ?? new Date());
-  });
-  cancel.addEventListener("click", () => dialog.close());
-  dialog.addEventListener("close", () => dialog.remove());
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
-    save.disabled = true;
-    try {
-      await post("api/v1/cleanups", { pseudonym, time: chosen(), note: note.value.trim() });
-      dialog.close();
-    } catch (error) {
-      fault.textContent = explain(error);
-      save.disabled = false;
-    }
-    refresh();
-  });
-  document.body.append(dialog);
-  dialog.showModal();
+  const chosen = time.disabled ? undefined : new Date(time.value);
+  await post("api/v1/cleanups", { pseudonym: host.pseudonym, time: chosen, note: note.value.trim() });
+  form.reset();
+  showTime();
 }
 
-// offerCleanup has the button, for a host that is infected or has an open ticket.
-export function offerCleanup(h, ticket) {
-  const isDue = h.list === "infected" || Boolean(ticket?.wait);
-  if (!isDue || !mayDismiss) return null;
-  const button = el("button", { type: "button", id: "offer-cleanup" }, "Record cleanup");
-  button.addEventListener("click", () => ask(h.pseudonym));
-  return el("p", {}, "Has the customer cleaned the device? ", button);
+showTime();
+form.addEventListener("input", showTime);
+form.addEventListener("submit", (event) => {
+  event.preventDefault();
+  change(save);
+});
+undo.addEventListener("click", () => change(() => remove(`api/v1/cleanups/${host.cleanup.pseudonym}`)));
+
+function ask(call) {
+  title.textContent = "Has the caller cleaned up?";
+  const devices = call.advice?.devices.length > 1 ? " for each device" : "";
+  const early = canBeFreed(call) ? ", or needs the internet to finish them" : "";
+  const instruction = `Record it once the caller has done the steps${devices}${early}.`;
+  show(summary, mayRecord ? instruction : "This login cannot record a cleanup. Ask a colleague who can.");
+  effect.textContent = `${outlook(call)} You can undo this.`;
+  undo.textContent = "Undo the last cleanup, if it was recorded by mistake";
+  undo.className = "link";
 }
 
-const earlier = (finding) => el("li", { class: "card" },
-  el("p", {}, el("strong", {}, behaviour(finding)), " ", el("span", { class: "state" }, "before the cleanup")),
-  el("p", {}, `This host ${finding.text}.`),
-  finding.time ? el("p", { class: "muted" }, "Last seen ", minute(finding.time)) : null);
+function confirm({ time: cleaned, by }) {
+  title.textContent = "Cleanup recorded";
+  show(summary, "Cleaned ", ago(cleaned), by ? `, recorded by ${by}` : null, ". Undo it only if it was recorded by mistake.");
+  undo.textContent = "Undo the cleanup";
+  undo.className = "";
+}
 
-// lastCleanup is the section of a host's page, null without a cleanup.
-export function lastCleanup({ cleanup, list, before_cleanup: findings }) {
-  if (!cleanup) return null;
-  const author = cleanup.by ? `, recorded by ${cleanup.by}` : "";
-  const effect = list === "infected" ? "There is newer evidence, so the customer is still infected." : "Only newer evidence counts.";
-  return el("section", { id: "cleanup" },
-    el("h2", {}, "Last cleanup"),
-    el("p", {}, help("Cleanup", "Cleaned"), " at ", minute(cleanup.time), `${author}. ${effect} `,
-      undo("undo-cleanup", "Undo the cleanup", `api/v1/cleanups/${cleanup.pseudonym}`)),
-    mayReveal ? el("p", { class: "muted" }, "If it has a note, that is shown with the address.") : null,
-    findings ? el("ul", { class: "findings" }, findings.map(earlier)) : null);
+// showCleanup brings the card up to date.
+export function showCleanup(call) {
+  const { needsCleanup } = meaning(call);
+  host = call.h;
+  const hasOwnCleanup = Boolean(host.cleanup) && call.situation !== "moved";
+  cleanupCard.hidden = !needsCleanup && !hasOwnCleanup;
+  form.hidden = !needsCleanup || !mayRecord;
+  undo.hidden = !hasOwnCleanup || !mayRecord;
+  if (needsCleanup) ask(call);
+  else if (hasOwnCleanup) confirm(host.cleanup);
 }

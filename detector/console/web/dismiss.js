@@ -52,24 +52,19 @@ export function dismissButton(h, finding) {
   if (!mayDismiss || finding.kind === "rank") return null;
   const twins = h.findings.filter((p) => p.kind === finding.kind);
   const suffix = twins.indexOf(finding) > 0 ? `-${twins.indexOf(finding)}` : "";
-  const button = el("button", { type: "button", id: `dismiss-${finding.kind}${suffix}`, "aria-label": `Dismiss ${behaviour(finding)}` }, "Dismiss");
+  const button = el("button", { type: "button", id: `dismiss-${finding.kind}${suffix}`, "aria-label": `Dismiss ${behaviour(finding)}` }, "Dismiss…");
   button.addEventListener("click", () => ask(h, finding));
   return button;
 }
 
 // undoButton ends a dismissal. A refusal is shown beside it.
 export function undoButton(d) {
-  return undo(`undo-${d.kind}-${d.pseudonym}`, `Undo the dismissal of ${behaviour(d)}`, `api/v1/dismissals/${d.pseudonym}/${d.kind}`);
-}
-
-// undo has a button that deletes the decision at a path, null for a login that may not.
-export function undo(id, label, path) {
   if (!mayDismiss) return null;
   const refused = el("span", { class: "hot", role: "alert" });
-  const button = el("button", { type: "button", id, "aria-label": label }, "Undo");
+  const button = el("button", { type: "button", id: `undo-${d.kind}-${d.pseudonym}`, "aria-label": `Undo the dismissal of ${behaviour(d)}` }, "Undo");
   button.addEventListener("click", async () => {
     try {
-      await remove(path);
+      await remove(`api/v1/dismissals/${d.pseudonym}/${d.kind}`);
     } catch (error) {
       refused.textContent = ` ${explain(error)}`;
     }

@@ -1,114 +1,89 @@
-// One host: what it did and when, its traffic, and what would clear it.
-import { hostAddress } from "./address.js";
-import { cleanedAt, lastCleanup, offerCleanup } from "./cleanup.js";
-import { dismissButton } from "./dismiss.js";
+// One host. A customer's page answers a call, and that of an outside host says whose it is and who uses it.
+import { heading, outsider } from "./address.js";
+import { advise } from "./advice.js";
+import { answer } from "./answer.js";
+import { assess } from "./call.js";
+import { changes, cleanupCard, showCleanup } from "./cleanup.js";
 import { byId, el, show } from "./dom.js";
-import { behaviour, convicting, findings } from "./findings.js";
-import { showNames } from "./names.js";
+import { digest, evidence, isSupport } from "./evidence.js";
+import { history } from "./history.js";
+import { revealOnce, showNames } from "./names.js";
 import { get, watch } from "./server.js";
-import { signs } from "./signs.js";
-import { hostTicket, readTickets } from "./ticket.js";
-import { beacons, history, peers, services } from "./traffic.js";
-import { offerForQuiet, withdrawn } from "./withdrawn.js";
-import { caseLink, count, help, listed, minute, percent, plural, span } from "./words.js";
+import { readDraft, readTickets, review } from "./ticket.js";
 
 const pseudonym = new URLSearchParams(location.search).get("pseudonym");
-const most = 100; // peers that are listed
+const most = isSupport ? 0 : 100; // peers that are listed
 
-function title(h, ticket) {
-  if (h.list === "infected") return [el("span", { class: "hot" }, "Infected"), `: ${[...new Set(convicting(h).map(behaviour))].join(", ")}`];
-  if (ticket?.verified) return "Cleanup verified";
-  const cleaned = cleanedAt(h, ticket);
-  if (cleaned) return ["Cleaned at ", minute(cleaned)];
-  if (h.state === "quiet") return "Quiet: previously infected";
-  if (!h.list && h.dismissals) return "Not on the infected list: dismissed";
-  return h.list ? "On the watch list: weak evidence only" : "Not on the infected list";
+// The places of a customer's page stay, so that the cleanup's form never leaves the document.
+const places = {
+  top: el("div", { class: "stack" }),
+  advice: el("section", { class: "card", id: "advice" }),
+  review: el("section", { class: "card action", id: "review" }),
+  history: el("section", { class: "card", id: "history" }),
+  digest: el("span", { class: "muted" }),
+  evidence: el("div", { class: "evidence", tabindex: "-1" }),
+};
+
+const layout = [
+  places.top,
+  el("div", { class: "beside" }, places.advice, el("div", { class: "stack" }, cleanupCard, places.review, places.history)),
+  el("details", { class: "card", id: "evidence" }, el("summary", {}, el("h2", {}, "Evidence for specialists"), " ", places.digest), places.evidence),
+];
+
+function drawCustomer(page) {
+  const call = assess(page.h, page.tickets, page.shown);
+  show(places.top, heading(page, call.ticket), answer(call));
+  show(places.advice, advise(call));
+  showCleanup(call);
+  show(places.review, review(call.ticket, page.draft));
+  show(places.history, history(call));
+  show(places.digest, digest(page.h));
+  show(places.evidence, evidence(page));
+  if (!places.top.isConnected) show(byId("main"), layout);
 }
 
-const name = (h) => el("p", { class: "muted" }, h.customer ? "Customer " : "Host ", el("span", { class: "code" }, h.pseudonym));
-
-const fact = (word, ...value) => el("div", {}, el("dt", {}, help(word)), el("dd", {}, value));
-
-const state = (word) => el("span", { class: `state is-${word}` }, word);
-
-const standing = (h) => h.state ? el("dl", { class: "facts" },
-  fact("Bot score", el("strong", {}, String(h.bot_score))), fact("State", state(h.state), h.new ? [" ", state("new")] : null),
-  h.first_seen ? fact("First seen", minute(h.first_seen)) : null, h.last_seen ? fact("Last seen", minute(h.last_seen)) : null) : null;
-
-// membership says which case the host is in, or was in.
-const membership = (h, c) => el("p", {}, h.victim ? "Victim in " : "Member of ", caseLink(h.case),
-  h.left ? [" until ", minute(h.left)] : h.suspect?.since ? [" since ", minute(h.suspect.since)] : "", ` (${c.state}): ${c.says}.`);
-
-// why lists the evidence, and what the host's group looks like.
-function why(h) {
-  const evidence = h.suspect?.evidence ?? [`is a feed match${listed(h.feeds)}`];
-  const group = h.suspect?.cluster;
-  return [el("ul", {}, evidence.map((text) => el("li", {}, text))), group?.signs?.length && !group.key ? signs(group) : null];
+function drawOutsider(page) {
+  const rest = evidence({ ...page, shown: { flows: page.shown?.flows } }); // its listings come first
+  show(byId("main"), heading(page, {}), outsider(page), el("section", { class: "card evidence" }, el("h2", {}, "Evidence"), rest));
 }
 
-// clears says how the host gets out of its case.
-const clears = (c, window) => el("p", {},
-  `The host leaves the case ${span(window)} after its last contact with other members, or when the whole case clears. `, c.clears);
-
-const ranks = (h) => el("p", { class: "note" }, h.out + h.in ? [`${plural(h.out, "link")} out, ${count(h.in)} in · `,
-  help("Client rank", "client rank"), ` ${h.client_rank.toFixed(1)} × the average (top ${percent(h.client_share)}) · `,
-  help("Server rank", "server rank"), ` ${h.server_rank.toFixed(1)} × (top ${percent(h.server_share)})`] : "This host has no traffic in the window.");
-
-// drawForgotten shows a customer of whom only the ticket is left.
-function drawForgotten(h, tickets) {
-  const { ticket } = tickets.host;
-  show(byId("main"),
-    name(h),
-    el("h1", {}, title(h, ticket)),
-    el("p", {}, "This customer has no traffic in the window. Only its ticket is remembered."),
-    hostAddress(h, null),
-    offerCleanup(h, ticket),
-    hostTicket(tickets));
+function isOutsider({ h, c, tickets, shown }) {
+  const isCustomer = h.customer || h.state || tickets.host?.ticket || shown?.subscriber;
+  // Without customer prefixes, only a feed or a case tells a server from a customer.
+  const isTarget = h.seed || h.victim || c?.servers?.some((server) => server.pseudonym === h.pseudonym);
+  return !isCustomer && Boolean(h.outside || shown?.outside || isTarget);
 }
 
-function drawKnown(h, c, window, now, tickets) {
-  const ticket = tickets.host?.status === "own" ? tickets.host.ticket : undefined; // a holder has its own page
-  const searched = c && !c.key; // the findings say why a host is in a rule's case
-  show(byId("main"),
-    name(h),
-    el("h1", {}, title(h, ticket)),
-    standing(h),
-    hostAddress(h, c),
-    h.findings.length ? findings(h, (p) => dismissButton(h, p)) : c ? membership(h, c) : null,
-    offerCleanup(h, ticket),
-    offerForQuiet(h, c),
-    lastCleanup(h),
-    withdrawn(h),
-    hostTicket(tickets),
-    history(h, now),
-    services(h),
-    h.seed || h.suspect && searched ? [el("h2", {}, "Evidence"), c && h.findings.length ? membership(h, c) : null, why(h)] : null,
-    searched && !h.left && c.state !== "gone" ? [el("h2", {}, "When this host clears"), clears(c, window)] : null,
-    beacons(h), peers(h), ranks(h));
-}
-
-function draw([h, c, window, now, tickets]) {
-  if (h.forgotten) drawForgotten(h, tickets);
-  else drawKnown(h, c, window, now, tickets);
+function draw(page) {
+  if (isOutsider(page)) drawOutsider(page);
+  else drawCustomer(page);
   showNames();
 }
 
-// readHost also returns a customer whom the detector has forgotten, if it has a ticket: that outlasts the window.
-async function readHost(tickets) {
+// readHost also returns a host without traffic in the window: it may have a ticket, and its owner may call.
+async function readHost() {
   try {
     return await get(`api/v1/hosts/${encodeURIComponent(pseudonym)}?peers=${most}`);
   } catch (error) {
-    const isForgotten = error.status === 404 && Boolean((await tickets).host?.ticket);
-    if (!isForgotten) throw error;
-    return { pseudonym, customer: true, forgotten: true };
+    if (error.status !== 404) throw error;
+    return { pseudonym, findings: [], beats: [], peers: [], out: 0, in: 0 };
   }
 }
 
-async function read() {
-  const tickets = readTickets({ host: pseudonym });
-  const [h, status] = await Promise.all([readHost(tickets), get("api/v1/status")]);
+async function readCase(h) {
+  if (isSupport) return {};
+  const [status, c] = await Promise.all([get("api/v1/status"), h.case ? get(`api/v1/cases/${h.case}?top=0`) : null]);
   const { window_seconds: window, epoch } = status.roles.detector;
-  return [h, h.case ? await get(`api/v1/cases/${h.case}?top=0`) : null, window, epoch?.end, await tickets];
+  return { c, window, epochEnd: epoch?.end };
+}
+
+async function read() {
+  const [h, tickets] = await Promise.all([readHost(), readTickets({ host: pseudonym })]);
+  const ticket = tickets.host?.ticket;
+  // Only a new notice or cleanup is a reason to reveal and audit the customer again.
+  const version = JSON.stringify([ticket?.last_notice, h.cleanup, h.past_cleanups, changes]);
+  const [ofCase, revealed, draft] = await Promise.all([readCase(h), revealOnce({ pseudonym }, version), readDraft(ticket)]);
+  return { h, tickets, ...ofCase, draft, shown: revealed?.hosts[0], warning: revealed?.warning };
 }
 
 watch(read, draw);

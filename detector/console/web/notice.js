@@ -2,7 +2,7 @@
 import { el, fact, show } from "./dom.js";
 import { flow } from "./findings.js";
 
-function notice(e) {
+export function notice(e) {
   const given = (name, value) => value ? fact(name, value) : null;
   return [
     el("p", {}, `${e.message}.`),

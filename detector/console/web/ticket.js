@@ -1,19 +1,17 @@
-// What flowhound report has done, for the pages of a host, of a case and of the health.
+// What flowhound report has done, for the pages of a host and of the health.
 import { el, fact } from "./dom.js";
 import { behaviour } from "./findings.js";
-import { nameOf, namesBar } from "./names.js";
-import { activities, incidents } from "./progress.js";
+import { fold, isOpen } from "./fold.js";
+import { revealOnce } from "./names.js";
+import { notice } from "./notice.js";
 import { askToSend } from "./send.js";
 import { get } from "./server.js";
-import { count, host, minute } from "./words.js";
+import { ago, count } from "./words.js";
 
 // dropCounters removes what changes with each poll, and would have the page drawn anew. A ticket says it in words too.
 function dropCounters(page) {
   delete page.service.polled;
-  for (const ticket of [...page.tickets, page.host?.ticket]) {
-    delete ticket?.wait?.seconds;
-    for (const activity of ticket?.activities ?? []) delete activity.silent_seconds;
-  }
+  for (const ticket of [...page.tickets, page.host?.ticket]) delete ticket?.wait?.seconds;
 }
 
 // readTickets never fails: a page is of use without its tickets.
@@ -35,7 +33,7 @@ function warning(service) {
 
 const badge = ({ state, label }) => el("span", { class: `state is-${state}` }, label);
 
-const when = (name, time) => time ? fact(name, minute(time)) : null;
+const when = (name, time) => time ? fact(name, ago(time)) : null;
 
 function facts(t) {
   const known = [
@@ -52,38 +50,50 @@ function facts(t) {
   return known.some(Boolean) ? el("dl", { class: "facts" }, known) : null;
 }
 
-function sendButton(t) {
-  if (t.state !== "review" || "readOnly" in document.body.dataset) return null;
-  const button = el("button", { type: "button", class: "main", id: `send-${t.pseudonym}` }, "Send notice");
+// readDraft returns the notice that waits for review, once somebody opens its fold.
+export async function readDraft(ticket) {
+  if (ticket?.state !== "review" || !isOpen("ticket-notice")) return undefined;
+  const revealed = await revealOnce({ tickets: [ticket.pseudonym] }, ticket.findings.map((p) => p.kind).join());
+  return revealed?.hosts[0]?.notice;
+}
+
+// review lets a specialist read and send a waiting notice.
+export function review(t, draft) {
+  const { dataset } = document.body;
+  if (t.state !== "review" || "support" in dataset) return null;
+  const isMain = !t.wait; // an open ticket has the cleanup
+  const button = el("button", { type: "button", class: isMain ? "main" : null, id: `send-${t.pseudonym}` }, "Send notice");
   button.addEventListener("click", () => askToSend([t]));
-  return button;
+  const preview = fold("ticket-notice", "The notice as it will be sent", () => draft ? notice(draft) : "It is shown only together with names.");
+  preview.className = "notice";
+  return [
+    el("h2", {}, "A notice waits for review"),
+    t.findings.map((p) => el("p", {}, el("strong", {}, `${behaviour(p)}: `), `This host ${p.text}.`)),
+    preview,
+    "readOnly" in dataset ? null : button,
+  ];
 }
 
-function describe(t) {
-  const waiting = t.state === "review" ? ` Findings: ${t.findings.map(behaviour).join(", ")}.` : "";
-  const notice = el("details", { class: "notice", id: "ticket-notice", hidden: "" }, el("summary", {}, "The notice as it will be sent"), el("div"));
-  return el("div", { "data-ticket": JSON.stringify(t) },
-    el("p", {}, badge(t), " ", t.says, waiting), nameOf(t.pseudonym), facts(t), notice, namesBar(), sendButton(t),
-    activities(t), incidents(t));
+const activity = (a) => el("li", {}, el("strong", {}, `${behaviour(a)}:`), ` ${a.did} until `, ago(a.last), `; ${a.since}.`);
+
+// activities says what flows showed of each kind of finding, and what they show since.
+function activities(t) {
+  if (!t.activities) return null;
+  const hasRate = t.activities.some((a) => a.per_day);
+  return [
+    el("ul", { id: "activities" }, t.activities.map(activity)),
+    hasRate ? el("p", { class: "note" }, "Rates count what the flows show. They are not scaled by the sampling rate.") : null,
+  ];
 }
 
-// hostTicket is the section of a host's page, null if there is nothing to say. page was asked for the host.
+const describe = (t) => [el("p", {}, badge(t), " ", t.says), facts(t), activities(t)];
+
+// hostTicket is a section of a host's evidence, null if there is nothing to say. page was asked for the host.
 export function hostTicket({ service, host: found }) {
-  const { status, ticket, says } = found ?? {};
-  const isUnreadable = !found && service.halted;
-  if (!ticket && !says && !isUnreadable) return null;
-  const holder = status === "holder" ? [" ", host(ticket.pseudonym)] : null;
-  return el("section", { id: "ticket" }, el("h2", {}, "Ticket"), warning(service), says ? el("p", {}, says, holder) : null, ticket ? describe(ticket) : null);
-}
-
-// caseTickets is the section of a case's page. page has the counts for its number.
-export function caseTickets(c, { service, counts, summary }) {
-  if (!summary) return null;
-  return el("section", { id: "tickets" },
-    el("h2", {}, "Tickets"),
-    warning(service),
-    el("p", {}, summary.map((some) => [badge(some), ` ${count(some.count)} · `]), el("a", { href: `tickets?case=${c.number}` }, "show the tickets")),
-    counts.review ? el("p", {}, "The verdict botnet sends the waiting notices of the case's present members.") : null);
+  const { ticket, says } = found ?? {};
+  if (!ticket && !says && !service.halted) return null;
+  return el("section", { id: "ticket", class: "prose" },
+    el("h3", {}, "Ticket"), warning(service), says ? el("p", {}, says) : null, ticket ? describe(ticket) : null);
 }
 
 // noticeStage is a stage of health.js.

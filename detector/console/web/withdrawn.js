@@ -2,7 +2,7 @@
 import { dismissButton, mayDismiss, undoButton } from "./dismiss.js";
 import { el } from "./dom.js";
 import { behaviour } from "./findings.js";
-import { help, minute } from "./words.js";
+import { ago } from "./words.js";
 
 const head = (finding, state) => el("p", {}, el("strong", {}, behaviour(finding)), " ", el("span", { class: "state" }, state));
 
@@ -13,9 +13,9 @@ function dismissal(d, withdrawn) {
   const covered = withdrawn.filter((finding) => finding.dismissal === d.kind);
   return el("li", { class: "card" },
     head(d, "dismissed"),
-    el("p", { class: "says" }, `Reason: ${d.reason}`),
+    el("p", {}, `Reason: ${d.reason}`),
     covered.map(did),
-    el("p", { class: "muted" }, "Dismissed ", d.by ? `by ${d.by} ` : "", "on ", minute(d.since), ". It counts again on ", minute(d.until), "."),
+    el("p", { class: "muted" }, "Dismissed ", d.by ? `by ${d.by} ` : "", ago(d.since), ". It counts again ", ago(d.until), "."),
     mayDismiss ? el("p", {}, undoButton(d)) : null);
 }
 
@@ -34,7 +34,7 @@ export function withdrawn({ dismissals = [], withdrawn: findings = [] }) {
   const cards = [...dismissals.map((d) => dismissal(d, findings)), ...by("verdict").map(harmless), ...by("exemption").map(exempt)];
   if (!cards.length) return null;
   return el("section", { id: "withdrawn" },
-    el("h2", {}, "Findings that do not count"),
+    el("h3", {}, "Findings that do not count"),
     el("ul", { class: "findings" }, cards),
     dismissals.length ? el("p", {}, el("a", { href: "dismissals", id: "dismissals" }, "All dismissals")) : null);
 }
@@ -43,10 +43,4 @@ export function withdrawn({ dismissals = [], withdrawn: findings = [] }) {
 export function offerForQuiet(h, c) {
   if (h.state !== "quiet" || !c || !mayDismiss) return null;
   return el("p", {}, "Was this customer never infected? ", dismissButton(h, { kind: c.kind }));
-}
-
-// adviceForOne tells on a case's page how to clear one customer of several.
-export function adviceForOne(c) {
-  if (!mayDismiss || c.customers === 0) return null;
-  return el("p", {}, "A verdict applies to all members. To clear only one customer, open it under Members and ", help("Dismissal", "dismiss"), " its finding.");
 }

@@ -1,0 +1,298 @@
+package console
+
+import (
+	"encoding/json"
+	"flag"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/peer"
+)
+
+var callShots = flag.String("call-shots", "", "write screenshots of a customer's page into this `directory`")
+
+// caller is what the API says of a customer.
+type caller struct {
+	now     time.Time
+	host    *api.Host // nil if the detector does not know it
+	ticket  api.Ticket
+	status  string
+	service api.ReportService
+	sent    *api.Advice
+	name    string
+	note    string // of its cleanup
+}
+
+func (c *caller) ago(minutes time.Duration) time.Time { return c.now.Add(-minutes * time.Minute) }
+
+func (c *caller) step(minutes time.Duration, typ, reason string, undelivered ...string) {
+	c.ticket.History = append(c.ticket.History, api.TicketEvent{Time: c.ago(minutes), Type: typ, Reason: reason, Undelivered: undelivered})
+}
+
+func cameraAdvice() *api.Advice {
+	return &api.Advice{Text: "Dear customer", Devices: []api.DeviceAdvice{{
+		Kinds: []string{"scan"}, Activity: "A device was searching the internet.", Steps: []string{"Reset it.", "Choose Update in its app."},
+		Guess: "We cannot be sure, but it is probably a security camera. If you have none, it is probably your router.",
+	}}}
+}
+
+// warnedCaller has a camera that scans. The functions below it take the story on.
+func warnedCaller() *caller {
+	c := &caller{now: time.Now().UTC().Truncate(time.Second), status: api.OwnTicket, name: "line-4711", sent: cameraAdvice()}
+	c.sent.Time = c.ago(600)
+	scan := []score.Part{{Kind: "scan", Text: "tried 891 addresses on TCP 23", Weight: 85, Time: c.ago(2)}}
+	c.host = &api.Host{Pseudonym: "h", Customer: true, List: score.Infected, Findings: scan, Convicting: 1, Out: 9, Beats: []api.HostBeat{}, Peers: []api.Peer{}}
+	c.service = api.ReportService{State: api.ReportRunning, Garden: "garden", IntervalSeconds: 300, ProbationSeconds: 7200, Outputs: []api.ReportOutput{{Name: "garden"}}}
+	c.ticket = api.Ticket{
+		Pseudonym: "h", State: api.TicketNotified, Incident: "first", Wait: &api.Wait{Seconds: 3600}, Findings: scan,
+		Activities: []api.Activity{{Kind: "scan", Last: c.ago(2), State: api.ActivityGoesOn, Needed: 3600}},
+		Garden:     &api.TicketGarden{State: api.GardenWarned, Until: c.ago(-180), ClaimsLeft: 3},
+	}
+	c.step(600, "infected", "")
+	return c
+}
+
+func walled(c *caller) {
+	c.ticket.Garden = &api.TicketGarden{State: api.GardenWalled, Since: c.ago(180), ClaimsLeft: 3}
+	c.step(180, "walled", "")
+}
+
+func noClaims(c *caller) { c.ticket.Garden.ClaimsLeft = 0 }
+
+func noTicket(c *caller) {
+	c.status = api.NoTicketDue
+	c.sent = nil
+}
+
+func unlisted(c *caller) {
+	c.host.List = ""
+	c.host.Findings = []score.Part{}
+	c.host.Convicting = 0
+}
+
+// claimed is a cleanup that only the detector knows.
+func claimed(c *caller) {
+	unlisted(c)
+	c.host.Cleanup = &api.Cleanup{Pseudonym: "h", Time: c.ago(1), By: "sam"}
+}
+
+func ended(c *caller) {
+	c.ticket.State = api.TicketQuiet
+	c.ticket.Quiet = c.ago(1)
+	c.ticket.Wait = nil
+	c.ticket.Garden = nil
+	c.ticket.Activities[0].State = api.ActivityUnknown
+}
+
+func onProbation(c *caller) {
+	walled(c)
+	claimed(c)
+	ended(c)
+	c.ticket.Reason = api.Cleaned
+	c.ticket.Cleaned = c.ago(1)
+	c.ticket.Garden = &api.TicketGarden{State: api.GardenProbation, Since: c.ago(1), Claimed: c.ago(1), Until: c.ago(-120), ClaimsLeft: 2}
+	c.step(1, "released", api.Cleaned)
+}
+
+func stopped(c *caller) {
+	c.ticket.Activities[0].State = api.ActivityStopped
+	c.ticket.Garden = nil
+}
+
+// seenAgain and undone are also known only to the detector.
+func seenAgain(c *caller) {
+	c.host.List = score.Infected
+	c.host.Findings = []score.Part{{Kind: "scan", Time: c.now}}
+	c.host.Convicting = 1
+	c.note = "only unplugged"
+}
+
+func undone(c *caller) {
+	c.host = warnedCaller().host
+	c.host.PastCleanups = []api.Cleanup{{Time: c.ago(1), Undone: true, UndoneBy: "sam"}}
+}
+
+func reported(c *caller) {
+	c.host.Findings[0].Kind = "listed"
+	c.sent.Devices[0].Kinds[0] = "listed"
+	c.ticket.Activities[0] = api.Activity{Kind: "listed", Last: c.ago(2), State: api.ActivityUnknown}
+}
+
+func dismissed(c *caller) {
+	unlisted(c)
+	c.host.Dismissals = []api.Dismissal{{Kind: "scan", Since: c.now}}
+}
+
+func waitsFor(state string) func(*caller) {
+	return func(c *caller) {
+		c.ticket = api.Ticket{Pseudonym: "h", State: state, Findings: c.ticket.Findings}
+		c.sent = nil
+	}
+}
+
+// phone shows callers to a support login.
+type phone struct {
+	*peer.Browser
+	caller  atomic.Pointer[caller]
+	reveals atomic.Int64
+}
+
+func (p *phone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c := p.caller.Load()
+	var answer any = struct{}{}
+	switch route := strings.TrimPrefix(r.URL.Path, "/api/v1/"); {
+	case route == "hosts/h" && c.host != nil:
+		answer = c.host
+	case route == "tickets":
+		page := pageOf(c.ticket)
+		page.Service = c.service
+		page.Advice = cameraAdvice()
+		page.Host.Status = c.status
+		if c.status == api.NoTicketDue {
+			page.Host.Ticket = nil
+		}
+		answer = page
+	case route == "reveal":
+		p.reveals.Add(1)
+		notes := []any{map[string]any{"time": c.ago(1), "text": c.note}}
+		host := map[string]any{"pseudonym": "h", "subscriber": c.name, "address": "198.51.100.23", "advice": c.sent, "cleanup_notes": notes}
+		answer = map[string][]any{"hosts": {host}}
+	case route != "login":
+		w.WriteHeader(http.StatusNotFound)
+	}
+	_ = json.NewEncoder(w).Encode(answer)
+}
+
+func pickUp(t *testing.T) *phone {
+	p := &phone{Browser: peer.Browse(t)}
+	p.caller.Store(warnedCaller())
+	mux := http.NewServeMux()
+	mux.Handle("/", Handler(mux))
+	mux.Handle("/api/v1/", p)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mux.ServeHTTP(w, api.WithLogin(r, api.Login{Name: "sam", Role: api.Read, Support: true, Reveal: true, Reason: "a call"}))
+	}))
+	t.Cleanup(server.Close)
+	p.Screen(1280, 900, "light")
+	p.Open(server.URL + "/host?pseudonym=h")
+	p.Await("document.querySelector('#state')")
+	return p
+}
+
+// show returns the text of the page after a story.
+func (p *phone) show(story ...func(*caller)) string {
+	c := warnedCaller()
+	for _, change := range story {
+		change(c)
+	}
+	p.caller.Store(c)
+	p.Eval("import('./console/server.js').then((server) => server.redraw())")
+	return p.Eval("document.querySelector('main').innerText").(string)
+}
+
+// forget lets the page reveal the next caller.
+func (p *phone) forget() { p.Eval("dispatchEvent(new Event('reason'))") }
+
+func TestCallInEveryState(t *testing.T) {
+	p := pickUp(t)
+	jargon := regexp.MustCompile(`C2|TCP|[Ff]lows|weight|poll|accounting|report\.\w|undefined|NaN|null`)
+	// The texts of want are in the order of the page. never is a pattern.
+	f := func(name, want, never string, story ...func(*caller)) {
+		t.Helper()
+		p.forget()
+		text := p.show(story...)
+		t.Run(name, func(t *testing.T) {
+			inOrder(t, text, strings.Split(want, "|")...)
+			if wrong := regexp.MustCompile(never).FindString(text) + jargon.FindString(text); wrong != "" {
+				t.Errorf("got %q in\n%s", wrong, text)
+			}
+		})
+		if *callShots != "" {
+			p.Shoot(filepath.Join(*callShots, name+".png"))
+		}
+	}
+	const accusation = "appears to be infected|Reset it|Record cleanup"
+	const promise = "lifts that|works again|work again|line works"
+
+	f("warned", "still active|No, only warned|in 3 h|Probably a security camera|Reset it|Record cleanup|Delivered", "Undo the")
+	f("walled", "The line is walled, because|Yes, walled 3 h ago|No, last seen|sent 10 h ago|within 5 min, on probation for 2 h", "Undo the", walled)
+	f("no claims", "no longer frees|ask the abuse team|does not free the line", promise, walled, noClaims)
+	f("no claims, claimed", "Yes, walled|no longer frees|Cleanup recorded", promise, walled, noClaims, claimed)
+	f("claimed", "about to be freed|still walled|Too early to tell|Undo the cleanup|recorded by sam", "Record cleanup|line works", walled, claimed)
+	f("probation", "No, on probation|Too early to tell|another 60 min|switched on|being checked|Undo the cleanup", "verified", onProbation)
+	f("garden down", "still walled by a fault|Promise no time|Not confirmed", promise, onProbation, func(c *caller) {
+		c.ticket.History[2].Undelivered = []string{"garden"}
+		c.service.Outputs[0].Error = "refused"
+	})
+	f("undone", "appears to be infected|Record cleanup|undone by sam", "No, on probation|Undo the", onProbation, undone)
+	f("verified", "cleanup is verified|nothing more to do", accusation, onProbation, stopped)
+	f("returned", "shown again|Note by sam: “only unplugged”|Reset it|does not extend", "Too early", onProbation, seenAgain)
+	f("returned after verified", "shown again|Record cleanup", "verified", onProbation, stopped, seenAgain)
+	f("outlasted briefly", "cleanup is verified", accusation, onProbation, stopped, seenAgain, func(c *caller) { c.ticket.Activities[0].Last = c.now })
+	f("reported", "has reported|Cannot tell|cannot verify|Record cleanup", "is still active\\.", reported)
+	f("reported, cleaned", "cannot verify it|We cannot confirm", "[Tt]oo early", reported, onProbation)
+	f("review", "no notice about it was sent|A specialist|Do not tell the caller", accusation+"|Send notice", waitsFor(api.TicketReview))
+	f("accounting", "not certain yet|Do not tell the caller", accusation, waitsFor(api.TicketAccounting))
+	f("undelivered", "may not have seen it|Not delivered yet to: desk", "notice sent|Delivered", func(c *caller) {
+		c.ticket.History[0].Undelivered = []string{"desk"}
+	})
+	f("not kept", "was not kept|Reset it", "notice sent|Whole text", func(c *caller) { c.sent = nil })
+	f("dismissed", "about to be freed|was a mistake|Apologise|false alarm", accusation, walled, dismissed)
+	f("retracted", "was a mistake|Apologise", accusation, ended, func(c *caller) { c.ticket.Retracted = c.now })
+	f("quiet", "matter is closed|Probably|can come back|Reset it", "verified|Record cleanup", ended)
+	f("watched", "does not count as infected", accusation, noTicket, unlisted, func(c *caller) { c.host.List = score.Watch })
+	f("clean", "no sign of an infection|ordinary fault", accusation, noTicket, unlisted)
+	f("exempt", "no sign of an infection", "false alarm", noTicket, unlisted, func(c *caller) {
+		c.host.Withdrawn = []api.WithdrawnFinding{{By: "exemption"}}
+	})
+	f("no traffic", "line-4711|no recent traffic|cannot confirm", accusation, noTicket, func(c *caller) { c.host = nil })
+	f("walled without traffic", "Yes, walled|Record cleanup", "Nothing", walled, func(c *caller) { c.host = nil })
+	f("flows missing", "missing traffic data|cannot confirm", "no sign of", noTicket, unlisted, func(c *caller) { c.service.Blind = "no flows" })
+	f("sender stopped", "may be out of date|Promise no time", promise, walled, func(c *caller) { c.service.State = api.ReportNotRunning })
+	f("no sender", "no notice|Not known here|usual steps|Record cleanup", "notice sent", noTicket, func(c *caller) { c.service.State = api.ReportNotSetUp })
+	f("holder", "may not be the caller|Ask for the name", accusation+"|walled", walled, func(c *caller) { c.status = api.HoldersTicket })
+	f("no garden", "Not by FlowHound|Record cleanup", "walled|probation", func(c *caller) {
+		c.service.Garden = ""
+		c.ticket.Garden = nil
+	})
+	f("outside", "outside your network|named by feodo|7 clients on", "caller", noTicket, unlisted, func(c *caller) {
+		c.name = ""
+		c.host = &api.Host{Pseudonym: "h", Outside: true, Seed: true, Feeds: []string{"feodo"}, Findings: []score.Part{}}
+		c.host.Services = []api.HostService{{Inbound: true, Proto: 17, Port: 5976, Peers: 7, Flows: 1}}
+	})
+}
+
+func TestCallersTextStaysText(t *testing.T) {
+	p := pickUp(t)
+	hostile := "<img src=x onerror=alert(1)>" + strings.Repeat("long", 40)
+	p.Screen(390, 900, "dark")
+	p.forget()
+	text := p.show(onProbation, seenAgain, func(c *caller) {
+		c.name = "name" + hostile
+		c.note = "note" + hostile
+		c.sent.Devices[0].Reported = "device" + hostile
+	})
+	inOrder(t, text, "name"+hostile, "note"+hostile, "device"+hostile, "note"+hostile)
+	if p.Eval("!document.querySelector('main img') && document.documentElement.scrollWidth <= 390") != true {
+		t.Error("the page has the markup, or is wider than the screen")
+	}
+}
+
+func TestRefreshDoesNotDisturbCall(t *testing.T) {
+	p := pickUp(t)
+	p.Eval("document.querySelector('#whole-text').open = true")
+	p.Eval("document.querySelector('#record-cleanup textarea').focus()")
+	p.Call("Input.insertText", map[string]any{"text": "camera reset"}, nil)
+	inOrder(t, p.show(walled), "Yes, walled", "Dear customer")
+	if typed := p.Eval("document.activeElement.value"); typed != "camera reset" || p.reveals.Load() != 1 {
+		t.Errorf("got the focus on %v after %d reveals, want it on the note after one", typed, p.reveals.Load())
+	}
+}

@@ -1,0 +1,77 @@
+// Says whether the bot of a line, or of one of its devices, has stopped.
+import { isAfter, isReport, newest } from "./call.js";
+import { el } from "./dom.js";
+import { ago, now, span } from "./words.js";
+
+const lately = 15 * 60_000; // ms; traffic takes up to three slices of the default length to show
+
+const deeds = {
+  scan: "searching for devices to break into",
+  "brute-force": "guessing other people's passwords",
+  spam: "sending junk email",
+  flood: "attacking other people's services",
+};
+
+const list = new Intl.ListFormat("en");
+
+// A sign is an activity of the ticket, or a finding.
+const timeOf = (sign) => sign.last ?? sign.time;
+
+const lastOf = (signs) => newest(signs.map(timeOf));
+
+// activeSigns returns those that the line's own traffic has shown lately, and since its cleanup.
+export function activeSigns({ signs, cleanup }) {
+  const isFresh = (sign) => now() - Date.parse(timeOf(sign)) < lately;
+  return signs.filter((sign) => !isReport(sign) && isFresh(sign) && isAfter(timeOf(sign), cleanup?.time));
+}
+
+export const onlyReported = "Known only from another organisation's report, so FlowHound cannot verify a cleanup itself.";
+
+const switchedOff = "A device that is switched off looks like a clean one.";
+
+// whileInfected is the answer for a line without a cleanup that holds.
+export function whileInfected(call) {
+  const active = activeSigns(call);
+  if (active.length) {
+    const seen = new Set(active.map((sign) => deeds[sign.kind] ?? "contacting computers that criminals control"));
+    return { word: "No", tone: "hot", rest: [", last seen ", ago(lastOf(active))], detail: `It was ${list.format(seen)}.` };
+  }
+  const last = (verb) => call.lastSeen ? [`, last ${verb} `, ago(call.lastSeen)] : null;
+  if (call.isOnlyReported) return { word: "Cannot tell", rest: last("reported"), detail: onlyReported };
+  const hasStopped = call.activities.length > 0 && call.activities.every((a) => a.state === "stopped");
+  if (hasStopped) return { word: "Probably", rest: last("seen"), detail: switchedOff };
+  return { word: "Not known", rest: last("seen"), detail: "Infected devices often pause, so the steps are still needed." };
+}
+
+// checks returns the activities whose end more time can still show.
+export const checks = (call) => call.activities.filter((a) => a.state !== "stopped" && a.needed_seconds);
+
+// afterCleanup is the answer for a cleanup that is neither verified nor disproved.
+export function afterCleanup(call) {
+  if (call.isOnlyReported) return { word: "Cannot tell", detail: onlyReported };
+  if (!checks(call).length) {
+    const hasPartlyStopped = call.activities.some((a) => a.state === "stopped");
+    if (hasPartlyStopped) return { word: "Partly verified", detail: "Some of its activity has stopped. FlowHound cannot check the rest." };
+    return { word: "Cannot tell", detail: "It was not seen since the cleanup, but that proves nothing here." };
+  }
+  const isCounting = call.ticket.cleaned === call.cleanup.time; // else the silence is that before the cleanup
+  const left = (a) => a.needed_seconds - (isCounting ? a.silent_seconds : 0);
+  const seconds = Math.max(...checks(call).map(left));
+  const wait = seconds > 0 ? `That takes another ${span(seconds)} with the line in use.` : "The line must be in use for that.";
+  return { word: "Too early to tell", detail: `${wait} ${switchedOff}` };
+}
+
+// deviceState is the badge of a device of the notice.
+export function deviceState(call, device) {
+  const badge = (tone, ...words) => el("span", { class: `state ${tone}` }, words);
+  const isOwn = (sign) => device.kinds.includes(sign.kind);
+  const isShared = call.advice.devices.some((other) => other !== device && other.kinds.some((kind) => isOwn({ kind })));
+  const last = lastOf(call.signs.filter(isOwn));
+  const activities = call.activities.filter(isOwn);
+  if (isShared || !last) return null; // activity is known by its kind, not by device
+  if (call.signs.filter(isOwn).every(isReport)) return badge("", "reported ", ago(last));
+  if (call.situation === "cleaned" && checks(call).some(isOwn)) return badge("warn", "being checked");
+  if (activeSigns(call).some(isOwn)) return badge("hot", "active ", ago(last));
+  if (activities.length > 0 && activities.every((a) => a.state === "stopped")) return badge("fine", "stopped");
+  return badge("", "last seen ", ago(last));
+}
