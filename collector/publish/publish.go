@@ -5,6 +5,7 @@
 package publish
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -68,6 +69,9 @@ type Publisher struct {
 	arena    []byte       // payloads of the transaction at hand
 	last     uint64       // sequence of the newest commit
 	pushed   atomic.Int32 // flushes that are neither written nor dropped
+
+	newestClose []byte // the payload that readers was decoded from
+	readers     wire.Readers
 
 	mu     sync.Mutex // guards all below
 	commit wire.Commit
@@ -270,7 +274,11 @@ func (p *Publisher) forReaders(ctx context.Context, flush []wire.Message) ([]wir
 	if p.cfg.Closed != nil {
 		p.cfg.Closed(newest)
 	}
-	return wire.ForReaders(newest, flush), nil
+	if !bytes.Equal(newest.Payload, p.newestClose) {
+		p.newestClose = newest.Payload
+		p.readers = wire.ReadersOf(newest)
+	}
+	return p.readers.Convert(flush), nil
 }
 
 func (p *Publisher) append(ctx context.Context, messages []wire.Message) (uint64, error) {

@@ -31,7 +31,22 @@ const (
 // the newest Close of the log, which may be none. The flush may have packs. What it
 // cannot read stays as it is.
 func ForReaders(newest Entry, flush []Message) []Message {
-	if FormerRing(newest) {
+	return ReadersOf(newest).Convert(flush)
+}
+
+// Readers says which form of a flush the detectors of a log read. The zero value is that of a log without a Close.
+type Readers struct {
+	isFormerRing, readsPacks bool
+}
+
+// ReadersOf decodes the newest Close of a log. That has all seeds, so a caller may want to keep the result.
+func ReadersOf(newest Entry) Readers {
+	return Readers{isFormerRing: FormerRing(newest), readsPacks: readsPacks(newest)}
+}
+
+// Convert is [ForReaders] for a Close that is decoded.
+func (r Readers) Convert(flush []Message) []Message {
+	if r.isFormerRing {
 		return ForFormerRing(flush)
 	}
 	control, _ := ReadControl(flush[len(flush)-1])
@@ -40,7 +55,7 @@ func ForReaders(newest Entry, flush []Message) []Message {
 		return flush
 	}
 	messages := unpackAll(flush[:len(flush)-1])
-	if readsPacks(newest) {
+	if r.readsPacks {
 		messages = pack(messages)
 	}
 	commit.Batches = len(messages)
