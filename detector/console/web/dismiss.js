@@ -1,7 +1,7 @@
 // Dismisses one kind of finding for one host, and undoes that.
+import { signIn } from "./author.js";
 import { byId, el, show } from "./dom.js";
 import { behaviour, convicting } from "./findings.js";
-import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
 import { explain, post, refresh, remove } from "./server.js";
 import { plural } from "./words.js";
