@@ -156,7 +156,7 @@ func (p *phone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		page.Service = c.service
 		page.Advice = cameraAdvice()
 		page.Host.Status = c.status
-		if c.status == api.NoTicketDue {
+		if c.status != api.OwnTicket {
 			page.Host.Ticket = nil
 		}
 		answer = page

@@ -52,7 +52,7 @@ function situationOf(call) {
   const { h, ticket, cleanup, isInfected, lastSeen } = call;
   const isReopening = isUndone(h, ticket.cleaned) && ticket.reason === "cleaned";
   const isOpen = Boolean(ticket.wait) || isReopening;
-  const isMoved = Boolean(call.holder) || ticket.reason === "merged";
+  const isMoved = call.isOfHolder || ticket.reason === "merged";
   const hasEnded = ticket.quiet ? !isAfter(lastSeen, ticket.quiet) : h.state === "quiet";
   const isCleanupCurrent = Boolean(cleanup) && (isOpen || !hasEnded || ticket.cleaned === cleanup.time);
 
@@ -98,7 +98,8 @@ export function assess(h, { service, host: found, advice }, shown) {
   const call = {
     h, ticket, service, shown, activities, cleanups, signs,
     steps: ticket.history ?? [],
-    holder: found?.status === "holder" ? found.ticket.pseudonym : h.listed_as,
+    isOfHolder: found?.status === "holder" || Boolean(h.listed_as),
+    holder: found?.status === "holder" ? found.ticket?.pseudonym : h.listed_as, // a support login does not get that ticket
     advice: shown?.advice ?? advice,
     cleanup: cleanups.find((c) => !c.undone),
     isInfected: h.list === "infected",
