@@ -1,8 +1,8 @@
 // Takes a person's verdict on a case, or on several.
+import { signIn } from "./author.js";
 import { isConfirmed } from "./campaign.js";
 import { chosen, offer, reveal, vouched, withdrawOffer } from "./choice.js";
 import { byId, el, show } from "./dom.js";
-import { signIn } from "./login.js";
 import { checkRemark } from "./remark.js";
 import { explain, get, post, refresh, Refusal } from "./server.js";
 import { ago, plural } from "./words.js";
