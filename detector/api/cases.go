@@ -320,6 +320,10 @@ func (a *API) getCase(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	withClients, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("clients"), "false"))
+	if err != nil {
+		return &apiError{http.StatusBadRequest, "clients: want true or false"}
+	}
 	e, x, err := a.caseOf(r)
 	if err != nil {
 		return err
@@ -329,7 +333,7 @@ func (a *API) getCase(w http.ResponseWriter, r *http.Request) error {
 	answer.Former = first(top, answer.Former)
 	a.tellContacts(r.Context(), e, a.detector.Cases(), x, answer.Members, answer.Former)
 	answer.setRoles()
-	if r.URL.Query().Get("clients") == "true" {
+	if withClients {
 		answer.Clients = clientsByServer(x)
 	}
 	for _, known := range a.detector.Cases().Alike(x) {

@@ -118,10 +118,14 @@ func readTicketSelection(query url.Values) (report.Selection, error) {
 			return s, err
 		}
 	}
+	withIndex, err := strconv.ParseBool(cmp.Or(query.Get("index"), "false"))
+	if err != nil {
+		return s, errors.New("index: want true or false")
+	}
+	s.WithIndex = withIndex
 	number, errCase := readNumber(query, "case", 0, 1, math.MaxInt32)
 	offset, errOffset := readNumber(query, "offset", 0, 0, math.MaxInt32)
 	top, errTop := readNumber(query, "top", defaultTickets, 0, maxTickets)
-	s.WithIndex = query.Get("index") == "true"
 	s.Case, s.Offset, s.Top = uint32(number), offset, top
 	return s, cmp.Or(errCase, errOffset, errTop)
 }
