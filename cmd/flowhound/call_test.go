@@ -105,7 +105,7 @@ func TestCallFromSearchToRetraction(t *testing.T) {
 	if got.Type != "retracted" || got.Address != relay.String() || got.Incident != opened.ID {
 		t.Errorf("got %+v, want the retraction of %+v", got, opened)
 	}
-	v.reads("our notice was a mistake", "Not on the infected list", "a mail relay", "retracted")
+	v.reads("Our notice was a mistake", "Not on the infected list", "a mail relay", "retracted")
 	v.check("cleared")
 
 	v.open("customers", "notified")

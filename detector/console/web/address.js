@@ -19,8 +19,10 @@ function particulars(shown) {
 // heading takes what the page has read, and the host's own ticket.
 export function heading({ h, shown = {}, warning }, ticket) {
   const name = shown.subscriber ?? shown.address ?? short(h.pseudonym);
-  const isProven = shown.subscriber && shown.flows?.every((f) => f.attribution === "confirmed");
-  const isDoubtful = shown.subscriber && shown.flows?.every((f) => f.attribution !== "confirmed");
+  // The newest flow of an active bot usually awaits its accounting record, but only a proven one walls a line.
+  const hasProof = ticket.garden?.state === "walled" || shown.flows?.some((f) => f.attribution === "confirmed");
+  const isProven = shown.subscriber && hasProof;
+  const isDoubtful = !hasProof && shown.flows?.every((f) => f.attribution === "disputed");
   const first = ticket.history?.findLast((step) => step.type === "infected")?.time ?? ticket.first_notice;
   return [
     el("div", { class: "title", id: "address" },
@@ -28,7 +30,7 @@ export function heading({ h, shown = {}, warning }, ticket) {
         el("h1", {}, el("bdi", {}, name)),
         el("p", { class: "muted" }, particulars(shown),
           isProven ? " · our records confirm that the traffic was this customer's" : null,
-          isDoubtful ? " · not confirmed that the traffic was this customer's" : null)),
+          isDoubtful ? " · the traffic may have been another customer's" : null)),
       first ? el("p", { class: "note" }, "First notice ", ago(first)) : null),
     warning ? el("p", { class: "blind" }, warning) : null,
   ];

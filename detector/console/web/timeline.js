@@ -5,6 +5,8 @@ import { minute } from "./words.js";
 const columns = 48; // into which counts are summed
 const shortest = 3600_000; // ms of an axis
 
+document.head.append(el("link", { rel: "stylesheet", href: "console/timeline.css" }));
+
 const percent = (share) => `${(100 * share).toFixed(2)}%`;
 
 // period draws a line between two times, with a dot at the later one.
