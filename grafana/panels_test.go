@@ -45,9 +45,12 @@ func servePanels(t *testing.T, prom *prometheus, dir string) *httptest.Server {
 	return server
 }
 
-// lacksInput are the faults of an appliance without reports and accounting. TestScoreboardPanels and
-// TestSubscribersUnknown have these inputs.
-var lacksInput = map[any]bool{"Rows of outside reports: empty ": true, "Known subscribers: empty ": true}
+// lacksInput are the faults of an appliance without reports, accounting and notices. TestScoreboardPanels,
+// TestSubscribersUnknown and TestReportAlerts have these inputs.
+var lacksInput = map[any]bool{
+	"Rows of outside reports: empty ": true, "Known subscribers: empty ": true,
+	"From infected to verified: empty ": true, "Outcomes of notices: empty ": true, "Walled garden: empty ": true,
+}
 
 // draw draws every dashboard with Grafana's own panels, into pictures beside the
 // bundle: all panels must be ok, none empty, none in error.

@@ -80,6 +80,7 @@ func TestQueriesReturnData(t *testing.T) {
 	}
 	maps.DeleteFunc(wanted, func(_, expr string) bool { return strings.HasPrefix(expr, coverageMetric) }) // see TestSubscribersUnknown
 	maps.DeleteFunc(wanted, func(name, _ string) bool { return isAboutReports(name) })                    // see TestScoreboardPanels
+	maps.DeleteFunc(wanted, func(_, expr string) bool { return isOfSender(expr) })                        // see TestReportAlerts
 	if len(wanted) < 50 {
 		t.Fatalf("got %d queries, want those of some 40 panels and 19 rules", len(wanted))
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -45,11 +46,28 @@ report: {interval: 100ms, max_per_hour: 1, listen: %q, outputs: {siem: {format: 
 		return sum("flowhound_report_stopped") == 0 && sum("flowhound_report_delivery_errors_total") > 0
 	})
 	s.take(1)
+	s.wantOutcomePanels(2)
 	s.goOn(20)
 	s.want(`group by (alertname) (ALERTS{alertstate="firing", alertname!="FlowHoundReportBlind"})`, 1, `alertname="FlowHoundReportUndelivered"`)
 	s.pass(45)
 	s.alerted("report", "ReportStopped", "ReportUndelivered", "ReportBlind")
 	s.check()
+}
+
+func isOfSender(expr string) bool { return strings.Contains(expr, "flowhound_report_") }
+
+// wantOutcomePanels checks each panel of the sender's metrics, while no notice has been delivered.
+func (s *scrapes) wantOutcomePanels(infected int) {
+	for name, expr := range dashboardQueries(s.t) {
+		switch {
+		case strings.Contains(name, `"From infected to verified" query A`):
+			s.want(expr, infected, "")
+		case strings.Contains(name, `"Outcomes of notices"`):
+			s.want(expr, 0, `stage="open"`, `stage="quiet"`, `stage="unverified"`, `stage="returned"`, `stage="verified"`)
+		case isOfSender(expr):
+			s.want(expr, 0, "")
+		}
+	}
 }
 
 // probes returns the records of a customer's telnet scan.

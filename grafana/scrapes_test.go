@@ -71,7 +71,7 @@ func (s *scrapes) scrape(instance string, a *appliance) {
 	shift := float64(s.minute*60) - float64(time.Now().UnixMilli())/1000
 	for series, v := range metrics {
 		name, more, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
-		if !strings.Contains(s.rules, name) {
+		if !strings.Contains(s.rules, name) && !isOfSender(name) {
 			continue
 		}
 		if strings.HasSuffix(name, "_timestamp_seconds") && v != 0 {
