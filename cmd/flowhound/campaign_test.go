@@ -292,6 +292,14 @@ func TestCampaignInConsole(t *testing.T) {
 	}
 	awaitCase("pool", mine, func(d api.CaseDetails) bool { return len(d.Servers) == 2 })
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
+	var overview api.Overview
+	x.getJSON("/api/v1/overview", &overview)
+	countsThePool := func(b api.Botnet) bool {
+		return b.Servers != 1 || b.Infected != campaignScanners || b.Hidden != len(c.quiet())
+	}
+	if len(overview.Botnets) != len(campaigns) || overview.WithoutBotnet != 0 || slices.ContainsFunc(overview.Botnets, countsThePool) {
+		t.Errorf("got %+v, want each campaign with its C2 server and its bots", overview)
+	}
 	page := "case?number=" + number
 	v.look(page, "12 of the 30 customers", "vendor's cloud", "30 customers, 2 servers", "TCP 48101", "C2 candidate", "proposed", "left out",
 		"Other customers use it too", "12 known bots", "18 others", "waits for a verdict")
@@ -326,6 +334,7 @@ func TestCampaignInConsole(t *testing.T) {
 	})
 
 	x.awaitMove(c, outsider(46, 20))
+	v.open("", "confirmed", "moved ", "and 1 more server")
 	v.look(page, "The botnet moved to a new server", "Took over the bots of p1.", "A new server has taken over 30 bots", "30 moved", "New C2 server", "Old C2 server")
 	v.Await("document.querySelectorAll('#servers .lane').length === 4")
 	v.Await("['live', 'past', 'spared'].every((kind) => document.querySelector('.links .' + kind))")

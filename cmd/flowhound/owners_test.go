@@ -79,6 +79,14 @@ func TestOwnersInConsole(t *testing.T) {
 		t.Errorf("want a line for each of the %v hosts on the page, and case %s in that of the server:\n%s", shown, number, audit)
 	}
 
+	v.look("", "Is "+server+" a C2 server?", "Owner: "+hostileOwner+" AS64500", server+" TCP 48101", "None refused, last record")
+	v.wantNoHostileElement()
+	v.press("#stage-open")
+	v.reads(api.StageTitle(api.StageOpen), campaigns[1].bots[0].String())
+	if got := string(x.get("/api/v1/tickets?stage=cured")); !strings.Contains(got, "stage: want one of") {
+		t.Errorf("an unknown stage: got %s", got)
+	}
+
 	v.confirmFromList(number, server+" "+hostileOwner)
 	x.await("the latecomer's notice in review", hangTimeout, func() bool {
 		x.play(connectLatecomers)
