@@ -234,6 +234,8 @@ func TestCallInEveryState(t *testing.T) {
 	})
 	f("undone", "appears to be infected|Record cleanup|undone by sam", "No, on probation|Undo the", onProbation, undone)
 	f("verified", "cleanup is verified|nothing more to do", accusation, onProbation, stopped)
+	f("verified on probation", "cleanup is verified", "must be finished", onProbation, func(c *caller) { c.ticket.Activities[0].State = api.ActivityStopped })
+	f("paused", "Not known, last seen 5 h ago|steps are still needed", "and is still active", unlisted, func(c *caller) { c.ticket.Activities[0].Last = c.ago(300) })
 	f("returned", "shown again|Note by sam: “only unplugged”|Reset it|does not extend", "Too early", onProbation, seenAgain)
 	f("returned after verified", "shown again|Record cleanup", "verified", onProbation, stopped, seenAgain)
 	f("outlasted briefly", "cleanup is verified", accusation, onProbation, stopped, seenAgain, func(c *caller) { c.ticket.Activities[0].Last = c.now })

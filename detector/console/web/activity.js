@@ -3,7 +3,7 @@ import { isAfter, isReport, newest } from "./call.js";
 import { el } from "./dom.js";
 import { ago, now, span } from "./words.js";
 
-const lately = 15 * 60_000; // ms; traffic takes up to three slices of the default length to show
+const lately = 3_600_000; // ms; a shorter silence proves no stop
 
 const deeds = {
   scan: "searching for devices to break into",

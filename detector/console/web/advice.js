@@ -56,8 +56,10 @@ const wholeText = ({ text }) => el("details", { id: "whole-text", class: "after"
 export function advise(call) {
   const { tell, needsCleanup, hasSteps = needsCleanup } = meaning(call);
   const advice = hasSteps ? call.advice : undefined;
+  const line = restriction(call);
+  const isOver = call.situation === "verified" && line.stage !== "walled"; // so that no deadline matters
   const points = [
-    restriction(call).tell,
+    isOver ? null : line.tell,
     hasSteps && isUndelivered(call) ? "The last notice is not delivered yet, so the caller may not have seen it. Explain it from the start." : null,
     tell,
     needsCleanup && !advice ? "FlowHound has no steps for this line. Ask the abuse team for them." : null,

@@ -30,9 +30,15 @@ const infected = (call) => ({
   tell: "Go through the steps with the caller, then record the cleanup.",
 });
 
+function relapse({ advice }) {
+  const number = advice?.devices.length;
+  const devices = number > 1 ? `. ${number} devices need cleaning` : "";
+  return `the infection has shown again since the last cleanup${devices}`;
+}
+
 const returned = (call) => ({
   ...infected(call),
-  says: withLine(call, jointOf(call), "the infection has shown again since the last cleanup"),
+  says: withLine(call, jointOf(call), relapse(call)),
   tell: "The last cleanup has not solved it. A step may have been missed, or it is another device. Go through all steps again, then record a new cleanup.",
 });
 

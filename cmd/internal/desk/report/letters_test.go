@@ -104,6 +104,23 @@ func TestNoLetterUnlessAnOutputGetsIt(t *testing.T) {
 	f(output.Config{Format: "xarf", Reporter: "Example <abuse@isp.example>"})
 }
 
+// The address may have passed to somebody else.
+func TestNextIncidentInheritsNoLetter(t *testing.T) {
+	b := newBench(t)
+	b.infect(caller)
+	b.must(b.poll(0, 1))
+	b.list.Hosts = nil
+	b.clean(caller)
+	b.must(b.poll(1, 1))
+	delete(b.cfg.Outputs, "late")
+	b.redirect("prompt", "flood")
+	b.infect(caller)
+	b.must(b.poll(1, 1))
+	if kept := b.sentAdvice(); kept != nil {
+		t.Errorf("got the letter of %v, want none", kept.Time)
+	}
+}
+
 func TestLetterIsSmallSealedAndErased(t *testing.T) {
 	b := newBench(t)
 	b.infect(caller)
