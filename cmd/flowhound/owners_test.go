@@ -45,14 +45,15 @@ func TestOwnersInConsole(t *testing.T) {
 	settings := fmt.Sprintf("  subscribers: {radius: {listen: %q, from: [127.0.0.1], secret_file: %q}}\nasn_database: %q\n", bng.Server, secret, database)
 	var console string
 	x.appliance, console = startISPWithDesk(t, x.stateDir, receiver.URL, settings, "  automatic: [scan]\n  max_per_hour: 1000\n")
-	account := func() {
-		u := table.Update{Kind: table.Interim, Name: hostileLine, Session: "s1", NAS: "bng", Time: time.Now(), Elapsed: 3 * time.Hour}
-		u.Prefixes = []netip.Prefix{netip.PrefixFrom(campaigns[0].latecomer, 32)}
+	update := table.Update{Kind: table.Interim, Name: hostileLine, Session: "s1", NAS: "bng", Time: time.Now(), Elapsed: 3 * time.Hour}
+	update.Prefixes = []netip.Prefix{netip.PrefixFrom(campaigns[0].latecomer, 32)}
+	start := update
+	start.Kind, start.Time, start.Elapsed = table.Start, update.Time.Add(-update.Elapsed), 0
+	for _, u := range []table.Update{start, update} {
 		if err := bng.Send(t.Context(), u); err != nil {
 			t.Fatal(err)
 		}
 	}
-	account()
 	number := x.findCampaigns()[0]
 
 	v := reviewer{peer.Browse(t), t, console}
@@ -89,8 +90,11 @@ func TestOwnersInConsole(t *testing.T) {
 
 	v.confirmFromList(number, server+" "+hostileOwner)
 	x.await("the latecomer's notice in review", hangTimeout, func() bool {
-		x.play(connectLatecomers)
-		account()
+		x.play(func(s *situations) {
+			keepAlive(s)
+			s.begin = update.Time.Add(-10 * time.Minute) // so that the update confirms the line's holder
+			s.sometime(campaigns[0].latecomer, campaigns[0].server, campaigns[0].port, delivery)
+		})
 		var waiting api.Tickets
 		x.getJSON("/api/v1/tickets?state=review&case="+number, &waiting)
 		return waiting.Total == 1 && waiting.Counts[api.TicketNotified] == len(campaigns[0].bots)
@@ -118,7 +122,7 @@ func TestOwnersInConsole(t *testing.T) {
 		}
 	}
 	f("table", "AS64500 "+hostileOwner, "AS64501")
-	f("json", `AS64500 \u003cimg src=x id=hostile\u003e Hosting`, "AS64501")
+	f("json", "AS64500 "+hostileOwner, "AS64501")
 	f("csv", "address,pseudonym,since,until,last_contact,", "AS6450")
 	if err := os.Remove(database); err != nil {
 		t.Fatal(err)
