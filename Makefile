@@ -62,7 +62,7 @@ build: ## build bin/flowhound, one static binary
 run: build ## build and start the appliance: UDP 2055, 4739, 6343, http://127.0.0.1:8470/
 	bin/flowhound run $(ARGS)
 
-demo: build ## watch FlowHound find a botnet in an ISP's traffic, on loopback
+demo: build ## play the whole job at a made-up ISP; ARGS=--keep leaves its console open
 	bin/flowhound demo $(ARGS)
 
 test: ## the unit tests of the product, the short stories and one journey from packet to notice; needs only Go
@@ -101,10 +101,8 @@ cost: ## count instructions and allocations per flow, link and hostile datagram;
 figures: build deps ## measure the figures of the README, docs/accuracy.md and docs/performance.md, and write them there
 	$(GO) run -ldflags '$(LDFLAGS)' ./cmd/testbench figures $(ARGS)
 
-pictures: deps ## take the pictures of the console in docs
-	mkdir -p bin/pictures
-	FLOWHOUND_REQUIRE_TOOLS=1 $(GO) test -count=1 -run '^TestConsole$$' ./testbench -shots $(CURDIR)/bin/pictures
-	cp bin/pictures/console-{overview,case}.png docs
+pictures: deps ## take the pictures of the demo's console in docs
+	FLOWHOUND_REQUIRE_TOOLS=1 $(GO) test -count=1 -run '^TestDemoStory$$' ./cmd/flowhound -pictures $(CURDIR)/docs
 
 lint: bin/staticcheck bin/revive bin/depguard bin/forbidigo bin/govulncheck ## gofmt, a tidy go.mod, staticcheck, revive, layers, purity, importable packages, and govulncheck where its database can be reached
 	$$($(GO) env GOROOT)/bin/gofmt -d $(filter-out bin/ node_modules/,$(wildcard */))

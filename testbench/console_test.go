@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -19,9 +18,7 @@ var shots = flag.String("shots", "", "write screenshots of the console into this
 // holds, and when the appliance is gone the page says so.
 func TestConsole(t *testing.T) {
 	c := DefaultDemoConfig()
-	if *shots == "" {
-		c.Hosts, c.Around.Probes, c.Around.Web = 30_000, 20, 5
-	}
+	c.Hosts, c.Around.Probes, c.Around.Web = 30_000, 20, 5
 	b := peer.Browse(t)
 	demo, err := RunDemo(t.Context(), c)
 	if err != nil {
@@ -46,9 +43,6 @@ func TestConsole(t *testing.T) {
 	v.open("?search=case+"+v.botnet, "1 of ")
 	v.look("feeds", "demo-feed")
 	v.look("health", "FlowHound is processing new data")
-	if *shots != "" {
-		v.shoot()
-	}
 	v.find()
 	v.ask(demo.Suspects[0].Pseudonym)
 	v.judge()
@@ -189,13 +183,4 @@ func (v *viewer) judge() {
 	v.Eval("document.querySelector('dialog .main').click()")
 	v.Await("!" + button)
 	v.open("cases?state=harmless", "Case "+v.botnet)
-}
-
-// shoot writes the screenshots that the documents show.
-func (v *viewer) shoot() {
-	v.Screen(1200, 720, "light")
-	for name, path := range map[string]string{"console-overview": "", "console-case": "case?number=" + v.botnet} {
-		v.open(path, "Case "+v.botnet)
-		v.Shoot(filepath.Join(*shots, name+".png"))
-	}
 }

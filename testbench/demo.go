@@ -76,7 +76,7 @@ type DemoConfig struct {
 
 const demoIPv6 = 0.1 // share of hosts with IPv6
 
-// DefaultDemoConfig returns the demonstration that `flowhound demo` shows.
+// DefaultDemoConfig returns the demonstration that `flowhound demo --output json` measures.
 func DefaultDemoConfig() DemoConfig {
 	return DemoConfig{Hosts: 323_000, Share: .01, Botnet: botnet.Kademlia, Seed: 1, View: Full, Progress: io.Discard,
 		Around: traffic.Edge{Probes: 300, Scanning: 1, ScanRate: 1, Web: 100}}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,20 +30,26 @@ var trafficFlags = []string{"hosts", "bots", "botnet", "seed", "view", "probes",
 func newDemoCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "find infected customers, a C2 server and a botnet in generated traffic, on loopback",
-		Long: `Starts a temporary appliance on free loopback ports, and sends it generated ISP traffic as
-NetFlow v5, v9 and IPFIX over UDP, and RADIUS accounting for each customer. It then prints
-the case of an unknown C2 server, and the output of flowhound infected and flowhound cases.
-It names some subscribers with flowhound reveal, and compares the result with the ground truth.
+		Short: "play the whole job at a made-up ISP, from the first report to a verified cleanup",
+		Long: `Plays three days of a made-up ISP on a temporary appliance, in about half a minute: abuse
+reports and a scan, a C2 server, a verdict, tickets, the walled garden, a false claim, a
+verified cleanup and a move. Each line is read from the appliance. The exit status is 0 if
+all of that has happened, and no innocent line was notified.
 
-The traffic hides a C2 server that is in no feed: 30 customers use it, and 8 of them scan.
+With --keep, the network then goes on in real time. Its console is on loopback, and shows
+names without a login until you add one.
+
+With --output json, or any flag that shapes the traffic, the demo measures detection in a
+large network instead. It sends NetFlow v5, v9 and IPFIX over UDP, and RADIUS accounting. It
+prints the output of flowhound infected and flowhound cases, and the ground truth.
+
+That traffic hides a C2 server that is in no feed: 30 customers use it, and 8 of them scan.
 It also hides a Kademlia botnet on 1 % of the hosts. In addition, three customers scan, two
-send spam, and three connect to known C2 servers. At the end, a second, small appliance
-gets the verdict on such a server, and follows its bots to a new one. Background scanning and web traffic are
+send spam, and three connect to known C2 servers. Background scanning and web traffic are
 reduced so that the demo takes about a minute. For the volume of a real day, use
 --probes 6600 --web 2000.
 
-The exit status is 0 if the Kademlia botnet was found. That requires at least 90 % of its
+Its exit status is 0 if the Kademlia botnet was found. That requires at least 90 % of its
 bots to be in cases, and its case to rank first among the P2P groups. File sharers also
 form cases, further down the list.
 
@@ -55,7 +60,7 @@ The exit status is then 0 if all of these hold:
   - 85 % of each of the two busy botnets are in cases.
   - Those cases consist of at least 95 % bots, and are not rated probably harmless.
   - No benign customer is on the infected list.`,
-		Example: "  flowhound demo\n  flowhound demo --keep --hosts 30000\n  flowhound demo --view edge\n  flowhound demo --sampling 1000 --outbound --known 5\n  flowhound demo --output json | jq '.tpr, .fpr'",
+		Example: "  flowhound demo\n  flowhound demo --keep\n  flowhound demo --hosts 30000\n  flowhound demo --view edge\n  flowhound demo --sampling 1000 --outbound --known 5\n  flowhound demo --output json | jq '.tpr, .fpr'",
 		Args:    cobra.NoArgs,
 	}
 	c := testbench.DefaultDemoConfig()
@@ -95,9 +100,12 @@ The exit status is then 0 if all of these hold:
 		next := cmd.OutOrStdout()
 		if *output == cli.JSON {
 			next = cmd.ErrOrStderr()
-			err = cli.PrintJSON(cmd.OutOrStdout(), demo.result)
+			err = printDemoJSON(ctx, cmd, demo)
 		} else {
 			err = printDemo(ctx, cmd.OutOrStdout(), demo)
+		}
+		if err != nil {
+			return err
 		}
 		if *keep {
 			fmt.Fprintf(next, lookAround, os.Args[0], demo.Appliance.HTTPAddress(), demo.Appliance.StateDir, firstCase(ctx, demo), lookupLine(os.Args[0], demo.Appliance))
@@ -105,10 +113,10 @@ The exit status is then 0 if all of these hold:
 		} else {
 			fmt.Fprintf(next, whatNext, os.Args[0])
 		}
-		if err == nil && !demo.found {
-			err = cli.ErrNo
+		if !demo.found {
+			return cli.ErrNo
 		}
-		return err
+		return nil
 	}
 	return cmd
 }
@@ -129,11 +137,6 @@ func runDemo(ctx context.Context, c testbench.DemoConfig) (*shownDemo, error) {
 	d, err := testbench.RunDemo(ctx, c)
 	if err != nil {
 		return nil, err
-	}
-	if d.Unlisted != nil {
-		if d.Unlisted.Move, err = testbench.RunMove(ctx, c.Progress); err != nil {
-			return nil, errors.Join(fmt.Errorf("demo: %w", err), d.Appliance.Stop())
-		}
 	}
 	return &shownDemo{Appliance: d.Appliance, result: d.DemoResult, truth: listDemo(&d.DemoResult), found: d.Found, unlisted: d.Unlisted}, nil
 }
@@ -161,7 +164,7 @@ Try these commands in another terminal:
 const whatNext = `
 Next steps:
 
-  %[1]s demo --keep     keep the demo running, to explore cases, verdicts and subscribers
+  %[1]s demo --keep     play the whole job at a small ISP, and open its console
   %[1]s run             start the appliance, and point a router's NetFlow at UDP port 2055
 `
 
@@ -185,7 +188,25 @@ func printDemo(ctx context.Context, w io.Writer, demo *shownDemo) error {
 	if err := errors.Join(query.ListInfected(infected).Print(w, cli.Table), cases.Print(w, cli.Table)); err != nil {
 		return err
 	}
-	return errors.Join(printNames(ctx, w, demo.Appliance, infected), demo.truth.Print(w, cli.Table))
+	return demo.truth.Print(w, cli.Table)
+}
+
+// printDemoJSON prints the result, with the move of a C2 server that a second, small appliance follows.
+func printDemoJSON(ctx context.Context, cmd *cobra.Command, demo *shownDemo) (err error) {
+	if u := demo.unlisted; u != nil { // the result has the same pointer
+		if u.Move, err = testbench.RunMove(ctx, cmd.ErrOrStderr()); err != nil {
+			return fmt.Errorf("demo: %w", err)
+		}
+	}
+	return cli.PrintJSON(cmd.OutOrStdout(), demo.result)
+}
+
+// lookupLine returns the line of lookAround that looks up a subscriber, "" if there are none.
+func lookupLine(program string, a *testbench.Appliance) string {
+	if !a.HasSubscribers() {
+		return ""
+	}
+	return fmt.Sprintf("  %s lookup %s\n", program, a.InfectedName())
 }
 
 // firstCase returns the number of the unknown C2 server's case, or else of the one that flowhound cases
@@ -239,21 +260,6 @@ func describeUnlisted(u *testbench.UnlistedServer) string {
 		"They move to the infected list with the verdict: flowhound judge %[2]d botnet\n\n", u.Server, u.Case, u.Says)
 }
 
-// describeMove says what followed from that verdict in a second network. m may be nil.
-func describeMove(m *testbench.Move) string {
-	if m == nil {
-		return ""
-	}
-	text := fmt.Sprintf("\nIn a second, small network, such a case got the verdict botnet. Its bots also mine at the public pool %s.\n", m.Pool)
-	if m.PoolLeftOut != "" {
-		text += "  The case left the pool out, because " + m.PoolLeftOut + ".\n"
-	}
-	text += fmt.Sprintf("  Then the C2 server moved from %s to %s.\n", m.From, m.To)
-	text += "  The case says: " + cmp.Or(m.Event, "nothing, so the botnet was NOT followed") + ".\n"
-	return text + fmt.Sprintf("  Without another decision, %d of %d bots are infected by a flow to the new server, and %d of %d clean miners.\n",
-		m.Followed, m.Bots, m.Accused, m.Miners)
-}
-
 // listDemo lists the first cases beside the truth, and says how much was found.
 func listDemo(r *testbench.DemoResult) cli.Listing {
 	list := cli.Listing{Intro: truthIntro, Columns: []string{"case", "kind", "hosts", "bots", "significance"}}
@@ -296,7 +302,6 @@ func listDemo(r *testbench.DemoResult) cli.Listing {
 	b.WriteString(describeCustomers(r.Customers))
 	if u := r.Unlisted; u != nil && u.Case != 0 {
 		fmt.Fprintf(&b, "The unknown C2 server and its hidden bots are case %d.\n", u.Case)
-		b.WriteString(describeMove(u.Move))
 	}
 	if r.View == testbench.Full {
 		fmt.Fprintf(&b, "\nIn this demo, the routers saw all connections between bots. An ISP's edge sees only %s %% of them.\nUse --view edge to see what is found there.\n", words.Percent(r.EdgeShare))

@@ -14,10 +14,12 @@ import (
 const openConsole = "\nTo open the console at this point: %s demo --keep\n"
 
 // consoleIsOpen ends a story that is kept; its arguments are the appliance's HTTP address, its state
-// directory and a subscriber.
-const consoleIsOpen = `
-The console runs until Ctrl-C: http://%s/  Search for %[3]s.
-For commands: export FLOWHOUND_STATE_DIR=%[2]s
+// directory, a subscriber and the program.
+const consoleIsOpen = `The console runs until Ctrl-C: http://%[1]s/  Search for %[3]s.
+To try it as a support agent, make a login in another terminal:
+  export FLOWHOUND_HTTP_LISTEN=%[1]s
+  export FLOWHOUND_STATE_DIR=%[2]s
+  %[4]s login add support-2 --role support
 `
 
 // playStory plays the whole job. With keep, the appliance then runs until ctx ends.
@@ -37,5 +39,7 @@ func playStory(ctx context.Context, out io.Writer, keep bool) (err error) {
 		fmt.Fprintf(out, openConsole, os.Args[0])
 		return nil
 	}
-	return d.Keep(ctx, func(address, stateDir string) { fmt.Fprintf(out, consoleIsOpen, address, stateDir, demo.Caller) })
+	return d.Keep(ctx, func(address, stateDir string) {
+		fmt.Fprintf(out, consoleIsOpen, address, stateDir, demo.Caller, os.Args[0])
+	})
 }

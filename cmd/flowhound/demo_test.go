@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os"
 	"os/exec"
 	"regexp"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/internal/peer"
+	"github.com/flowhound/flowhound/testbench"
 )
 
 // A demonstration that is kept says what to type, that works as it is printed, and
@@ -59,14 +61,32 @@ func TestDemoTeaches(t *testing.T) {
 	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--hosts", "100000", "--probes", "20", "--web", "5"}, nil, &out, &said)
 	want := regexp.MustCompile(`(?s)^The C2 server \S+ which is in no feed, was found.*8 of the 30 customers that use this server on TCP 5976 are scanning TCP 23.*` +
 		`\n\nBOT_SCORE .*c2: connected to a C2 server.*likely a botnet[^\n]*exchange little data.*probably harmless: file sharing.*` +
-		`names the subscribers:\n\n(  p1\S+  \S+ [a-z]+\d+@example\.net\n){3}.*This is the ground truth.*` +
+		`This is the ground truth.*` +
 		`overlay: a P2P group.*Significance \(gain\) measures.*the botnet was found.*11 of 11 scanners\n +2 of 2 spammers\n +3 of 3 bots that.*` +
 		`0 of 22 hidden bots of the unknown C2 server; 22 on the watch list.*\s0 of \d+ benign.*` +
 		`its hidden bots are case \d+.*` +
-		`left the pool out.*moved from.*has taken over 30 bots.*30 of 30 bots are infected by a flow to the new server, and 0 of 8 clean miners.*` +
 		`edge sees only 1?\d(\.\d)? % of them`)
 	if code != 0 || !want.MatchString(out.String()) {
 		t.Errorf("exit status %d, want %v in\n%s%s", code, want, out.String(), said.String())
+	}
+}
+
+// Programs get the measured network, and the move that a second appliance follows.
+func TestDemoJSON(t *testing.T) {
+	t.Parallel()
+	peer.Slow(t, "runs the demo")
+	var out, said peer.Said
+	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--output", "json", "--hosts", "5000"}, nil, &out, &said)
+	var got testbench.DemoResult
+	if err := json.Unmarshal([]byte(out.String()), &got); err != nil || code != 0 {
+		t.Fatalf("exit status %d, error %v:\n%s%s", code, err, out.String(), said.String())
+	}
+	move := got.Unlisted.Move
+	if move.PoolLeftOut == "" || !strings.Contains(move.Event, "has taken over 30 bots") {
+		t.Errorf("got %+v, want the pool left out, and the move in the case's history", move)
+	}
+	if move.Followed != 30 || move.Accused != 0 {
+		t.Errorf("got %+v, want 30 bots followed, and no miner accused", move)
 	}
 }
 
@@ -78,7 +98,7 @@ func TestDemoWithoutPrefixes(t *testing.T) {
 	var out peer.Said
 	cli.Run(t.Context(), newRoot(), []string{"demo", "--no-prefixes", "--hosts", "5000", "--probes", "0", "--web", "0"}, nil, &out, &out)
 	got := out.String()
-	if !strings.Contains(got, "because no customer prefixes are set") || strings.Contains(got, "RADIUS") || strings.Contains(got, "names the subscribers") {
+	if !strings.Contains(got, "because no customer prefixes are set") || strings.Contains(got, "RADIUS") {
 		t.Errorf("want outside hosts on the infected list, and no subscribers, in\n%s", got)
 	}
 }

@@ -40,6 +40,10 @@ func (a *App) problems(r *http.Request) (any, error) {
 	}
 	f.Tickets, f.TicketsErr = a.desk.Tickets(report.Selection{States: []string{api.TicketReview}, Top: 1})
 	a.addRoles(r.Context(), &f)
+	if a.deps.DemoFolder != nil { // it needs no login, and takes any free port
+		f.Web.IsOpen = false
+		cfg.HTTP.Listen = a.HTTPAddress()
+	}
 	list := checklist.Of(f)
 	list.Console = consoleURL(cfg)
 	return list, nil

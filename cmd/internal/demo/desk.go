@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,13 +19,16 @@ const (
 	agent      = "support-1"
 )
 
-// giveVerdict is the step "verdict KINDS MEMBER FAMILY NOTE". It confirms a case as that is proposed.
+// giveVerdict is the step "verdict KINDS MEMBER FAMILY NOTE [DAYS]". It confirms a case as that is proposed.
 func (d *Demo) giveVerdict(words []string) error {
 	c, err := d.caseOf(words[0], words[1])
 	if err != nil {
 		return err
 	}
-	verdict := map[string]string{"is": cases.Botnet, "family": words[2], "note": words[3]}
+	verdict := map[string]any{"is": cases.Botnet, "family": words[2], "note": words[3]}
+	if len(words) > 4 {
+		verdict["days"] = json.Number(words[4])
+	}
 	return d.post(specialist, fmt.Sprintf("cases/%d/verdict", c.Number), verdict, new(any))
 }
 
