@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/base64"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -83,7 +82,7 @@ func TestFirstLogin(t *testing.T) {
 	service := &appliance{t: t}
 	service.start(exec.Command("flowhound", "report", "--config", n.config))
 	n.wantAnswer("", "/", http.StatusOK, "flowhound login add NAME --reveal")
-	n.wantAnswer("", "/", http.StatusOK, `placeholder="Pseudonym, port or keyword"`)
+	n.wantAnswer("", "/", http.StatusOK, `placeholder="Find a pseudonym, port or keyword"`)
 
 	if said := n.types(annasPassword+"\n", "login add anna --reveal", 0, "added login anna, with"); strings.Contains(said, "warning") {
 		t.Errorf("got %q, want no warning", said)
@@ -110,14 +109,11 @@ func TestFirstLogin(t *testing.T) {
 	n.wantAnswer("anna:"+annasPassword, "/api/v1/cases/1", http.StatusOK, fmt.Sprintf(`"by":%q`, cli.UserName()))
 
 	v := reviewer{peer.Browse(t), t, "http://" + n.address + "/"}
-	header := "Basic " + base64.StdEncoding.EncodeToString([]byte("anna:"+annasPassword))
-	v.Call("Network.enable", nil, nil)
-	v.Call("Network.setExtraHTTPHeaders", map[string]any{"headers": map[string]string{"Authorization": header}}, nil)
-	v.open("", "Find a customer")
-	v.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", spammer))
-	v.Eval("document.querySelector('.find button').click()")
-	v.Await("document.querySelector('#lookup').open")
-	v.Eval("document.querySelector('#lookup .main').click()")
+	v.Open("http://" + n.address + "/")
+	v.LogIn("anna", annasPassword)
+	v.findCaller(spammer.String())
+	v.reads("Evidence for specialists")
+	v.press("#evidence summary")
 	v.reads("Infected: Spam")
 	audit := textOf(filepath.Join(n.dir, "audit.jsonl"))
 	if !strings.Contains(audit, "added login anna, with the right reveal") || !strings.Contains(audit, `"anna`) {
@@ -140,6 +136,23 @@ func TestLoginWithRole(t *testing.T) {
 	n.wantAnswer("sam:a new password", "/api/v1/infected", http.StatusForbidden, "the role support")
 	n.wantAnswer("shop:"+annasPassword, whoami, http.StatusForbidden, "the role portal")
 	n.wantAnswer("anna:"+annasPassword, whoami, http.StatusOK, `"role":"admin"`)
+}
+
+// The first password would be asked of those too who have only a client certificate.
+func TestLoginWithRoleSparesCertificates(t *testing.T) {
+	t.Parallel()
+	web := filepath.Join(t.TempDir(), "web.yml")
+	if err := os.WriteFile(web, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	n := &newcomer{dir: t.TempDir()}
+	n.appliance = startConfigured(t, n.dir, func(config string) string {
+		return strings.Replace(config, "http: {", fmt.Sprintf("http: {web_config: %q, ", web), 1)
+	})
+	n.config = n.cmd.Args[len(n.cmd.Args)-1]
+	add(t, web, "tls_server_config: {client_auth_type: RequireAndVerifyClientCert}\n")
+	n.types(annasPassword, "login add sam --role support", 1, "http.roles.support")
+	n.types("", "login list", 0, "no logins")
 }
 
 // Only a right password opens, changes apply at once, and no accident opens the console.

@@ -6,16 +6,21 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/login"
 	"github.com/flowhound/flowhound/internal/peer"
 )
 
-// An agent logs in below the path of a proxy, finds a caller, and logs out. A session at a second
+// An agent logs in below the path of a proxy, takes a call, and logs out. A session at a second
 // appliance on the same host goes on, until its login is removed.
 func TestLogInAndOutInBrowser(t *testing.T) {
 	b, d := peer.Browse(t), startSupportDesk(t)
+	caller := d.search("desk", "ottoline").Hosts[0].Pseudonym
+	d.updateOttolineUntil(func() bool {
+		return strings.Contains(d.want(200, "anna", "GET tickets?host="+caller, ""), `"state":"notified"`)
+	})
 	proxy := httptest.NewServer(http.StripPrefix("/hound", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: d.HTTPAddress()})))
 	defer proxy.Close()
 	cfg := testConfig(t)
@@ -50,13 +55,18 @@ func TestLogInAndOutInBrowser(t *testing.T) {
 	b.Eval("document.querySelector('a.main').click()")
 	reads("Log out")
 	b.Faults = nil // the refusal
-	b.Eval("{ const box = document.querySelector('#find'); box.value = 'Natal'; box.form.requestSubmit() }")
+	b.Eval("{ const box = document.querySelector('#find'); box.value = 'Otto'; box.form.requestSubmit() }")
 	b.Await("document.querySelector('#lookup').open")
 	b.Eval("document.querySelector('#lookup .main').click()")
 	b.Await("document.querySelector('#looked-up a')")
 	b.Eval("document.querySelector('#looked-up a').click()")
-	b.Await("location.pathname === '/hound/host'")
-	reads("Log out")
+	reads("Has the caller cleaned up?")
+	reads("ottoline")
+	b.Eval("document.querySelector('#record-cleanup .main').click()")
+	reads("recorded by sam")
+	if len(b.Faults) > 0 {
+		t.Errorf("the pages ask for more than support may: %q", b.Faults)
+	}
 
 	b.Eval("document.querySelector('#log-out').click()")
 	reads("Password")
