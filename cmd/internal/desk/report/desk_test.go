@@ -145,7 +145,7 @@ func TestSelectTickets(t *testing.T) {
 func TestTicketsOverKeyRotation(t *testing.T) {
 	b := newBench(t)
 	b.cfg.Automatic = nil
-	b.infect("198.51.100.7")
+	b.infect("198.51.100.7", "198.51.100.8")
 	d, old := b.desk(), b.name("198.51.100.7")
 	b.must(b.poll(0, 1))
 	_, err := b.keys.Rotate()
@@ -156,6 +156,12 @@ func TestTicketsOverKeyRotation(t *testing.T) {
 		got := b.ticket(d, asked, api.TicketReview)
 		if got.Pseudonym != stored || !slices.Equal(got.Matches, []string{asked}) {
 			t.Errorf("%s: got %+v, want the ticket of %s", asked, got, stored)
+		}
+		keys, err := newKeyring(b.keys.Keys)
+		b.must(err)
+		st, err := d.excerpt(keys, []string{asked})
+		if err != nil || len(st.Customers) != 1 || st.Customers[renamed] == nil {
+			t.Errorf("%s: got the excerpt %+v, %v, want only %s", asked, st, err, renamed)
 		}
 	}
 	f(renamed, old)

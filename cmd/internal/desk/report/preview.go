@@ -172,7 +172,7 @@ func (d *Desk) Notices(g holder.Register, subscribersFile string, names []string
 		return nil, err
 	}
 	keys.useReportFile(subscribersFile)
-	st, err := d.store.loadFor(keys)
+	st, err := d.excerpt(keys, names)
 	if err != nil {
 		return nil, err
 	}
