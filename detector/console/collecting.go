@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/problem"
 )
 
 // collecting is what the API says of flows and accounting.
@@ -65,6 +66,9 @@ func (c collecting) flows() input {
 		return in
 	}
 	in.Tone = fineIf(working == len(c.exporters))
+	if rate == 0 && in.Tone == "fine" { // too short a pause to be a fault
+		in.Tone = ""
+	}
 	in.Figure = finding.English.Sprintf("%.0f", math.Ceil(rate))
 	in.Says = "a second"
 	routers := finding.Plural(len(c.exporters), "router")
@@ -89,7 +93,7 @@ func (c collecting) flowsOfCollectors() input {
 	}
 }
 
-func (c collecting) accounting() input {
+func (c collecting) accounting(problems []problem.Problem) input {
 	in := input{Name: "Accounting", Page: "routers"}
 	if c.Roles.Collector == nil {
 		in.Says = "Only the collectors know"
@@ -101,7 +105,8 @@ func (c collecting) accounting() input {
 		in.Detail = "Customers are known by address only"
 		return in
 	}
-	in.Tone = fineIf(a.Problem == "" && a.Leases > 0)
+	isIncomplete := slices.ContainsFunc(problems, func(p problem.Problem) bool { return p.Topic == "accounting" && p.Level == problem.Setup })
+	in.Tone = fineIf(a.Problem == "" && a.Leases > 0 && !isIncomplete)
 	in.Figure = finding.Plural(a.Leases, "lease")
 	in.Says = "known"
 	if share, isKnown := c.coverage(); isKnown {

@@ -29,7 +29,7 @@ func (s source) inputs(service api.ReportService, problems []problem.Problem) in
 	var feeds api.Feeds
 	_ = s.get("/api/v1/feeds", &feeds) // it fails only if the overview does
 	c := s.collecting()
-	rows := inputs{c.flows(), c.accounting(), feedsInput(feeds), noticesInput(service)}
+	rows := inputs{c.flows(), c.accounting(problems), feedsInput(feeds), noticesInput(service)}
 	for i := range rows {
 		row := &rows[i]
 		isItsFault := func(p problem.Problem) bool { return p.Level == problem.Fault && strings.EqualFold(p.Topic, row.Name) }
@@ -54,7 +54,7 @@ func (rows inputs) Summary() toned {
 	case len(faulty) > 0:
 		return toned{"check " + strings.Join(faulty, ", "), "warn"}
 	case slices.ContainsFunc(rows, func(row input) bool { return row.Tone == "" }):
-		return toned{Text: "no fault known"}
+		return toned{Text: "no warning"}
 	}
 	return toned{"all is arriving", "fine"}
 }

@@ -139,7 +139,10 @@ func TestIsDataArriving(t *testing.T) {
 	m.says("all is arriving", "4,000 a second 0 to 50 flows a second in the last 2 h", "2 of 2 routers, last packet 1 s ago",
 		"87 % of flows have a name None refused", "2 of 2 working", "All delivered To desk, garden")
 
-	m.checklist.Problems[0].Topic = "accounting"
+	m.checklist.Problems[1] = problem.Problem{Level: problem.Setup, Topic: "accounting"}
+	m.says("check accounting")
+
+	m.checklist.Problems = []problem.Problem{{Level: problem.Fault, Topic: "accounting", Title: "Reload"}}
 	m.feeds.Feeds[0].State = wire.FeedStale
 	m.tickets.Service.Outputs[1].Pending = 3
 	m.answers["exporters"] = []router{}
@@ -153,7 +156,7 @@ func TestIsDataArriving(t *testing.T) {
 	m.answers["status"] = json.RawMessage(`{"roles": {"collector": {}}}`)
 	m.says("Accounting Not set up", "No C2 feed is loaded", "Not sent from this node", "Only the node that sends")
 	m.answers["status"] = json.RawMessage(`{"roles": {"detector": {"collectors": [{"name": "ams"}]}}}`)
-	m.says("no fault known", "1 of 1 collectors", "Only the collectors know")
+	m.says("no warning", "1 of 1 collectors", "Only the collectors know")
 }
 
 func TestReaderIsNotAskedToJudge(t *testing.T) {

@@ -13,7 +13,7 @@ const hour = 3600e3; // ms
 // labels names evenly spaced times from begin to end, in the reader's time zone.
 function labels(begin, end) {
   const days = Math.round((end - begin) / (24 * hour));
-  let steps = 3;
+  let steps = end - begin < hour ? 1 : 3;
   let form = { month: "short", day: "numeric" };
   if (days < 3) {
     form = { weekday: "short", hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
