@@ -1885,6 +1885,9 @@ components:
             family:
               description: The malware family from the verdict.
               type: string
+            cleaned:
+              description: The number of members that it no longer convicts, because they have cleaned up.
+              type: integer
 
     Host:
       description: Everything that the latest epoch contains about one host.

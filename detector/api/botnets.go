@@ -97,7 +97,7 @@ func (c customers) splitBots(x *cases.Case) (infected []customer, hidden int) {
 		}
 		if h := c.of(m.Host.Pseudonym); h.List() == score.Infected {
 			infected = append(infected, h)
-		} else if m.Customer {
+		} else if m.Customer && !c.isCleanedSince(m.Host.Pseudonym, m.Flow.Evidence()) {
 			hidden++
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding/all"
 	"github.com/flowhound/flowhound/detector/score"
@@ -68,6 +69,8 @@ type BehaviourCase struct {
 	State  string `json:"state"`          // as that of a [Case]
 	Family string `json:"family,omitempty"`
 	Tally
+	// Cleaned counts the members that it no longer convicts, because they have cleaned up.
+	Cleaned int `json:"cleaned,omitempty"`
 }
 
 func (a *API) getOverview(w http.ResponseWriter, _ *http.Request) error {
@@ -136,9 +139,23 @@ func (c customers) casesOf(kind string, tallies map[kindInCase]Tally) []Behaviou
 	list := []BehaviourCase{}
 	for in, t := range tallies {
 		if x := c.known.Find(in.number); x != nil && in.kind == kind {
-			list = append(list, BehaviourCase{x.Number, x.Key, x.Judge().Says, x.State(), x.Verdict.Family, t})
+			list = append(list, BehaviourCase{x.Number, x.Key, x.Judge().Says, x.State(), x.Verdict.Family, t, c.countCleaned(x)})
 		}
 	}
 	slices.SortFunc(list, func(a, b BehaviourCase) int { return cmp.Or(b.Infected-a.Infected, cmp.Compare(a.Number, b.Number)) })
 	return list
+}
+
+func (c customers) countCleaned(x *cases.Case) (n int) {
+	convicts := func(p score.Part) bool { return p.Case == x.Number && p.Convicts() }
+	for _, m := range x.Members {
+		name := m.Host.Pseudonym
+		if !c.isCleanedSince(name, m.Flow.Evidence()) || c.isDismissed(x, name) {
+			continue
+		}
+		if !slices.ContainsFunc(c.lists.Of(name).Parts, convicts) {
+			n++
+		}
+	}
+	return n
 }

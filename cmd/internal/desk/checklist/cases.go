@@ -14,7 +14,7 @@ const casesTopic = "cases"
 // openCase is an open case that is not folded, with what has been done about its customers.
 type openCase struct {
 	api.ListedCase
-	convicts api.Tally
+	convicts api.BehaviourCase
 	tickets  map[string]int // by state; nil if it convicts nobody, or this node has no tickets
 }
 
@@ -44,12 +44,12 @@ func (l *list) undecided() (waiting []openCase, notified []uint32) {
 }
 
 // convictedByCase returns the customers of each case, by the behaviour that has most of them.
-func convictedByCase(behaviours []api.Behaviour) map[uint32]api.Tally {
-	tallies := map[uint32]api.Tally{}
+func convictedByCase(behaviours []api.Behaviour) map[uint32]api.BehaviourCase {
+	tallies := map[uint32]api.BehaviourCase{}
 	for _, b := range behaviours {
 		for _, c := range b.Cases {
 			if c.Infected > tallies[c.Number].Infected {
-				tallies[c.Number] = c.Tally
+				tallies[c.Number] = c
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func (c openCase) isNotified() bool {
 	}
 	hasNotices := c.tickets[api.TicketNotified] > 0
 	hasUnsent := c.tickets[api.TicketReview]+c.tickets[api.TicketHeld]+c.tickets[api.TicketUndelivered] > 0
-	convictsAll := c.convicts.Infected >= c.accused()
+	convictsAll := c.convicts.Infected+c.convicts.Cleaned >= c.accused()
 	return hasNotices && !hasUnsent && convictsAll
 }
 

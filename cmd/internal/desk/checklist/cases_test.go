@@ -56,6 +56,9 @@ func TestOrderOfDecisions(t *testing.T) {
 	scan.Hosts = 41 // one is only on the watch list, until a verdict
 	scan.SetCustomers(41)
 	f("notices sent", first+"Check case 1")
+	o.Behaviours[0].Cases[0].Cleaned = 1
+	f("Check case", "Nothing to do")
+	o.Behaviours[0].Cases[0].Cleaned = 0
 	scan.Dismissed = 1
 	f("Check case", "Nothing to do")
 
