@@ -79,7 +79,7 @@ func TestDismissInConsole(t *testing.T) {
 	v.Await("document.querySelector('#dismiss [name=by]').value === 'anna'")
 	save("a second look")
 	v.awaitText("#withdrawn", "a second look")
-	press("[id^=undo-]")
+	press("#withdrawn [id^=undo-]")
 	v.awaitText("#standing", "Infected: Spam")
 
 	v.Eval(`fetch("api/v1/cases/1/verdict", {method: "POST", headers: {"Content-Type": "application/json"}, body: '{"is": "harmless", "reason": "mistake"}'})`)

@@ -25,7 +25,7 @@ const form = el("form", { id: "record-cleanup", autocomplete: "off" },
 const undo = el("button", { type: "button", id: "undo-cleanup" });
 const fault = el("p", { class: "hot", role: "alert" });
 
-export const cleanupCard = el("section", { class: "card action", id: "cleanup" }, title, summary, form, undo, fault);
+export const cleanupCard = el("section", { class: "card action", id: "cleanup" }, title, summary, mayRecord ? [form, undo, fault] : null);
 
 let host; // that the card shows
 
@@ -91,8 +91,8 @@ export function showCleanup(call) {
   host = call.h;
   const hasOwnCleanup = Boolean(host.cleanup) && call.situation !== "moved";
   cleanupCard.hidden = !needsCleanup && !hasOwnCleanup;
-  form.hidden = !needsCleanup || !mayRecord;
-  undo.hidden = !hasOwnCleanup || !mayRecord;
+  form.hidden = !needsCleanup;
+  undo.hidden = !hasOwnCleanup;
   if (needsCleanup) ask(call);
   else if (hasOwnCleanup) confirm(host.cleanup);
 }
