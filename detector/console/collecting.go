@@ -158,7 +158,7 @@ func (h rateHistory) sparkline() *sparkline {
 	least, most := slices.Min(h.Rates), slices.Max(h.Rates)
 	var points []string
 	for i, rate := range h.Rates {
-		points = append(points, fmt.Sprintf("%.1f,%.1f", 72*float64(i)/(steps-1), 15-14*rate/max(most, 1)))
+		points = append(points, fmt.Sprintf("%.1f,%.1f", 72*float64(i)/(steps-1), 15-12*rate/max(most, 1)))
 	}
 	says := finding.English.Sprintf("%.0f to %.0f flows a second in the last %s", least, most, spanOfSeconds(steps*h.StepSeconds))
 	return &sparkline{strings.Join(points, " "), says}

@@ -60,22 +60,36 @@ func (o *overview) Noun() string {
 // toned is a text with the class of its colour: "", fine, warn or hot.
 type toned struct{ Text, Tone string }
 
-// Change compares the number with the oldest of the trend. It is empty in the first hour, while the list fills.
+// Change compares the number with an earlier one. It is empty on the first day, while the list fills.
 func (o *overview) Change() toned {
 	if o.Blind.Bad { // then fewer is no good news
 		return toned{"Flow data is missing", "hot"}
 	}
-	if len(o.Trend) == 0 || o.Epoch.End.Sub(o.Trend[0].Time) < time.Hour {
+	then, period := o.baseline()
+	switch more := o.Infected - then; {
+	case period == "":
 		return toned{}
-	}
-	period := span(o.Epoch.End.Sub(o.Trend[0].Time))
-	switch more := o.Infected - o.Trend[0].Infected; {
 	case more > 0:
 		return toned{finding.English.Sprintf("%d more than %s ago", more, period), "warn"}
 	case more < 0:
 		return toned{finding.English.Sprintf("%d fewer than %s ago", -more, period), "fine"}
 	}
 	return toned{Text: "as many as " + period + " ago"}
+}
+
+// baseline returns the number of a week ago, or else of a day ago. period is "" if the trend is shorter.
+func (o *overview) baseline() (infected int, period string) {
+	const day = 24 * time.Hour
+	const nearlyAWeek = 7*day - 2*time.Hour // the trend keeps no more than a week
+	for _, p := range o.Trend {
+		switch age := o.Epoch.End.Sub(p.Time); {
+		case age >= nearlyAWeek:
+			return p.Infected, "a week"
+		case age >= day:
+			infected, period = p.Infected, "a day"
+		}
+	}
+	return infected, period
 }
 
 // Idle returns the number of infected customers that are not active.

@@ -59,7 +59,7 @@ func newMorning(t *testing.T) *morning {
 	type object = map[string]any
 	now := time.Now()
 	server, former := "p1.1."+strings.Repeat("a", 26), "p1.1."+strings.Repeat("b", 26)
-	moved := &api.CaseServer{Pseudonym: server, Proto: 6, Port: 5976, Parent: former, FirstUsed: now.Add(-3 * time.Hour)}
+	moved := &api.CaseServer{Pseudonym: server, Proto: 6, Port: 5976, Parent: former, ListedSince: now.Add(-3 * time.Hour)}
 	scan := api.Tally{Infected: 1200, Active: 900, New: 30}
 	m := &morning{t: t}
 	m.overview = api.Overview{
@@ -114,7 +114,7 @@ func TestOverview(t *testing.T) {
 	m.says("<b>It</b> has changed. kill -HUP 7", "1 thing needs your decision", "Is p1.1.bbbbbb a C2 server?", "Judge case 17",
 		"412 infected 100 %", "389 notified 94 % Rest: 14 in review, 9 awaiting accounting 214 cleaned",
 		"171 verified 41 % Rest: 24 not known yet, 19 returned", "21 walled, 3 on probation",
-		"30 new in 24 h", "1,200 customers 23 more than 7 days ago", "900 active, 300 idle", "7 quiet",
+		"30 new in 24 h", "1,200 customers 23 more than a week ago", "900 active, 300 idle", "7 quiet",
 		"Unknown case 17 needs a verdict", "<b>qakbot</b> case 3 expires", "Port scan, TCP 23",
 		"mirai case 12 confirmed p1.1.aaaaaa TCP 5976 moved", "from p1.1.bbbbbb and 2,998 more servers",
 		"case 2 notices sent None known: 2,733 outside peers", "without a known botnet: 21 customers", "Port scan (1,200)")
@@ -123,7 +123,9 @@ func TestOverview(t *testing.T) {
 	}
 	m.says("Botnets 12 of 504", "mirai case 12")
 	m.overview.CustomersKnown = false
-	m.says("1,200 hosts")
+	now := m.overview.Epoch.End
+	m.overview.Trend = []api.TrendPoint{{Time: now.Add(-30 * time.Hour)}, {Time: now.Add(-24 * time.Hour), Infected: 1177}, {Time: now, Infected: 1200}}
+	m.says("1,200 hosts 23 more than a day ago")
 
 	m.overview = api.Overview{CustomersKnown: true, Epoch: m.overview.Epoch, Trend: m.overview.Trend}
 	m.checklist, m.tickets.Stages = problem.List{}, nil

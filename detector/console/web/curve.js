@@ -5,7 +5,9 @@ import { count, now } from "./words.js";
 // ceiling returns a round number above n, so that the line does not touch the top.
 function ceiling(n) {
   const power = 10 ** Math.floor(Math.log10(n || 1));
-  return [2, 4, 6, 8, 10, 20].map((step) => step * power).find((top) => top > 1.05 * n);
+  const tops = [12, 16, 20, 30, 40, 60, 80, 100, 120].map((tenths) => (tenths * power) / 10);
+  const hasWholeHalf = (top) => top % 2 === 0;
+  return tops.filter(hasWholeHalf).find((top) => top > 1.05 * n);
 }
 
 const hour = 3600e3; // ms

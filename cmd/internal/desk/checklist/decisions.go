@@ -43,7 +43,10 @@ func (l *list) checkDecisions() {
 		if listed > 0 {
 			what = "more case"
 		}
-		l.decide(casesTopic, entry{title: "Triage " + finding.Plural(others, what), page: "cases", action: "Triage cases"})
+		l.decide(casesTopic, entry{
+			title: "Triage " + finding.Plural(others, what), page: "cases", action: "Triage cases",
+			text: "Check the indicators of each, and set a verdict.",
+		})
 	}
 	l.checkUnreadReports()
 }
