@@ -101,7 +101,8 @@ func (o outbreak) configure() string {
 }
 
 func (o outbreak) export() {
-	traffic := &situations{rng: rand.New(rand.NewPCG(1, 0)), begin: time.Now().Add(-2 * time.Minute)}
+	traffic := &situations{rng: rand.New(rand.NewPCG(1, 0)), begin: time.Now().Add(time.Second)}
+	time.Sleep(ispRound) // a line names no flow from before it was loaded
 	for i := range outbreakTickets {
 		if server := i / botsPerServer; server < outbreakServers {
 			traffic.sometime(subscriber.Address(i), outsider(46, server), 4444, request)
