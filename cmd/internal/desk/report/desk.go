@@ -179,11 +179,9 @@ func (x *index) choose(s Selection, asked map[string][]string, cursors map[strin
 	now := time.Now()
 	standings := census{}
 	isAsked := func(name string) bool { return len(asked[name]) > 0 }
-	for i := range x.entries {
-		e := &x.entries[i]
+	for _, e := range x.byCase[s.Case] {
 		fitsName := len(s.Pseudonyms) == 0 || isAsked(e.name) || slices.ContainsFunc(e.sources, isAsked)
-		fitsCase := s.Case == 0 || slices.Contains(e.cases, s.Case)
-		if !fitsName || !fitsCase {
+		if !fitsName {
 			continue
 		}
 		isLacking := x.isLacking(e, delivered)

@@ -32,6 +32,7 @@ type index struct {
 	refused    map[string]int      // the mails that are set aside, by output
 	refusedBy  map[string][]string // the outputs that have refused a mail, by its customer
 	entries    []entry             // in the order of [api.Tickets]
+	byCase     map[uint32][]*entry // in that order; all are under 0
 	courses    []course
 	unsent     map[string][]unsent // by customer
 	wordings   map[string]advice.Wording
@@ -102,6 +103,16 @@ func (x *index) setQueued(newest map[string]uint64) {
 // order completes an index that has all its entries.
 func (x *index) order() {
 	slices.SortFunc(x.entries, compareEntries)
+	x.byCase = map[uint32][]*entry{}
+	for i := range x.entries {
+		e := &x.entries[i]
+		x.byCase[0] = append(x.byCase[0], e)
+		for _, number := range e.cases {
+			if number != 0 {
+				x.byCase[number] = append(x.byCase[number], e)
+			}
+		}
+	}
 	if len(x.entries) > 0 {
 		_, x.generation, _ = flow.ParsePseudonym(x.entries[0].name)
 	}
