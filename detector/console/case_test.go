@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/internal/peer"
 )
@@ -54,6 +55,9 @@ func (c *botnetCase) add(n int, t api.IndexedTicket, servers ...int) {
 		if t.State != api.TicketQuiet {
 			m := api.CaseMember{Pseudonym: t.Pseudonym, Since: c.Since, Customer: true, BotScore: 95, ActsAs: finding.Bot, KnownBot: t.Walled}
 			m.Server, m.LastContact = nthServer(servers[0]), c.Seen
+			if t.Walled {
+				m.LastContact = c.Seen.Add(-2 * time.Hour)
+			}
 			c.Members = append(c.Members, m)
 		}
 	}
@@ -68,6 +72,9 @@ func (c *botnetCase) serveTickets(w http.ResponseWriter, r *http.Request) {
 	for _, t := range c.index {
 		if slices.Contains(query["pseudonym"], t.Pseudonym) {
 			ticket := api.Ticket{Pseudonym: t.Pseudonym, State: t.State}
+			if t.Stage == api.StageVerified {
+				ticket.Findings = []score.Part{{Kind: "c2", Server: nthServer(0)}}
+			}
 			if t.Walled {
 				ticket.Garden = &api.TicketGarden{State: api.GardenWalled}
 			}
@@ -118,7 +125,7 @@ func (r caseReader) click(selector string) {
 func (r caseReader) isSmall(what string) {
 	r.t.Helper()
 	size := r.Eval(`[...new Map(performance.getEntries().map((e) => [e.name, e.decodedBodySize ?? 0])).values()].reduce((a, b) => a + b)`).(float64)
-	r.t.Logf("%s: %.0f kB", what, size/1000)
+	r.t.Logf("%s: %.0f kB, %.0f ms after the page was opened", what, size/1000, r.Eval("performance.now()"))
 	if size > 400_000 {
 		r.t.Errorf("%s: got %.0f bytes, want at most 400 kB", what, size)
 	}
@@ -140,7 +147,7 @@ func movedBotnet(factor int) *botnetCase {
 	c.add(3*factor, api.IndexedTicket{State: api.TicketNotified, Walled: true}, 1, 0, 3)
 	c.add(2*factor, api.IndexedTicket{State: api.TicketReview}, 1)
 	c.add(2*factor, api.IndexedTicket{State: api.TicketQuiet, Stage: api.StageUnverified}, 0)
-	c.add(4*factor, api.IndexedTicket{State: api.TicketQuiet, Stage: api.StageVerified}, 0)
+	c.add(4*factor, api.IndexedTicket{State: api.TicketQuiet, Stage: api.StageVerified}) // only their tickets still name server 0
 	return c
 }
 
@@ -192,7 +199,7 @@ func TestCaseWithThreeThousandCustomers(t *testing.T) {
 	c := movedBotnet(125)
 	r.open(c, "")
 	r.isSmall("3,000 customers")
-	r.has("main", "2,250 of its 3,000 customers", "Send the first 100 notices", "2,000 moved", "375 walled", "30 of 3,000 customers drawn", "1 to 25 of 3,000")
+	r.has("main", "2,250 of its 3,000 customers", "Send the first 100 notices", "2,000 moved", "375 walled", "31 of 3,000 customers drawn", "1 to 25 of 3,000")
 	r.counts("#members [data-reveal]", 25)
 
 	r.open(c, "&view=verified&offset=9999")

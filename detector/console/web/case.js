@@ -110,7 +110,7 @@ function drawing(view) {
   if (counts.outside) hosts.push(plural(counts.outside, "outside host"));
   const note = hosts.join(", ");
   if (view.picture) return card("Who talks to whom", note, picture(view), size(c));
-  if (view.graph) return card("Who talks to whom", note, graph(view.graph, c), size(c));
+  if (view.graph) return card("Who talks to whom", "Without the hosts that have left", graph(view.graph, c), size(c));
   return card("Timeline", note, activity(view), size(c));
 }
 

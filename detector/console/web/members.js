@@ -1,5 +1,5 @@
 // Lists the customers of a case with their tickets, a page at a time, and exports them.
-import { isCampaign } from "./campaign.js";
+import { capital, isCampaign } from "./campaign.js";
 import { cell } from "./csv.js";
 import { el, save, table } from "./dom.js";
 import { behaviour, flow } from "./findings.js";
@@ -42,14 +42,14 @@ function line(m) {
 function evidence(c, m) {
   if (m.view === "verified") return "None since, while the line was in use";
   if (m.view === "cleaned") return "None since; not verified yet";
-  if (m.finding && !isCampaign(c)) return m.finding;
+  if (m.finding && !isCampaign(c)) return capital(m.finding);
   const kinds = new Set([...m.server ? ["c2"] : [], ...m.ticket?.kinds ?? []]);
   const parts = [...kinds].map((kind) => behaviour({ kind }));
   const namesOther = [...kinds].some((kind) => kind !== "c2");
-  if (m.known_bot && !namesOther) parts.push("known bot");
-  if (isCampaign(c)) return parts.join(", ") || "Only a client of these servers";
-  if (m.partners) parts.push(`${plural(m.partners, "peer")} in this case`);
-  return parts.join(", ") || "None that counts now";
+  if (m.known_bot && !namesOther) parts.push("Known bot");
+  if (isCampaign(c)) return parts.join(" · ") || "Only a client of these servers";
+  if (m.partners && !c.key) parts.unshift(`${plural(m.partners, "peer")} in this case`);
+  return parts.join(" · ") || "None that counts now";
 }
 
 // particulars is the tooltip of the evidence. The host's page has them too.
@@ -69,7 +69,7 @@ export const joined = (m) => Date.parse(m.since) > 0 ? m.since : undefined;
 
 function columnsOf({ case: c, sender, customers }) {
   const isOutside = shownView === "outside";
-  const columns = [{ heading: [isOutside ? "Host" : "Customer", "name"], draw: name }];
+  const columns = [{ heading: [isOutside || shownView === "left" ? "Host" : "Customer", "name"], draw: name }];
   if (sender.set_up && !isOutside) columns.push({ heading: ["Ticket", "wide"], draw: ticket });
   if (customers.rows.some((m) => m.ticket?.garden)) columns.push({ heading: ["Line", "wide"], draw: line });
   columns.push(
@@ -117,7 +117,7 @@ function exportButton(c) {
     exportState.textContent = "Exporting…";
     exportState.textContent = await exportView(c).then(() => "", explain);
   });
-  return [exportState, button];
+  return el("span", {}, exportState, " ", button);
 }
 
 function foot({ case: c, customers, sender }) {

@@ -57,7 +57,7 @@ const nodeTitles = {
 function node(s) {
   const isNew = s.successor && s.standing === "confirmed";
   return box(s.top, nodeHeight, el("p", { class: `node ${s.tone}` },
-    el("small", {}, isNew ? "New C2 server" : nodeTitles[s.standing], s.count > 1 ? `, pool of ${count(s.count)}` : null),
+    el("small", {}, isNew ? "New C2 server" : nodeTitles[s.standing], s.count > 1 ? el("span", { class: "more" }, `, pool of ${count(s.count)}`) : null),
     el("strong", {}, nameOf(s.pseudonym), s.count > 1 ? ", …" : null),
     el("small", {}, ownerOf(s.pseudonym))));
 }
@@ -70,12 +70,12 @@ function move(s, i, nodes) {
   return box(top, below.top - top, el("p", { class: "move" }, el("span", {}, "↑ moved ", ago(s.listed_since))));
 }
 
-// linesTo returns the links of the node at a place. Those of a cleaned or walled line carry no traffic now.
+// linesTo returns the links of the node at a place. Those of a cleaned or quiet customer carry no traffic now.
 function linesTo(s, place, dots) {
   const linked = dots.filter((dot) => dot.nodes.includes(place));
   return linked.map((dot, i) => {
     const end = s.top + nodeHeight / 2 + 1.4 * (i - (linked.length - 1) / 2);
-    const hasEnded = (dot.cleaned || dot.walled) && s.tone !== "spared";
+    const hasEnded = (dot.cleaned || dot.quiet) && s.tone !== "spared";
     return { kind: hasEnded ? "past" : s.tone, d: `M0 ${dot.y}C55 ${dot.y} 45 ${end} 100 ${end}` };
   });
 }
@@ -93,7 +93,7 @@ const mark = ({ kind, d }) => (strokes[kind] ?? [kind]).map((name) => svg("path"
 function legend(c, marks) {
   const meanings = {
     known: "known bot", plain: "customer", cleaned: "cleaned",
-    live: "traffic now", suspect: "suspected C2 traffic", past: "earlier", spared: "does not count",
+    live: "recent traffic", suspect: "suspected C2 traffic", past: "earlier", spared: "does not count",
   };
   if (isCampaign(c)) {
     meanings.live = "C2 traffic now";

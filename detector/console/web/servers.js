@@ -84,11 +84,12 @@ function lane(c, s, begin) {
   const at = (time) => Math.min(100, 100 * (Date.parse(time) - begin) / (now() - begin));
   const end = Math.max(1, at(to));
   const start = Math.min(at(from), end - 1); // a short use stays visible
+  const goesOn = s.in_use && s.standing !== "victim"; // a flood may last only seconds
   return [
     svg("svg", { class: "lane", role: "img", "aria-label": `From ${distance(from)} until ${distance(to)}` },
       svg("line", { class: "track", x2: "100%", y1: 7, y2: 7 }),
       svg("line", { class: tone(c, s), x1: `${start}%`, x2: `${end}%`, y1: 7, y2: 7 })),
-    el("small", {}, s.in_use ? ["first seen ", ago(from)] : ["until ", ago(to)]),
+    el("small", {}, goesOn ? ["first seen ", ago(from)] : ["until ", ago(to)]),
   ];
 }
 

@@ -9,7 +9,7 @@ import (
 
 const (
 	maxNodes = 4
-	maxDots  = 30 // of all groups, unless each needs its minDots
+	maxDots  = 30 // of all groups, before each is rounded up
 	minDots  = 3
 )
 
@@ -44,7 +44,7 @@ type Group struct {
 // Dot is a customer.
 type Dot struct {
 	KnownBot bool  `json:"known_bot"`
-	Walled   bool  `json:"walled"`
+	Quiet    bool  `json:"quiet"` // it has had no contact lately
 	Nodes    []int `json:"nodes"` // places in [Picture.Nodes]
 }
 
@@ -57,7 +57,7 @@ func pictureOf(get Getter, c *api.CaseDetails, pools []Pool, customers []Custome
 		return nil
 	}
 	p := &Picture{Nodes: nodesOf(pools)}
-	var links []clients
+	var links []clients // by node
 	for _, node := range p.Nodes {
 		links = append(links, linksOf(get, c, node))
 	}
@@ -68,12 +68,18 @@ func pictureOf(get Getter, c *api.CaseDetails, pools []Pool, customers []Custome
 		members[name] = append(members[name], &customers[i])
 	}
 	for _, name := range groupOrder {
-		if some := members[name]; len(some) > 0 {
-			share := maxDots * len(some) / len(customers)
-			g := newGroup(name, some)
-			g.Dots = sample(some, max(minDots, share), links)
-			p.Groups = append(p.Groups, g)
+		all := members[name]
+		if len(all) == 0 {
+			continue
 		}
+		share := (maxDots*len(all) + len(customers) - 1) / len(customers)
+		drawn := sample(all, max(minDots, share))
+		_ = addTickets(get, drawn) // without them fewer links are known
+		g := newGroup(name, all)
+		for i := range drawn {
+			g.Dots = append(g.Dots, p.dotOf(c, &drawn[i], links))
+		}
+		p.Groups = append(p.Groups, g)
 	}
 	return p
 }
@@ -175,19 +181,25 @@ func newGroup(name string, members []*Customer) Group {
 	return g
 }
 
-// sample returns at most n members as dots. links has the clients of each node.
-func sample(members []*Customer, n int, links []clients) []Dot {
-	dots := make([]Dot, min(n, len(members)))
-	for i := range dots {
-		x := members[i*len(members)/len(dots)]
-		dots[i] = Dot{KnownBot: x.KnownBot, Walled: x.indexed.Walled, Nodes: []int{}}
-		for node, known := range links {
-			if known[x.Pseudonym] {
-				dots[i].Nodes = append(dots[i].Nodes, node)
-			}
+// sample returns copies of at most n members.
+func sample(members []*Customer, n int) []Customer {
+	some := make([]Customer, min(n, len(members)))
+	for i := range some {
+		some[i] = *members[i*len(members)/len(some)]
+	}
+	return some
+}
+
+// dotOf also links a customer with the servers in its ticket, which outlasts what the case remembers.
+func (p *Picture) dotOf(c *api.CaseDetails, x *Customer, links []clients) Dot {
+	dot := Dot{KnownBot: x.KnownBot, Quiet: !isRecent(c, x.LastContact), Nodes: []int{}}
+	isInTicket := func(server string) bool { return x.Ticket != nil && slices.Contains(x.Ticket.servers, server) }
+	for i, node := range p.Nodes {
+		if links[i][x.Pseudonym] || slices.ContainsFunc(node.hosts, isInTicket) {
+			dot.Nodes = append(dot.Nodes, i)
 		}
 	}
-	return dots
+	return dot
 }
 
 // Graph is what is drawn of [api.CaseLinks].

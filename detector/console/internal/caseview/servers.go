@@ -126,7 +126,6 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// isInUse allows the pause of [api.Cases.Active].
 func isInUse(c *api.CaseDetails, s api.CaseServer) bool {
 	switch {
 	case c.Life == cases.Gone:
@@ -134,8 +133,13 @@ func isInUse(c *api.CaseDetails, s api.CaseServer) bool {
 	case s.LastUsed.IsZero(): // it is known only from the verdict on
 		return s.Clients > 0
 	}
+	return isRecent(c, s.LastUsed)
+}
+
+// isRecent allows the pause of [api.Cases.Active].
+func isRecent(c *api.CaseDetails, contact time.Time) bool {
 	pause := max(time.Hour, 2*time.Duration(c.PeriodSeconds)*time.Second)
-	return c.Seen.Sub(s.LastUsed) <= pause
+	return c.Seen.Sub(contact) <= pause
 }
 
 // handOver notes that a server has a successor.

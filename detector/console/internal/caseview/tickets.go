@@ -53,12 +53,15 @@ type Ticket struct {
 	Garden   *api.TicketGarden `json:"garden,omitempty"`
 	Kinds    []string          `json:"kinds"` // of its findings
 	LastSeen time.Time         `json:"last_seen,omitzero"`
+
+	servers []string // that its findings name
 }
 
 func newTicket(t *api.Ticket) *Ticket {
 	short := &Ticket{Label: t.Label, Garden: t.Garden, Kinds: []string{}}
 	for _, p := range t.Findings {
 		short.see(p.Kind, p.Time)
+		short.servers = append(short.servers, p.Server)
 	}
 	for _, a := range t.Activities {
 		short.see(a.Kind, a.Last)
