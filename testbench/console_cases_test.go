@@ -92,7 +92,7 @@ func TestConsoleOfC2Cases(t *testing.T) {
 	v.check("the effect of a verdict")
 	v.Eval("document.querySelector('#judge .main').click()")
 	v.awaitText(".heading .state.fine", "harmless")
-	look("c2-overview", "", found[largest].Says)
+	look("c2-overview", "", "Check case "+v.botnet+": C2 connection, 105 customers")
 
 	page := "case?number=" + v.botnet
 	look("c2-case", page, "1 to 25 of 105")
