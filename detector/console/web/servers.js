@@ -17,8 +17,10 @@ export function revealServers(view) {
   return revealOnce(showsAll ? { case: view.case.number } : { pseudonyms }, pseudonyms.join());
 }
 
-function addresses(s) {
-  const links = s.named.map((pseudonym, i) => [i ? ", " : null, el("a", { href: hostPage(pseudonym), id: `server-${pseudonym}` }, nameOf(pseudonym))]);
+function addresses(s, revealed) {
+  const address = (pseudonym) => revealed.find((h) => h.pseudonym === pseudonym)?.address ?? pseudonym;
+  const sorted = s.named.toSorted((a, b) => address(a).localeCompare(address(b), "en", { numeric: true }));
+  const links = sorted.map((pseudonym, i) => [i ? ", " : null, el("a", { href: hostPage(pseudonym), id: `server-${pseudonym}` }, nameOf(pseudonym))]);
   const more = s.count > s.named.length ? ", …" : null;
   return [el("span", {}, links, more), el("small", {}, ports(s), s.count > 1 ? `, a pool of ${count(s.count)}` : null)];
 }
@@ -112,7 +114,8 @@ export function servers(view, revealed) {
     [isAttack ? "Address" : "Server", "name"], ["Owner", "wide"], ["Counts as C2?", "wide why"], [isAttack ? "Attackers" : "Clients", "n"],
     [`${isAttack ? "Attack" : "Use"} in the last ${span((now() - begin) / 1000)}`, "wide use"],
   ];
-  const row = (s) => [addresses(s), owners(s, revealed?.hosts ?? []), [answers[s.standing](c, s), reasons(s)], clients(s), lane(c, s, begin)];
+  const hosts = revealed?.hosts ?? [];
+  const row = (s) => [addresses(s, hosts), owners(s, hosts), [answers[s.standing](c, s), reasons(s)], clients(s), lane(c, s, begin)];
   const hasChoice = isCampaign(c) && isConfirmed(c);
   return el("section", { id: "servers", class: "card" },
     el("div", { class: "title" }, el("h2", {}, title),
