@@ -134,9 +134,8 @@ var demoCallers = map[string]string{
 
 func (d keptDemo) checkCallers() {
 	for name, want := range demoCallers {
-		if got := d.standing(d.find(name)); got != want {
-			d.t.Errorf("%s: got %q, want %q", name, got, want)
-		}
+		pseudonym := d.find(name)
+		d.await(name+" that is "+want, hangTimeout, func() bool { return d.standing(pseudonym) == want })
 	}
 	problems := d.get("/api/v1/problems")
 	if regexp.MustCompile(`"level":"(fault|setup)"`).Match(problems) {
