@@ -76,10 +76,13 @@ func TestDemoJSON(t *testing.T) {
 	t.Parallel()
 	peer.Slow(t, "runs the demo")
 	var out, said peer.Said
-	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--output", "json", "--hosts", "5000"}, nil, &out, &said)
+	code := cli.Run(t.Context(), newRoot(), []string{"demo", "--output", "json", "--hosts", "30000", "--probes", "20", "--web", "5"}, nil, &out, &said)
 	var got testbench.DemoResult
 	if err := json.Unmarshal([]byte(out.String()), &got); err != nil || code != 0 {
 		t.Fatalf("exit status %d, error %v:\n%s%s", code, err, out.String(), said.String())
+	}
+	if got.Unlisted == nil || got.Unlisted.Move == nil {
+		t.Fatalf("no move in %s", out.String())
 	}
 	move := got.Unlisted.Move
 	if move.PoolLeftOut == "" || !strings.Contains(move.Event, "has taken over 30 bots") {

@@ -14,8 +14,11 @@ import (
 // Each step of this file asks the appliance, and either prints its part of the story or fails.
 
 // say prints a line of the story with its time. The text may have 60 characters.
-func (d *Demo) say(topic, format string, args ...any) {
-	fmt.Fprintf(d.out, "%s  %-8s %s\n", time.Now().Format("Mon 15:04"), topic, fmt.Sprintf(format, args...))
+func (d *Demo) say(topic, format string, args ...any) { d.sayAt(time.Now(), topic, format, args...) }
+
+// sayAt is say for an event whose time the console shows.
+func (d *Demo) sayAt(at time.Time, topic, format string, args ...any) {
+	fmt.Fprintf(d.out, "%s  %-8s %s\n", at.Local().Format("Mon 15:04"), topic, fmt.Sprintf(format, args...))
 }
 
 // add continues what say has printed.
@@ -75,7 +78,7 @@ func (d *Demo) tellVerdict(words []string) error {
 	if s.ListedBy != s.of.Number || benign.ListedBy != 0 {
 		return fmt.Errorf("case %d: want %s confirmed, and %s left out", s.of.Number, s, benign)
 	}
-	d.say("verdict", "The desk confirms %s; %s is left out.", s.of.Family, benign.host.Owner)
+	d.sayAt(s.of.Verdict.Time, "verdict", "The desk confirms %s; %s is left out.", s.of.Family, benign.host.Owner)
 	return nil
 }
 
@@ -103,16 +106,17 @@ func (d *Demo) tellGarden(words []string) error {
 	if err != nil {
 		return err
 	}
-	d.say("garden", "%s goes on, and is walled %.0f h after its notice.", words[0], t.Garden.Since.Sub(t.FirstNotice).Hours())
+	d.sayAt(t.Garden.Since, "garden", "%s goes on, and is walled %.0f h after its notice.", words[0], t.Garden.Since.Sub(t.FirstNotice).Hours())
 	return nil
 }
 
 // tellClaim takes a walled line that has just called.
 func (d *Demo) tellClaim(words []string) error {
-	if _, err := d.ticketInGarden(words[0], api.GardenProbation); err != nil {
+	t, err := d.ticketInGarden(words[0], api.GardenProbation)
+	if err != nil {
 		return err
 	}
-	d.say("claim", "%s reports a cleanup, and is let out on probation.", words[0])
+	d.sayAt(t.Cleaned, "claim", "%s reports a cleanup, and is let out on probation.", words[0])
 	return nil
 }
 
@@ -126,7 +130,7 @@ func (d *Demo) tellReturn(words []string) error {
 	if !slices.ContainsFunc(t.History, isReturn) {
 		return fmt.Errorf("the ticket of %s has not returned", words[0])
 	}
-	d.say("return", "The claim was false: the bot is back, and the line walled.")
+	d.sayAt(t.Garden.Since, "return", "The claim was false: the bot is back, and the line walled.")
 	return nil
 }
 
@@ -152,7 +156,7 @@ func (d *Demo) tellMove(words []string) error {
 	if !s.Successor {
 		return fmt.Errorf("%s has inherited no verdict", s)
 	}
-	d.say("move", "%s has moved to %s.", s.of.Family, s)
+	d.sayAt(s.ListedSince, "move", "%s has moved to %s.", s.of.Family, s)
 	d.add("The verdict follows its %d bots, with no new decision.", s.Clients)
 	return nil
 }
