@@ -65,7 +65,7 @@ func Faults(ctx context.Context, c Config, faults int, each func(Round) error) (
 			err = t.compare(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("%q: %w%s", round.Faults, err, t.ring.said())
+			return fmt.Errorf("%q: %w%s", round.Faults, err, t.ring.said(ctx))
 		}
 		if err := each(round); err != nil {
 			return err
@@ -74,10 +74,19 @@ func Faults(ctx context.Context, c Config, faults int, each func(Round) error) (
 	return nil
 }
 
-// said returns what each member has logged last.
-func (r *ring) said() (text string) {
+// said returns what each member has logged last, and its view of the ring. A stalled ring logs no warning.
+func (r *ring) said(ctx context.Context) (text string) {
 	for _, m := range r.members {
 		text += fmt.Sprintf("\n%s said:\n%s", m.name, lastLines(m.Said()))
+		for _, path := range []string{"/api/v1/status", "/api/v1/members"} {
+			soon, cancel := context.WithTimeout(ctx, time.Second) // it may be stopped
+			answer, err := m.read(soon, path)
+			cancel()
+			if err != nil {
+				answer = []byte(err.Error())
+			}
+			text += fmt.Sprintf("\n%s: %s", path, answer)
+		}
 	}
 	return text
 }
