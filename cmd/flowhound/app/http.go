@@ -49,7 +49,7 @@ type httpServer struct {
 
 func newHTTPServer(cfg HTTPConfig, stateDir string, handler http.Handler, logger *slog.Logger) *httpServer {
 	s := &httpServer{cfg: cfg, logins: newLogins(cfg, stateDir, logger), logger: logger, group: lifecycle.NewGroup(context.Background())}
-	s.handler = cfg.guard(withhold(cfg.unguarded(), s.logins.admit(inPieces(handler, patience))))
+	s.handler = cfg.guard(withhold(cfg.unguarded(), compressed(s.logins.admit(inPieces(handler, patience)))))
 	return s
 }
 
