@@ -31,16 +31,14 @@ func TestAddressesInConsole(t *testing.T) {
 	v := viewer{Browser: b, t: t, base: "http://" + a.HTTPAddress() + "/"}
 	v.Screen(390, 844, "dark")
 	v.logIn("desk")
-	v.look("", "Find a customer")
+	v.look("", "Infected now")
 	v.keep("overview")
 
 	v.Screen(390, 844, "dark")
-	v.search(silentCaller)
-	v.awaitText("#looked-up", "No traffic")
+	v.search("192.0.2.99")
+	v.awaitText("#looked-up", "Not a customer")
 	v.check("the answer to a search")
 	v.keep("search")
-	v.searchAgain("192.0.2.99")
-	v.awaitText("#looked-up", "Not a customer")
 	v.searchAgain("100.64.0.0/29")
 	v.awaitText("#looked-up", "Subscriber "+accountName(0)+": infected")
 	v.check("the hosts of a prefix")
@@ -49,29 +47,31 @@ func TestAddressesInConsole(t *testing.T) {
 	v.awaitText("#lookup [role=alert]", "too many hosts")
 	v.searchAtATime()
 	v.searchAgain(cleanCaller)
-	v.awaitText("h1", "Not on the infected list")
+	v.awaitText("h1", cleanCaller)
+	v.awaitText("#state", "no sign")
+	v.search(silentCaller)
+	v.awaitText("#looked-up", "No traffic")
 
-	v.open("customers", "Find a customer")
+	v.open("customers", accountName(0)) // the search's reason stands
 	v.keep("customers")
-	v.search(accountName(0))
-	v.awaitText("h1", "Infected")
-	v.showAddress(accountName(0), callingBot, "held by "+accountName(0))
+	v.enter(accountName(0))
+	v.awaitText("h1", accountName(0))
+	v.Eval("document.querySelector('#evidence summary').click()")
+	v.showsAddress("Infected", callingBot, "held by "+accountName(0))
 	v.keep("host")
 	exportConnection(t, a, callingBot, "192.0.2.80", 993)
 	v.awaitText("main", "TCP 993") // the page was drawn again
 	v.awaitText("#address", callingBot)
 
-	v.open(v.Eval("document.querySelector('.findings a').getAttribute('href')").(string), "Show address of the server")
-	v.showAddress(wronglyListed, "Named by demo-feed", "2 clients on TCP 8443", "kB", "harmless: mistake")
+	v.open(v.Eval("document.querySelector('#evidence a[href^=case]').getAttribute('href')").(string), wronglyListed)
+	v.Eval("document.querySelector('#wrong-entry').open = true")
+	v.showsAddress("Named by demo-feed", "2 clients on TCP 8443", "kB", "harmless: mistake")
 	v.keep("case")
 	v.wantNothingKept()
-	v.Open(v.Eval("location.href").(string))
-	v.awaitText("#address", "Show address")
 
 	v.logIn("anna")
-	v.open("customers", "Find a customer")
-	v.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", callingBot))
-	v.Eval("document.querySelector('.find button').click()")
+	v.open("customers", "infected customers")
+	v.enter(callingBot)
 	v.awaitText("#unsearched[open]", `login "anna" is not in http.roles.reveal`)
 	v.check("the explanation of a search")
 	v.keep("unsearched")
@@ -152,11 +152,17 @@ func (v *viewer) awaitText(selector, text string) {
 	v.Await(fmt.Sprintf("document.querySelector(%q)?.innerText.includes(%q)", selector, text))
 }
 
-// search types a text into the search box, and accepts the reason that is offered.
+// enter types a text into the header's search box.
+func (v *viewer) enter(text string) {
+	v.t.Helper()
+	v.Eval(fmt.Sprintf("document.querySelector('#find').value = %q", text))
+	v.Eval("document.querySelector('.find').requestSubmit()")
+}
+
+// search finds an address, and accepts the reason that is offered.
 func (v *viewer) search(text string) {
 	v.t.Helper()
-	v.Eval(fmt.Sprintf("document.querySelector('#search').value = %q", text))
-	v.Eval("document.querySelector('.find button').click()")
+	v.enter(text)
 	v.Await("document.querySelector('#lookup').open")
 	v.Eval("document.querySelector('#lookup .main').click()")
 }
@@ -192,15 +198,11 @@ func (v *viewer) searchAtATime() {
 	enter("")
 }
 
-// showAddress gives a reason, and waits for some texts where the button was.
-func (v *viewer) showAddress(want ...string) {
+// showsAddress waits for some texts that need the right.
+func (v *viewer) showsAddress(want ...string) {
 	v.t.Helper()
-	v.Eval("document.querySelector('#show-address').click()")
-	v.check("the reason for an address")
-	v.Eval("document.querySelector('#reveal input').value = 'ticket 7'")
-	v.Eval("document.querySelector('#reveal .main').click()")
 	for _, text := range want {
-		v.awaitText("#address", text)
+		v.awaitText("main", text)
 	}
 	v.check("a revealed address")
 }

@@ -132,7 +132,7 @@ func (v *viewer) find() {
 	v.t.Helper()
 	v.open("cases", "Case "+v.botnet)
 	v.Eval("document.querySelector('#search').value = 'case " + v.botnet + "'")
-	v.Eval("document.querySelector('.find button').click()")
+	v.Eval("document.querySelector('.filter button').click()")
 	v.Await("location.search.includes('search=case+" + v.botnet + "') && document.querySelector('h1')?.textContent.startsWith('1 of ')")
 	v.Eval("history.back()")
 	v.Await("location.search === '' && document.querySelector('h1')?.textContent.includes('to triage')")

@@ -105,12 +105,11 @@ func TestReviewQueueByName(t *testing.T) {
 	x := startQueueISP(t)
 	v := x.reviewer
 	v.Screen(1280, 900, "light")
-	v.open("tickets", "Review queue (22)", "Show names and addresses")
-	v.press("#toggle-names")
-	v.Eval("document.querySelector('#reveal input').value = 'daily review'")
-	v.press("#reveal .main")
+	v.open("tickets", "Review queue (22)")
+	v.Eval("document.querySelector('#reason').value = 'daily review'")
+	v.press("#show-names")
 	for i := range queueBots + queueFlooders {
-		v.reads(lineName(i) + " " + subscriber.Address(i).String())
+		v.reads(lineName(i) + "\n" + subscriber.Address(i).String())
 	}
 	v.reads("Victim: " + floodVictim.String())
 	v.Eval(rowOf(lineName(2)) + ".querySelector('summary').click()")
@@ -118,7 +117,7 @@ func TestReviewQueueByName(t *testing.T) {
 	x.wantTargetsAudited()
 	x.wantExport()
 
-	v.Eval("for (const row of document.querySelectorAll('tr:has(.victim)')) row.querySelector('input').click()")
+	v.Eval("for (const row of document.querySelectorAll('tr:has(.who small)')) row.querySelector('input').click()")
 	v.check("queue")
 	v.press("#dismiss-selected")
 	v.Await("document.querySelector('#dismiss [name=by]').value == 'desk'")
@@ -158,8 +157,8 @@ func TestReviewQueueByName(t *testing.T) {
 	v.open("customers", lineName(2))
 	v.open(fmt.Sprint("case?number=", waiting.Findings[0].Case), lineName(2), listedServers[0].String())
 	x.wantOnlyAudited()
-	v.press("#toggle-names")
-	if page := v.Eval("document.body.innerHTML + sessionStorage.reason").(string); strings.Contains(page, "isp.example") || strings.Contains(page, "daily review") {
+	v.press("#hide-names")
+	if page := v.Eval("document.body.innerHTML + JSON.stringify(localStorage)").(string); strings.Contains(page, "isp.example") || strings.Contains(page, "daily review") {
 		t.Error("names or their reason are left after they were hidden")
 	}
 	if len(v.Faults) > 0 {

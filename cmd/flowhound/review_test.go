@@ -85,7 +85,9 @@ func TestReviewInConsole(t *testing.T) {
 	a.awaitTickets(api.TicketNotified, 3)
 	a.await("a checklist without notices", hangTimeout, func() bool { return !strings.Contains(string(a.get("/api/v1/problems")), `"page":"tickets"`) })
 	v.look("customers", "notified")
-	v.look("host?pseudonym="+first.Pseudonym, "First notice", accepted[0].Incident)
+	v.look("host?pseudonym="+first.Pseudonym, "First notice")
+	v.press("#evidence summary")
+	v.reads(accepted[0].Incident)
 	service.stop()
 	v.open("tickets", "Start flowhound report", "Recent tickets (3)")
 

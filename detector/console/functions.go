@@ -20,9 +20,9 @@ import (
 var functions = template.FuncMap{
 	"class": chart.Class, "count": func(n int) string { return finding.English.Sprint(n) }, "plural": finding.Plural,
 	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
-	"ago": ago, "who": who, "nameOf": named, "ownerOf": ownerOf, "named": named, "short": short,
+	"ago": ago, "who": who, "nameOf": named, "ownerOf": ownerOf, "named": named,
 	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
-	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes, "pageLabel": pageLabel,
+	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes,
 }
 
 // column is one of a table: its title, which is a word, the class that places it on a phone,

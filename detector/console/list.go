@@ -25,8 +25,9 @@ type list struct {
 	Blind    blind
 	ReadOnly bool // the login may not judge
 
-	found []*api.ListedCase // that are asked for
-	calm  []*api.ListedCase // open ones that are probably harmless
+	found   []*api.ListedCase // that are asked for
+	calm    []*api.ListedCase // open ones that are probably harmless
+	botnets []api.Botnet
 }
 
 // readOnly reports whether the login of a request may not judge cases.
@@ -54,7 +55,32 @@ func newList(s source) any {
 	}
 	l.sort(l.found)
 	l.From = min(l.From, len(l.found))
+	var counts api.Overview
+	_ = s.get("/api/v1/overview", &counts) // without an answer, fewer rows name their server
+	l.botnets = counts.Botnets
 	return l
+}
+
+// caseRow is a case with the pseudonym of its main server or its victim, "" if it has neither.
+type caseRow struct {
+	*api.ListedCase
+	Server string
+}
+
+// Row returns what a table says of a case.
+func (l *list) Row(c *api.ListedCase) caseRow {
+	for _, b := range l.botnets {
+		if b.Number == c.Number && b.Server != nil {
+			return caseRow{c, b.Server.Pseudonym}
+		}
+	}
+	return caseRow{c, c.Centre}
+}
+
+// Sentence returns the description with the whole pseudonym of its centre, which can be revealed.
+func (r caseRow) Sentence() string {
+	short := pseudonyms.ReplaceAllString(r.Centre, "$1")
+	return strings.Replace(r.Says, short, r.Centre, 1)
 }
 
 // Title says first how much there is to do.

@@ -11,9 +11,6 @@ import (
 // pseudonyms matches a whole pseudonym. Its group is the short form, as in web/words.js.
 var pseudonyms = regexp.MustCompile(`(p1\.\d+\.[a-z2-7]{6})[a-z2-7]{20}`)
 
-// short returns the beginning of a pseudonym, which the lists' search takes too.
-func short(pseudonym string) string { return pseudonyms.ReplaceAllString(pseudonym, "$1") }
-
 // who marks a link to a host's page, with its name and address.
 func who(pseudonym string) template.HTML {
 	return markEach(pseudonym, `<span class="who" data-reveal="$0" data-as="who"><a href="host?pseudonym=$0" id="$0"><span class="code">$1</span></a></span>`)

@@ -9,9 +9,20 @@ import { ago, minute } from "./words.js";
 const main = byId("main");
 let fresh; // the page as it is now, unless it is as before
 
+// Drawing the page again would end a selection, so it waits for a while after one was made.
+const copying = 20_000; // ms
+let selected = -Infinity;
+document.addEventListener("selectionchange", () => { selected = performance.now(); });
+const isBeingCopied = () => !getSelection().isCollapsed && performance.now() - selected < copying;
+
 // read asks for the page again, and returns the tag of what it says. As a document nothing
 // of it runs.
 const read = () => new Promise((done, fail) => {
+  if (isBeingCopied()) {
+    fresh = null;
+    done(main.dataset.tag);
+    return;
+  }
   const ask = new XMLHttpRequest();
   ask.open("GET", location.href);
   ask.responseType = "document";

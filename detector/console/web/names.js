@@ -103,13 +103,16 @@ function drawName(pseudonym, h) {
   return subscriber ? el("bdi", {}, subscriber) : code(address ?? short(pseudonym));
 }
 
-function drawWho(pseudonym, h) {
+function drawWho(pseudonym, h, field) {
   const { subscriber, address, public_address: nat, attribution = "confirmed", victim } = identity(h);
+  // The newest flow of an active line always waits for the next accounting record. That of a ticket does not.
+  const isOnlyRecent = attribution === "unconfirmed" && field === "pseudonyms" && Boolean(h.subscriber);
+  const isDoubtful = attribution !== "confirmed" && !isOnlyRecent;
   return [
     el("a", { href: hostPage(pseudonym), id: pseudonym }, drawName(pseudonym, h)),
     subscriber && address ? [" ", code(address)] : null,
     nat ? [" ", el("span", { class: "note" }, `behind ${nat}`)] : null,
-    attribution === "confirmed" ? null : [" ", el("span", { class: `state is-${attribution}` }, attribution)],
+    isDoubtful ? [" ", el("span", { class: `state is-${attribution}` }, attribution)] : null,
     victim ? el("small", {}, `Victim: ${victim}`) : null,
   ];
 }
@@ -124,7 +127,7 @@ function fill({ place, pseudonym, field, notice }) {
   const host = known[field].get(pseudonym)?.host;
   if (shown.get(place) === host) return;
   shown.set(place, host);
-  show(place, forms[place.dataset.as](pseudonym, host));
+  show(place, forms[place.dataset.as](pseudonym, host, field));
   if (notice) showNotice(notice, host?.notice);
 }
 
@@ -157,5 +160,3 @@ addEventListener("reason", () => {
   known = nothing();
   marks().forEach(fill);
 });
-
-export const namesBar = () => null;

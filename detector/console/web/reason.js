@@ -86,5 +86,3 @@ if (mayReveal) {
     if (event.key === key) changed();
   });
 }
-
-export const askReason = () => {};

@@ -110,7 +110,4 @@ export const short = (pseudonym) => pseudonym.replace(/(\.[a-z2-7]{6})[a-z2-7]{2
 
 export const hostPage = (pseudonym) => `host?pseudonym=${encodeURIComponent(pseudonym)}`;
 
-export const host = (pseudonym, id = pseudonym) =>
-  el("a", { href: `host?pseudonym=${encodeURIComponent(pseudonym)}`, class: "code", id }, pseudonym);
-
 export const caseLink = (number) => el("a", { href: `case?number=${number}`, id: `case-${number}` }, `Case ${number}`);
