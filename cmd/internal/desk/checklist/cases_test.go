@@ -110,14 +110,14 @@ func TestMostAtStakeFirst(t *testing.T) {
 	f.TicketsOf = func(uint32) map[string]int { return f.Tickets.Counts }
 
 	wantInOrder(t, textOf(Of(f)), "1 decision cases: Is p1.1.new a C2 server? It may have 12 hidden bots. 8 of its 20 clients scan.",
-		"qakbot expires in 2 days, but 11 bots remain", "Review 5 notices. The oldest has waited for 5 h", "Triage 1 more case")
+		"Qakbot's confirmation expires in 2 days, but 11 bots remain", "Review 5 notices. The oldest has waited for 5 h", "Triage 1 more case")
 	if got := Of(f).Problems[1]; got.Action != "Renew case 3" || got.Server != "p1.1.old" {
 		t.Errorf("got %+v, want the renewal with its server", got)
 	}
 
 	botnets[0].Servers, botnets[1].Remaining = 3000, 13
 	confirmed.State, confirmed.Expired = cases.Open, true
-	wantInOrder(t, textOf(Of(f)), "1 decision cases: The confirmation of qakbot has expired, but 13 bots remain",
+	wantInOrder(t, textOf(Of(f)), "1 decision cases: Qakbot's confirmation has expired, but 13 bots remain",
 		"2 decision cases: Are p1.1.new and 2,999 others C2 servers?")
 
 	for range 300 {

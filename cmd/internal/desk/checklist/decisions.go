@@ -3,6 +3,7 @@ package checklist
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -156,7 +157,7 @@ func (l *list) repeatedVerdict(c api.ListedCase, b api.Botnet) (d decision, ok b
 func (l *list) renewal(c api.ListedCase, bots int) entry {
 	subject := "The confirmation of " + caseName(c.Number)
 	if c.Family != "" {
-		subject = "The confirmation of " + c.Family
+		subject = strings.TrimSuffix(sentence(c.Family+"'s confirmation"), ".")
 	}
 	remain := finding.Plural(bots, "bot") + " remain"
 	if bots == 1 {
