@@ -23,9 +23,10 @@ import (
 
 const (
 	outbreakTickets = 20_000
-	// The first customers use listed C2 servers, and the others flood.
+	// The first customers use listed C2 servers, and wait for a review. The others flood, and have the open tickets.
 	outbreakServers, botsPerServer = 200, 10
 	botsPerVictim                  = 3000
+	outbreakLines                  = outbreakServers*botsPerServer + outbreakTickets
 )
 
 // The analysis runs ten times as often as by default, and the sender rewrites its state after each.
@@ -44,6 +45,7 @@ collector:
 report:
   interval: 30s
   listen: ""
+  automatic: [flood]
   max_per_hour: 100000
   outputs: {tickets: {format: flowhound, file: DIR/tickets.jsonl}}
 `
@@ -86,7 +88,7 @@ func startOutbreak(b *testing.B) outbreak {
 // configure returns the path of the configuration.
 func (o outbreak) configure() string {
 	var lines, feed strings.Builder
-	for i := range outbreakTickets {
+	for i := range outbreakLines {
 		fmt.Fprintf(&lines, "%s,k%05d@dsl.example\n", subscriber.Address(i), i)
 	}
 	for i := range outbreakServers {
@@ -103,7 +105,7 @@ func (o outbreak) configure() string {
 func (o outbreak) export() {
 	traffic := &situations{rng: rand.New(rand.NewPCG(1, 0)), begin: time.Now().Add(time.Second)}
 	time.Sleep(ispRound) // a line names no flow from before it was loaded
-	for i := range outbreakTickets {
+	for i := range outbreakLines {
 		if server := i / botsPerServer; server < outbreakServers {
 			traffic.sometime(subscriber.Address(i), outsider(46, server), 4444, request)
 		} else {
@@ -149,7 +151,7 @@ func BenchmarkConsole(b *testing.B) {
 	o.must(o.get("cases?top=1000", &all))
 	largest := slices.MaxFunc(all.Cases, func(a, b api.ListedCase) int { return a.Hosts - b.Hosts })
 	var first api.Tickets
-	o.must(o.get("tickets?top=1", &first))
+	o.must(o.get("tickets?top=1&stage=open", &first))
 
 	console := "http://" + o.http + "/"
 	browser.Screen(1280, 1000, "light")
@@ -169,6 +171,7 @@ func BenchmarkConsole(b *testing.B) {
 		{"case", fmt.Sprint("case?number=", largest.Number), aName},
 		{"tickets", "tickets", aName},
 		{"stage", "tickets?stage=open", aName},
+		{"review", "tickets?list=review", aName},
 		{"routers", "routers", "IPFIX"},
 		{"feeds", "feeds", "tracker"},
 		{"health", "health", "Analysis"},
