@@ -23,7 +23,7 @@ import (
 
 // startSupportDesk starts a desk that sends notices, and has a login of each role. sue has the role support
 // by the configuration. sam has it by the state directory, although the configuration lists him as an admin.
-func startSupportDesk(t *testing.T) *desk {
+func startSupportDesk(t *testing.T, changes ...func(*Config)) *desk {
 	t.Helper()
 	roles := RolesConfig{Admin: []string{"anna", "sam"}, Read: []string{"desk"}, Reveal: []string{"desk"}, Support: []string{"sue"}}
 	return startDeskWith(t, "", roles, func(cfg *Config) {
@@ -36,6 +36,9 @@ func startSupportDesk(t *testing.T) *desk {
 		sender := senderConfig(t)
 		cfg.Services, cfg.Report = sender.Services, sender.Report
 		cfg.Report.Interval = 200 * time.Millisecond
+		for _, change := range changes {
+			change(cfg)
+		}
 	})
 }
 
@@ -140,6 +143,8 @@ func TestSupportReachesOnlyItsCallers(t *testing.T) {
 		hides("POST reveal", fmt.Sprintf(`{%q: [%q, %q], "reason": "call"}`, list, caller, other), "ottoline")
 		hides("POST reveal", fmt.Sprintf(`{%q: [%q], "reason": "call"}`, list, other), "ottoline")
 	}
+	// The browser stores a reason that was accepted.
+	d.want(400, "sam", "POST reveal", fmt.Sprintf(`{"pseudonyms": [%q], "reason": "natalie called"}`, server))
 	d.want(403, "sam", "GET tickets", "")
 	d.want(403, "sam", "POST reveal", fmt.Sprintf(`{"case": %d, "reason": "call"}`, d.c2))
 	d.want(403, "sam", "POST cleanups", `{"customer": "ottoline"}`)
@@ -174,6 +179,17 @@ func TestSupportReachesOnlyItsCallers(t *testing.T) {
 	}
 	d.want(200, "sam", "GET tickets?host="+renamed, "")
 	d.want(403, "sue", "GET tickets?host="+renamed, "")
+}
+
+// A notice that waits for review has the address of the server, which may be another customer.
+func TestSupportSeesNoWaitingNotice(t *testing.T) {
+	d := startSupportDesk(t, func(cfg *Config) { cfg.Report.Automatic = []string{} })
+	caller := d.search("sam", "ottoline").Hosts[0].Pseudonym
+	body := fmt.Sprintf(`{"tickets": [%q], "reason": "call"}`, caller)
+	d.updateOttolineUntil(func() bool { return strings.Contains(d.want(200, "desk", "POST reveal", body), listedServer) })
+	if got := d.want(200, "sam", "POST reveal", body); strings.Contains(got, listedServer) {
+		t.Errorf("got %s, want no server", got)
+	}
 }
 
 func TestSearchFindsFewCustomers(t *testing.T) {

@@ -66,21 +66,31 @@ func (c Callers) Reveal(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := Revealed{Hosts: []Host{}}
-	if isEmpty := allowed.check() != nil; isEmpty {
-		return answer, nil
-	}
 	// A reason is refused if it has a subscriber's name, so a new one is as good as a search.
 	if login := api.LoginOf(r); asked.Reason != c.ledger.LastReason(login.Name) {
 		if err := c.countSearch(login, asked.Reason); err != nil {
 			return nil, err
 		}
 	}
+	answer := Revealed{Hosts: []Host{}}
+	if isEmpty := allowed.check() != nil; isEmpty {
+		return answer, c.checkReason(r, asked.Reason)
+	}
 	err = route.Post(r.Context(), c.routes, "/api/v1/reveal", allowed, &answer)
 	for i := range answer.Hosts {
 		answer.Hosts[i].hideOthers()
 	}
 	return answer, err
+}
+
+// checkReason is for a request that reveals nobody: the browser stores any reason that was accepted.
+func (c Callers) checkReason(r *http.Request, reason string) error {
+	checked, err := c.begin(r, reason)
+	if err != nil {
+		return err
+	}
+	checked.wipe()
+	return nil
 }
 
 // narrow returns the part of a request that is about the login's callers.
@@ -98,8 +108,9 @@ func (c Callers) narrow(r *http.Request, asked Request) (allowed Request, err er
 	return allowed, err
 }
 
-// hideOthers removes victims, and other holders of the host's address.
+// hideOthers removes victims, other holders of the host's address, and the waiting notice, which names servers.
 func (h *Host) hideOthers() {
+	h.Notice = nil
 	for i := range h.Flows {
 		f := &h.Flows[i]
 		f.Victim = ""
