@@ -76,6 +76,10 @@ func (l *logins) admit(next http.Handler) http.Handler {
 			return
 		}
 		session, hasSession := l.resume(r, known.table)
+		if isFromOtherSession(r, session) {
+			refusePassword(w, sessionChallenge, errSessionEnded)
+			return
+		}
 		name := session.Name
 		if !hasSession {
 			name, err = l.authenticate(w, r, known.table)

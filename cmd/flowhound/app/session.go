@@ -24,6 +24,8 @@ const (
 	sessionChallenge = `Cookie realm="FlowHound"`
 )
 
+var errSessionEnded = errors.New("the session of this page has ended")
+
 // credentials are the body of [logInRoute], or those of basic authentication.
 type credentials struct {
 	Name     string `json:"name"`
@@ -121,6 +123,13 @@ func refusePassword(w http.ResponseWriter, challenge string, why error) {
 }
 
 func isFromScript(r *http.Request) bool { return r.Header.Get("X-Requested-With") == "console" }
+
+// isFromOtherSession reports whether a page has outlived its session. Its requests have the cookie of
+// whoever has logged in since, and must neither act for them nor keep its names on the screen.
+func isFromOtherSession(r *http.Request, current login.Session) bool {
+	ofPage := r.Header.Get("X-Console-Session")
+	return ofPage != "" && ofPage != current.ID
+}
 
 // isNavigation reports whether a browser will show the answer as a page. Accept does not tell that:
 // Java's client asks for HTML too, and sends its password only after a challenge.

@@ -16,7 +16,7 @@ const nothing = () => ({ pseudonyms: new Map(), tickets: new Map(), answers: new
 let known = nothing();
 let retrying;
 
-// reveal returns the answer of the key holder's route, or null, and then the frame says why.
+// reveal returns the answer of the key holder's route, or null if it should be asked again. The frame shows a refusal.
 async function reveal(body, reason) {
   try {
     const answer = await postWithReason("api/v1/reveal", body, reason);
@@ -24,7 +24,8 @@ async function reveal(body, reason) {
     return answer;
   } catch (error) {
     sayFault(explain(error));
-    return null;
+    const isFinal = error.status === 404; // the key is not here, and each try is audited
+    return isFinal ? { hosts: [] } : null;
   }
 }
 

@@ -12,8 +12,11 @@ export class Refusal extends Error {}
 // explain says why a request has failed.
 export const explain = (error) => error instanceof Refusal ? error.message : "FlowHound is not responding.";
 
-// fromScript keeps the appliance from asking for a password with the browser's dialog.
+// fromScript keeps the appliance from asking for a password with the browser's dialog. It also names the
+// page's session, because a login in another tab replaces the cookie.
 export const fromScript = { "X-Requested-With": "console" };
+const hasSession = Boolean(byId("log-out"));
+if (hasSession) fromScript["X-Console-Session"] = document.body.dataset.session;
 
 async function ask(path, options) {
   const headers = { ...fromScript, ...options?.headers };
@@ -52,7 +55,7 @@ export function redraw() {
 // A support login may not read the status. The request still tells whether the session lasts.
 async function readStatus() {
   if (!("support" in document.body.dataset)) return get("api/v1/status");
-  await get("api/v1/login");
+  await unless(get("api/v1/login"));
   return { ready: true, notices: [] };
 }
 
