@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/score"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // SentAdvice returns the text of a customer's newest notice, nil if none was kept. It may have the name of a
@@ -32,15 +33,15 @@ func (d *Desk) SentAdvice(keys *pseudonym.Keys, name string) (*api.Advice, error
 	return &sent, nil
 }
 
-// StandardAdvice returns what the present texts say of the findings of a customer's last event, or else of
-// some findings, nil for none. It quotes no report, and so has no name.
+// StandardAdvice returns what the present texts say of the findings of a customer's last event, nil for none. Some present
+// findings take their place if there is no event, or it is a retraction. It quotes no report, and so has no name.
 func (d *Desk) StandardAdvice(name string, findings []score.Part) (*api.Advice, error) {
 	in, _, err := d.currentIncident(name)
 	if err != nil {
 		return nil, err
 	}
-	if in != nil {
-		findings = slices.Concat(in.Last.Findings, in.Last.Others)
+	if in != nil && in.Last.Type != notice.Retracted {
+		findings = ownFindings(in)
 	}
 	var infections []advice.Infection
 	for _, p := range findings {
@@ -53,6 +54,14 @@ func (d *Desk) StandardAdvice(name string, findings []score.Part) (*api.Advice, 
 		return nil, nil
 	}
 	return &api.Advice{Text: texts.Render(infections...), Devices: texts.Devices(infections...)}, nil
+}
+
+// ownFindings returns those of an incident's last event. Without a name, all but the first may be another holder's.
+func ownFindings(in *notice.Incident) []score.Part {
+	if in.Told == flow.Unnamed {
+		return in.Last.Findings[:1]
+	}
+	return slices.Concat(in.Last.Findings, in.Last.Others)
 }
 
 // currentIncident returns that of a customer, and the wording of its letter. Each is nil if there is none.

@@ -100,6 +100,7 @@ func (s Store) status(cfg Config, h health) (*Status, error) {
 	status.Refused = s.refusedMails(st, cfg)
 	status.InAppliance = h.InAppliance
 	status.Service = h.describe(st.Stopped, st.Clock, time.Now())
+	status.Service.Garden = st.Garden
 	status.Service.Outputs = h.outputs(pending)
 	return &status, nil
 }

@@ -85,6 +85,7 @@ func (d *Desk) Tickets(s Selection) (api.Tickets, error) {
 		cursors[name] = d.store.cursor(name, x.seq)
 	}
 	page.Service = h.describe(x.stopped, x.clock, time.Now())
+	page.Service.Garden = x.garden
 	page.Service.Outputs = h.outputs(func(name string) int { return x.pending(cursors[name]) })
 	for i, o := range page.Service.Outputs {
 		page.Service.Outputs[i].Refused = x.refused[o.Name]

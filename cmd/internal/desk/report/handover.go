@@ -28,6 +28,7 @@ func indexOfState(st *state) *index {
 	x.stopped = st.Stopped
 	x.clock = st.Clock
 	x.seq = st.Seq
+	x.garden = st.Garden
 	x.wordings = st.Wordings
 	for _, name := range slices.Sorted(maps.Keys(st.Customers)) {
 		x.addCustomer(name, st.Customers[name], 0)

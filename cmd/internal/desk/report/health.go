@@ -31,8 +31,7 @@ type health struct {
 	Interval time.Duration `json:"interval"`
 	Polled   time.Time     `json:"polled,omitzero"`
 	Error    string        `json:"error,omitempty"` // of the last poll
-	// Garden is the name of that output, "" without one.
-	Garden    string        `json:"garden,omitempty"`
+	// Probation is that of the garden, 0 without one.
 	Probation time.Duration `json:"probation,omitempty"`
 	// GardenError is why the detector could not be told who is walled.
 	GardenError string `json:"garden_error,omitempty"`
@@ -75,7 +74,6 @@ func (h health) isRunning(now time.Time) bool {
 func (h health) describe(stopped time.Time, c clock, now time.Time) api.ReportService {
 	s := api.ReportService{Polled: h.Polled, Error: h.Error, Epoch: c.End, Stopped: stopped, Blind: c.Blind}
 	s.IntervalSeconds = h.Interval.Seconds()
-	s.Garden = h.Garden
 	s.ProbationSeconds = h.Probation.Seconds()
 	who := "flowhound report"
 	if h.InAppliance {
@@ -137,7 +135,6 @@ func (s *Service) startHealthLog() (*healthLog, error) {
 	l.now = health{Started: time.Now().UTC(), Interval: cfg.Interval, Outputs: map[string]failure{}, AuditFile: audit}
 	l.now.InAppliance = s.isInAppliance
 	if name := cfg.garden(); name != "" {
-		l.now.Garden = name
 		l.now.Probation = cfg.Outputs[name].GardenRules().Probation
 	}
 	for name := range cfg.Outputs {
@@ -151,7 +148,6 @@ func saveIdleHealth(h health, deps Deps) (err error) {
 	before := deps.Store.health()
 	h.Ended = true
 	h.Polled = before.Polled
-	h.Garden = before.Garden
 	h.Probation = before.Probation
 	h.Outputs = before.Outputs // the console tells by them which tickets are undelivered
 	if h.AuditFile, err = filepath.Abs(deps.AuditFile); err != nil {

@@ -34,6 +34,7 @@ type index struct {
 	entries    []entry             // in the order of [api.Tickets]
 	byCase     map[uint32][]*entry // in that order; all are under 0
 	courses    []course
+	garden     string              // the name of that output
 	unsent     map[string][]unsent // by customer
 	wordings   map[string]advice.Wording
 }
@@ -69,7 +70,10 @@ func readIndex(r io.Reader, file fs.FileInfo) (*index, error) {
 	d := json.NewDecoder(r)
 	version := 0
 	newest := map[string]uint64{}
-	values := map[string]any{"version": &version, "keys": &x.keys, "stopped": &x.stopped, "clock": &x.clock, "seq": &x.seq, "wordings": &x.wordings}
+	values := map[string]any{
+		"version": &version, "keys": &x.keys, "stopped": &x.stopped, "clock": &x.clock, "seq": &x.seq,
+		"garden": &x.garden, "wordings": &x.wordings,
+	}
 	err := readObject(d, func(key string) error {
 		switch {
 		case key == "customers":

@@ -10,7 +10,7 @@ import (
 
 // keepLetters gives each incident the text of its newest notice. A notice that no output has got yet will go
 // out with the present texts, so its letter follows a change of these.
-func (s *Service) keepLetters(st *state, keys *keyring, texts *advice.Texts) error {
+func (s *Service) keepLetters(st *state, keys *keyring, texts *advice.Texts) {
 	packer := advice.Packer{Wording: texts.Wording()}
 	wording := packer.Wording.ID()
 	for _, q := range slices.Backward(st.Queue) {
@@ -23,18 +23,25 @@ func (s *Service) keepLetters(st *state, keys *keyring, texts *advice.Texts) err
 		if isSuperseded || isKept {
 			continue
 		}
-		events, err := keys.reveal([]queued{q})
-		if err != nil {
-			return err
-		}
-		packed, err := packer.Pack(events[0].Advice(texts))
-		if err != nil {
-			return err
+		packed, err := keys.packLetter(q, texts, &packer)
+		if err != nil { // the notice matters more than its copy
+			in.Letter = notice.Letter{Seq: q.Seq}
+			if s.news.Due(err.Error()) {
+				s.deps.Logger.Warn("cannot keep the text of a notice", "err", err)
+			}
+			continue
 		}
 		in.Letter = notice.Letter{Seq: q.Seq, Wording: wording, Sealed: keys.sealBytes(packed)}
 	}
 	st.keepWordings(packer.Wording)
-	return nil
+}
+
+func (k *keyring) packLetter(q queued, texts *advice.Texts, packer *advice.Packer) ([]byte, error) {
+	events, err := k.reveal([]queued{q})
+	if err != nil {
+		return nil, err
+	}
+	return packer.Pack(events[0].Advice(texts))
 }
 
 // isUnsentNotice reports whether some output will get an event's text for the subscriber, and none has it yet.

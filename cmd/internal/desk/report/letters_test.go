@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/output"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/score"
 )
 
 const caller = "198.51.100.1"
@@ -173,4 +176,55 @@ func TestHistoryHasDelivery(t *testing.T) {
 	}
 	f(false, "late")
 	f(true, "")
+}
+
+// The health file does not say which output is the garden.
+func TestGardenIsKnownFromState(t *testing.T) {
+	n := newOverdueScanner(t)
+	n.wall()
+	garden := n.cfg.garden()
+	n.must(n.deps.Store.setCursor(garden, 0))
+	d := n.desk()
+	n.must(n.deps.Store.write(healthName, []byte(`{"outputs": {"garden": {}, "prompt": {}}}`)))
+	steps := n.ticket(d, n.list.Hosts[0].Pseudonym, api.TicketUndelivered).History
+	if last := steps[len(steps)-1]; !slices.Equal(last.Undelivered, []string{garden}) {
+		t.Errorf("got %+v, want a wall that the garden lacks", last)
+	}
+}
+
+func TestStandardAdviceIsNotAnothers(t *testing.T) {
+	b := newBench(t)
+	f := func(want string) {
+		t.Helper()
+		present := []score.Part{{Kind: "spam", Flow: b.infect()}}
+		got, err := b.desk().StandardAdvice(b.name(caller), present)
+		if err != nil || len(got.Devices) != 1 || !slices.Equal(got.Devices[0].Kinds, []string{want}) {
+			t.Errorf("got %+v, %v, want only the steps for %s", got.Devices, err, want)
+		}
+	}
+	b.infect(caller)
+	b.addFlood()
+	b.must(b.poll(0, 1))
+	f(b.sentAdvice().Devices[0].Kinds[0]) // the other finding may be of another holder of the address
+
+	b.list.Hosts = nil
+	b.harmless = []uint32{1, 2}
+	b.must(b.poll(1, 1))
+	b.want("prompt", "infected "+caller, "retracted "+caller)
+	f("spam")
+}
+
+func TestFailedLetterStopsNoUpdate(t *testing.T) {
+	b := newBench(t)
+	said := b.listenToLog()
+	b.infect(caller)
+	b.must(b.poll(0, 1))
+	b.must(b.restored().update(func(st *state, _ *keyring) error {
+		st.push("", []notice.Event{st.Queue[0].Event})
+		st.Queue[1].Findings[0].Server = "no pseudonym"
+		return nil
+	}))
+	if kept := b.sentAdvice(); kept != nil || !strings.Contains(said.String(), "cannot keep") {
+		t.Errorf("got %+v and the log %q, want no letter and a warning", kept, said)
+	}
 }

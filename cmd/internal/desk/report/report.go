@@ -272,7 +272,8 @@ func (s *Service) update(change func(*state, *keyring) error) error {
 		if err := change(st, keys); err != nil {
 			return err
 		}
-		return s.keepLetters(st, keys, texts)
+		s.keepLetters(st, keys, texts)
+		return nil
 	})
 	if err != nil {
 		return err

@@ -73,6 +73,8 @@ func (e *entry) standingAt(now time.Time, isLacking bool) standing {
 		s.stage = ""
 	case e.stage == api.StageOpen && isLacking:
 		s.stage = api.StageUnsent
+	case e.stage == api.StageVerified && isLacking: // like its ticket
+		s.stage = api.StageUnverified
 	}
 	switch {
 	case e.isWalled:

@@ -59,6 +59,8 @@ func TestStagesOfCleanups(t *testing.T) {
 		in.Paces = []*notice.Pace{{Kind: "scan", Needed: time.Hour, Silence: time.Hour, Online: time.Hour}}
 	})
 	b.wantStages(d, "infected", "notified", "cleaned", "verified")
+	b.must(b.deps.Store.setCursor("prompt", 0))
+	b.wantStages(d, "infected", "notified", "cleaned", "unverified") // as its ticket says while it is undelivered
 	b.changeIncident(func(in *notice.Incident) { in.Last.Created = time.Now().AddDate(0, 0, -31) })
 	b.wantStages(d)
 }
