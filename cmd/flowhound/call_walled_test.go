@@ -72,8 +72,8 @@ func TestSupportTakesCall(t *testing.T) {
 	v.logIn("sam")
 	v.Screen(1280, 1000, "light")
 	v.findCaller(x.line.Name)
-	v.reads(x.line.Name, subscriber.Address(0).String()+" · connected", "Yes, walled", "From the notice sent", "Probably a camera "+markup,
-		"Pull out the device's power plug", "on probation for 45 min", "Delivered to the ticket system")
+	v.reads(x.line.Name, subscriber.Address(0).String()+" · connected", "Yes, walled", "From the notice written", "Probably a camera "+markup,
+		"Pull out the device's power plug", "on probation for 45 min", "First notice")
 	v.check("walled")
 
 	x.service.stop()

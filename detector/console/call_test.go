@@ -67,6 +67,13 @@ func walled(c *caller) {
 
 func noClaims(c *caller) { c.ticket.Garden.ClaimsLeft = 0 }
 
+func noName(c *caller) { c.name = "" }
+
+func noGarden(c *caller) {
+	c.service.Garden = ""
+	c.ticket.Garden = nil
+}
+
 func noTicket(c *caller) {
 	c.status = api.NoTicketDue
 	c.sent = nil
@@ -163,7 +170,10 @@ func (p *phone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case route == "reveal":
 		p.reveals.Add(1)
 		notes := []any{map[string]any{"time": c.ago(1), "text": c.note}}
-		host := map[string]any{"pseudonym": "h", "subscriber": c.name, "address": "198.51.100.23", "advice": c.sent, "cleanup_notes": notes}
+		host := map[string]any{"pseudonym": "h", "address": "198.51.100.23", "advice": c.sent, "cleanup_notes": notes}
+		if c.name != "" {
+			host["subscriber"] = c.name
+		}
 		answer = map[string][]any{"hosts": {host}}
 	case route != "login":
 		w.WriteHeader(http.StatusNotFound)
@@ -222,8 +232,8 @@ func TestCallInEveryState(t *testing.T) {
 	const accusation = "appears to be infected|Reset it|Record cleanup"
 	const promise = "lifts that|works again|work again|line works"
 
-	f("warned", "still active|No, only warned|in 3 h|Probably a security camera|Reset it|Record cleanup|Delivered", "Undo the")
-	f("walled", "The line is walled, because|Yes, walled 3 h ago|No, last seen|sent 10 h ago|within 5 min, on probation for 2 h", "Undo the", walled)
+	f("warned", "still active|No, only warned|in 3 h|Probably a security camera|Reset it|Record cleanup|First notice", "Undo the|Delivered|notice sent")
+	f("walled", "The line is walled, because|Yes, walled 3 h ago|No, last seen|written 10 h ago|within 5 min, on probation for 2 h", "Undo the", walled)
 	f("no claims", "no longer frees|ask the abuse team|does not free the line", promise, walled, noClaims)
 	f("no claims, claimed", "Yes, walled|no longer frees|Cleanup recorded", promise, walled, noClaims, claimed)
 	f("claimed", "about to be freed|still walled|Too early to tell|Undo the cleanup|recorded by sam", "Record cleanup|line works", walled, claimed)
@@ -246,7 +256,7 @@ func TestCallInEveryState(t *testing.T) {
 	f("undelivered", "may not have seen it|Not delivered yet to: desk", "notice sent|Delivered", func(c *caller) {
 		c.ticket.History[0].Undelivered = []string{"desk"}
 	})
-	f("not kept", "was not kept|Reset it", "notice sent|Whole text", func(c *caller) { c.sent = nil })
+	f("not kept", "was not kept|Reset it", "From the notice|was sent|Whole text", func(c *caller) { c.sent = nil })
 	f("dismissed", "about to be freed|was a mistake|Apologise|false alarm", accusation, walled, dismissed)
 	f("retracted", "was a mistake|Apologise", accusation, ended, func(c *caller) { c.ticket.Retracted = c.now })
 	f("quiet", "matter is closed|Probably|can come back|Reset it", "verified|Record cleanup", ended)
@@ -259,11 +269,35 @@ func TestCallInEveryState(t *testing.T) {
 	f("walled without traffic", "Yes, walled|Record cleanup", "Nothing", walled, func(c *caller) { c.host = nil })
 	f("flows missing", "missing traffic data|cannot confirm", "no sign of", noTicket, unlisted, func(c *caller) { c.service.Blind = "no flows" })
 	f("sender stopped", "may be out of date|Promise no time", promise, walled, func(c *caller) { c.service.State = api.ReportNotRunning })
-	f("no sender", "no notice|Not known here|usual steps|Record cleanup", "notice sent", noTicket, func(c *caller) { c.service.State = api.ReportNotSetUp })
+	f("no sender", "no notice|Not known here|usual steps|Record cleanup", "From the notice|no earlier infection", noTicket, func(c *caller) { c.service.State = api.ReportNotSetUp })
 	f("holder", "may not be the caller|Ask for the name", accusation+"|walled", walled, func(c *caller) { c.status = api.HoldersTicket })
-	f("no garden", "Not by FlowHound|Record cleanup", "walled|probation", func(c *caller) {
-		c.service.Garden = ""
-		c.ticket.Garden = nil
+	f("no garden", "Not by FlowHound|Record cleanup", "walled|probation", noGarden)
+	f("garden removed", "Not known|no release is on record", promise+"|Not by FlowHound", walled, noGarden)
+	f("sender never ran here", "restricted?|Not known", "Not by FlowHound", noTicket, func(c *caller) {
+		c.service = api.ReportService{State: api.ReportNotRunning, Outputs: []api.ReportOutput{}}
+	})
+	f("probation not known", "on probation, so", "Undo the", walled, func(c *caller) { c.service.ProbationSeconds = 0 })
+	f("address", "restricted?|Not known|search for that", "not the cause", noTicket, unlisted, noName)
+	f("address with a past", "may have had this address", "Too early", onProbation, seenAgain, noGarden, noName)
+	f("holder's note", "may not be the caller", "my camera|by sam", noTicket, claimed, func(c *caller) {
+		c.host.ListedAs = "other"
+		c.note = "my camera"
+	})
+	f("open, of an earlier release", "appears to be infected", "no sign of", unlisted, func(c *caller) {
+		c.ticket.Wait = nil
+		c.ticket.Activities = nil
+	})
+	f("cleaned again", "Too early to tell|being checked", "verified", onProbation, stopped, func(c *caller) { c.host.Cleanup.Time = c.now })
+	f("stopped, undelivered", "Probably", "verified", onProbation, stopped, func(c *caller) { c.ticket.State = api.TicketUndelivered })
+	f("another kind dismissed", "The line is walled, because", "mistake:|Apologise", walled, dismissed, func(c *caller) {
+		c.ticket.State = api.TicketReview
+		c.ticket.Findings = []score.Part{{Kind: "spam"}}
+		c.host.Dismissals[0].Kind = "spam"
+	})
+	f("new after a retraction", "no notice about them|usual steps", "From the notice|neighbour", ended, seenAgain, func(c *caller) {
+		c.ticket.Quiet = time.Time{}
+		c.ticket.Retracted = c.ago(1)
+		c.sent.Devices[0].Reported = "the neighbour's camera"
 	})
 	f("outside", "outside your network|named by feodo|7 clients on", "caller", noTicket, unlisted, func(c *caller) {
 		c.name = ""

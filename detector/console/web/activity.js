@@ -19,6 +19,8 @@ const timeOf = (sign) => sign.last ?? sign.time;
 
 const lastOf = (signs) => newest(signs.map(timeOf));
 
+const haveStopped = (activities) => activities.length > 0 && activities.every((a) => a.state === "stopped");
+
 // activeSigns returns those that the line's own traffic has shown lately, and since its cleanup.
 export function activeSigns({ signs, cleanup }) {
   const isFresh = (sign) => now() - Date.parse(timeOf(sign)) < lately;
@@ -38,8 +40,7 @@ export function whileInfected(call) {
   }
   const last = (verb) => call.lastSeen ? [`, last ${verb} `, ago(call.lastSeen)] : null;
   if (call.isOnlyReported) return { word: "Cannot tell", rest: last("reported"), detail: onlyReported };
-  const hasStopped = call.activities.length > 0 && call.activities.every((a) => a.state === "stopped");
-  if (hasStopped) return { word: "Probably", rest: last("seen"), detail: switchedOff };
+  if (haveStopped(call.activities)) return { word: "Probably", rest: last("seen"), detail: switchedOff };
   return { word: "Not known", rest: last("seen"), detail: "Infected devices often pause, so the steps are still needed." };
 }
 
@@ -49,6 +50,7 @@ export const checks = (call) => call.activities.filter((a) => a.state !== "stopp
 // afterCleanup is the answer for a cleanup that is neither verified nor disproved.
 export function afterCleanup(call) {
   if (call.isOnlyReported) return { word: "Cannot tell", detail: onlyReported };
+  if (haveStopped(call.activities)) return { word: "Probably", detail: switchedOff };
   if (!checks(call).length) {
     const hasPartlyStopped = call.activities.some((a) => a.state === "stopped");
     if (hasPartlyStopped) return { word: "Partly verified", detail: "Some of its activity has stopped. FlowHound cannot check the rest." };
@@ -72,6 +74,6 @@ export function deviceState(call, device) {
   if (call.signs.filter(isOwn).every(isReport)) return badge("", "reported ", ago(last));
   if (call.situation === "cleaned" && checks(call).some(isOwn)) return badge("warn", "being checked");
   if (activeSigns(call).some(isOwn)) return badge("hot", "active ", ago(last));
-  if (activities.length > 0 && activities.every((a) => a.state === "stopped")) return badge("fine", "stopped");
+  if (haveStopped(activities)) return badge("fine", "stopped");
   return badge("", "last seen ", ago(last));
 }

@@ -40,13 +40,13 @@ function device(call, d) {
 
 const isUndelivered = (call) => Boolean(call.steps.findLast(isNotice)?.undelivered);
 
-// source says whether the steps are those that the customer got.
+// source says whether the steps are those of a notice.
 function source(call) {
   const { advice, ticket, shown } = call;
-  if (advice.time) return [isUndelivered(call) ? "From the notice written " : "From the notice sent ", ago(advice.time)];
-  if (!ticket.incident) return "The usual steps. No notice was sent from here.";
-  if (!shown) return "The usual steps. The text that was sent is shown only together with names.";
-  return "The usual steps. The text that was sent was not kept, and may differ.";
+  if (advice.time) return ["From the notice written ", ago(advice.time)];
+  if (!ticket.incident || call.situation === "untold") return "The usual steps. No notice was sent from here.";
+  if (!shown) return "The usual steps. The notice's own text is shown only together with names.";
+  return "The usual steps. The notice's own text was not kept, and may differ.";
 }
 
 const wholeText = ({ text }) => el("details", { id: "whole-text", class: "after" },
@@ -58,7 +58,9 @@ export function advise(call) {
   const advice = hasSteps ? call.advice : undefined;
   const line = restriction(call);
   const isOver = call.situation === "verified" && line.stage !== "walled"; // so that no deadline matters
+  const mayBeAnothers = hasSteps && call.isAddress && call.steps.length + call.cleanups.length > 0;
   const points = [
+    mayBeAnothers ? "Another customer may have had this address. Ask whether the notices and cleanups on this page are the caller's." : null,
     isOver ? null : line.tell,
     hasSteps && isUndelivered(call) ? "The last notice is not delivered yet, so the caller may not have seen it. Explain it from the start." : null,
     tell,

@@ -25,6 +25,7 @@ function before({ steps, cleanups, situation, line }) {
   const isUntold = ["waiting", "untold"].includes(situation);
   const earlier = opened.at(isUntold ? -1 : -2);
   if (earlier) return { word: "Yes", rest: [", there was a notice ", ago(earlier.time)] };
+  if (line === "elsewhere") return { word: "Not known here" };
   return { word: "No", detail: "FlowHound remembers no earlier infection." };
 }
 

@@ -21,6 +21,7 @@ const isUndone = (h, time) => (h.past_cleanups ?? []).some((c) => c.undone && c.
 
 // cleanupsOf returns all that are remembered, the latest first. A ticket may remember them for longer than the detector.
 function cleanupsOf(h, ticket, shown) {
+  if (h.listed_as) return []; // the detector gives those of the address's holder
   const known = [h.cleanup ?? [], h.past_cleanups ?? []].flat();
   const steps = (ticket.history ?? []).filter((step) => step.type === "cleaned");
   const times = new Set([...known, ...steps, { time: ticket.cleaned }].map((c) => c.time).filter(Boolean));
@@ -30,13 +31,19 @@ function cleanupsOf(h, ticket, shown) {
     .map((time) => ({ time, ...at(known, time), note: at(shown?.cleanup_notes, time)?.text }));
 }
 
+// activitiesOf returns those of a ticket. A stop says nothing about a cleanup that the ticket does not know yet.
+function activitiesOf({ activities = [], cleaned }, cleanup) {
+  const isOutdated = (a) => a.state === "stopped" && isAfter(cleanup?.time, newest([cleaned, a.last]));
+  return activities.map((a) => isOutdated(a) ? { ...a, state: "unknown" } : a);
+}
+
 // isMistake reports whether all that stood against the customer was taken back.
-function isMistake({ h, ticket, isInfected, lastSeen }) {
+function isMistake({ h, ticket, activities, isInfected, lastSeen }) {
   if (ticket.retracted && !waitingStates.includes(ticket.state)) return !isInfected || !isAfter(lastSeen, ticket.retracted);
   const withdrawn = [h.withdrawn ?? [], h.dismissals ?? []].flat();
   if (isInfected || !withdrawn.length) return false;
   if (!ticket.findings) return withdrawn.some((w) => w.by !== "exemption"); // that is listed without any suspicion
-  return ticket.findings.every((finding) => withdrawn.some((w) => w.kind === finding.kind));
+  return [...ticket.findings, ...activities].every(({ kind }) => withdrawn.some((w) => w.kind === kind));
 }
 
 // hasReturned reports whether the bot was seen after the latest cleanup. One that went on only while the
@@ -51,7 +58,9 @@ function hasReturned({ ticket, activities, cleanup, isInfected, lastSeen }) {
 function situationOf(call) {
   const { h, ticket, cleanup, isInfected, lastSeen } = call;
   const isReopening = isUndone(h, ticket.cleaned) && ticket.reason === "cleaned";
-  const isOpen = Boolean(ticket.wait) || isReopening;
+  const isClosed = !ticket.incident || Boolean(ticket.quiet ?? ticket.retracted);
+  const isOpen = !isClosed || isReopening;
+  const isVerified = ticket.verified && ticket.cleaned === cleanup?.time;
   const isMoved = call.isOfHolder || ticket.reason === "merged";
   const hasEnded = ticket.quiet ? !isAfter(lastSeen, ticket.quiet) : h.state === "quiet";
   const isCleanupCurrent = Boolean(cleanup) && (isOpen || !hasEnded || ticket.cleaned === cleanup.time);
@@ -59,7 +68,7 @@ function situationOf(call) {
   if (isMoved && !isOpen) return "moved";
   if (isMistake(call)) return "mistake";
   if (waitingStates.includes(ticket.state) && !isOpen) return "waiting";
-  if (cleanup && !hasReturned(call)) return ticket.verified ? "verified" : "cleaned";
+  if (cleanup && !hasReturned(call)) return isVerified ? "verified" : "cleaned";
   if (isCleanupCurrent) return "returned";
   if (isOpen) return "infected";
   if (hasEnded) return "quiet";
@@ -71,13 +80,15 @@ function situationOf(call) {
 }
 
 // lineOf returns a key of the table in line.js.
-function lineOf({ h, ticket, service, steps, cleanup, situation }) {
+function lineOf({ h, ticket, service, steps, cleanup, situation, isAddress }) {
   const { garden } = ticket;
   const order = steps.findLast(isGardenStep);
   if (situation === "moved" || service.state === "unreadable") return "unknown";
   if (service.state === "not_set_up") return "elsewhere";
   if (order?.type === "released" && order.undelivered) return "freeing";
-  if (!garden) return service.garden ? "open" : "unmanaged";
+  if (order?.type === "walled" && garden?.state !== "walled") return "abandoned";
+  if (!garden && !service.garden) return service.outputs.length ? "unmanaged" : "unknown";
+  if (!garden) return isAddress ? "unnamed" : "open";
   if (garden.state === "walled") {
     const earnsProbation = isAfter(cleanup?.time, garden.claimed) && garden.claims_left > 0;
     if (earnsProbation || situation === "mistake") return "freeing";
@@ -91,17 +102,17 @@ function lineOf({ h, ticket, service, steps, cleanup, situation }) {
 // assess joins a host, the page of its tickets, and what was revealed of it, which may be undefined.
 export function assess(h, { service, host: found, advice }, shown) {
   const ticket = found?.status === "own" ? found.ticket : {};
-  const activities = ticket.activities ?? [];
   const cleanups = cleanupsOf(h, ticket, shown);
+  const cleanup = cleanups.find((c) => !c.undone);
+  const activities = activitiesOf(ticket, cleanup);
   const signs = [...activities, ...convicting(h), ...h.before_cleanup ?? []];
   const lastInfected = h.state === "quiet" ? h.last_seen : undefined;
   const call = {
-    h, ticket, service, shown, activities, cleanups, signs,
+    h, ticket, service, shown, activities, cleanups, cleanup, signs,
     steps: ticket.history ?? [],
     isOfHolder: found?.status === "holder" || Boolean(h.listed_as),
     holder: found?.status === "holder" ? found.ticket?.pseudonym : h.listed_as, // a support login does not get that ticket
-    advice: shown?.advice ?? advice,
-    cleanup: cleanups.find((c) => !c.undone),
+    isAddress: Boolean(shown?.address) && !shown.subscriber,
     isInfected: h.list === "infected",
     isOnlyReported: signs.length > 0 && signs.every(isReport),
     lastSeen: newest([...activities.map((a) => a.last), ...convicting(h).map((p) => p.time)]) ?? lastInfected,
@@ -109,5 +120,7 @@ export function assess(h, { service, host: found, advice }, shown) {
   };
   call.situation = situationOf(call);
   call.line = lineOf(call);
+  const hasNotice = shown?.advice && call.situation !== "untold"; // else its text is about something that has ended
+  call.advice = hasNotice ? shown.advice : advice;
   return call;
 }

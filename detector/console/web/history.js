@@ -1,5 +1,5 @@
 // A customer's notices, restrictions and cleanups, the newest first.
-import { isGardenStep, isNotice } from "./call.js";
+import { isGardenStep } from "./call.js";
 import { el } from "./dom.js";
 import { ago } from "./words.js";
 
@@ -28,10 +28,10 @@ const words = {
   "released check": ["Released for a check", "The line is walled again if the bot goes on."],
 };
 
+// A step that no output waits for may still have reached none: its mail was discarded, or none takes its kind.
 function delivery(step) {
-  if (isGardenStep(step)) return step.undelivered ? "Not confirmed by the network yet." : "";
-  if (step.undelivered) return `Not delivered yet to: ${step.undelivered.join(", ")}.`;
-  return isNotice(step) ? "Delivered to the ticket system." : "";
+  if (!step.undelivered) return "";
+  return isGardenStep(step) ? "Not confirmed by the network yet." : `Not delivered yet to: ${step.undelivered.join(", ")}.`;
 }
 
 function ofStep(step) {

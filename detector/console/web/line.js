@@ -56,6 +56,8 @@ const lines = {
   open: () => ({ word: "No", tone: "fine", detail: "If the line does not work, FlowHound is not the cause." }),
   unmanaged: () => ({ word: "Not by FlowHound", detail: "It is not set up to restrict lines here. If the line does not work, check your other systems." }),
   elsewhere: () => ({ word: "Not known here", detail: "This FlowHound sends no notices and restricts no line. Check your other systems." }),
+  unnamed: () => ({ word: "Not known", detail: "FlowHound restricts a line by its name, and this is only an address. If the line has a name, search for that." }),
+  abandoned: () => ({ word: "Not known", tone: "warn", detail: "The line was walled, and no release is on record. If it does not work, ask the abuse team." }),
   unknown: () => ({ word: "Not known" }),
 };
 
@@ -87,6 +89,6 @@ export function outlook(call) {
   if (garden.claims_left === 0) return "This does not free the line. Record it all the same, so that FlowHound checks the line.";
   if (isStuck(service)) return fault;
   const last = garden.claims_left === 1 ? " This is the last cleanup that frees it." : "";
-  const time = span(service.probation_seconds);
-  return `The line works again ${soon(service)}, on probation for ${time}, so the caller can fetch updates. It stays free if the bot has stopped.${last}`;
+  const time = service.probation_seconds ? ` for ${span(service.probation_seconds)}` : "";
+  return `The line works again ${soon(service)}, on probation${time}, so the caller can fetch updates. It stays free if the bot has stopped.${last}`;
 }
