@@ -44,6 +44,9 @@ type CleanupNote struct {
 
 // addNotes gives the only host of an answer the notes of its cleanups.
 func (h *Handler) addNotes(c *call, answer *Revealed, host api.Host) error {
+	if host.ListedAs != "" { // an address has the cleanups of that subscriber, who may have left it
+		return nil
+	}
 	latest := host.Cleanup
 	if latest == nil { // any others are undone, and their notes deleted
 		return nil
