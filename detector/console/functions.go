@@ -19,8 +19,8 @@ import (
 // functions are what the templates call.
 var functions = template.FuncMap{
 	"class": chart.Class, "count": func(n int) string { return finding.English.Sprint(n) }, "plural": finding.Plural,
-	"minute": minute, "life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
-	"ago": ago, "who": who, "nameOf": named, "ownerOf": ownerOf, "named": named,
+	"life": life, "spark": spark, "help": help, "title": title, "json": inJSON, "judged": judged, "kindTitle": kindTitle, "noun": noun,
+	"ago": timeAs("ago"), "until": timeAs("until"), "who": who, "nameOf": named, "ownerOf": ownerOf, "named": named,
 	"columns": func() []column { return columns }, "confirmedColumns": func() []column { return confirmedColumns },
 	"filters": func() []filter { return filters }, "lastEvent": lastEvent, "closes": closes,
 }
@@ -109,17 +109,13 @@ func button(class, more, name, text string) template.HTML {
 	return template.HTML(fmt.Sprintf(`<button type="button" class="%s" popovertarget="%s"%s>%s</button>`, class, words[i].ID(), more, text))
 }
 
-// minute is a time in UTC, which the browser turns into that of whoever looks.
-func minute(t time.Time) template.HTML {
-	t = t.UTC()
-	return template.HTML(`<time datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
-}
-
-// ago is a time that the browser shows as its distance from now. Here it is exact, so that the tag of a page
-// does not change with the clock.
-func ago(t time.Time) template.HTML {
-	t = t.UTC()
-	return template.HTML(`<time class="ago" datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
+// timeAs returns the function for a class of times in web/words.js, which the browser shows as their distance
+// from now. Here a time is exact, so that the tag of a page does not change with the clock.
+func timeAs(class string) func(time.Time) template.HTML {
+	return func(t time.Time) template.HTML {
+		t = t.UTC()
+		return template.HTML(`<time class="` + class + `" datetime="` + t.Format(time.RFC3339) + `">` + t.Format("2006-01-02 15:04") + " UTC</time>")
+	}
 }
 
 func life(l cases.Life) string {

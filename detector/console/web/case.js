@@ -17,7 +17,7 @@ import { get, watch } from "./server.js";
 import { revealServers, servers } from "./servers.js";
 import { signs, sure } from "./signs.js";
 import { during, timeline } from "./timeline.js";
-import { about, ago, count, help, kind, listed, plural, services, short } from "./words.js";
+import { about, ago, count, help, kind, listed, plural, services, short, until } from "./words.js";
 
 const timelineRows = 12;
 let hasScrolled = false; // to the section that the address names
@@ -41,9 +41,9 @@ function signature({ case: c, expires }) {
   const { is = "open", by, time } = c.verdict ?? {};
   if (is === "open") return ["found ", ago(c.since)];
   const given = [by ? ["by ", el("bdi", {}, by), " "] : null, time ? ago(time) : null];
-  if (c.until) return [given, ", reopens ", ago(c.until)];
+  if (c.until) return [given, ", reopens ", until(c.until)];
   if (!expires) return given;
-  return [given, c.expired ? ", expired " : ", expires ", ago(expires)];
+  return [given, c.expired ? ", expired " : ", expires ", until(expires)];
 }
 
 // description is the case's own sentence, which has its centre by the short pseudonym.

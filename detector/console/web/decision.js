@@ -6,7 +6,7 @@ import { revealOnce } from "./names.js";
 import { addressWith } from "./paging.js";
 import { askToSend } from "./send.js";
 import { explain, get, refresh } from "./server.js";
-import { about, ago, help, plural } from "./words.js";
+import { about, help, plural, until } from "./words.js";
 
 const mostSent = 100; // notices that one dialog lists
 const mayAct = !("readOnly" in document.body.dataset);
@@ -31,7 +31,7 @@ function verdict({ case: c, review }) {
   return card("This case waits for a verdict", [about(c).advice, sends, mayClearOne ? clearOne : null], button);
 }
 
-const renewal = (c) => card([`The confirmation ${c.expired ? "expired" : "expires"} `, ago(c.expires), ", but bots remain"],
+const renewal = (c) => card([`The confirmation ${c.expired ? "expired" : "expires"} `, until(c.expires), ", but bots remain"],
   "Check that the servers still have the same owners, and repeat the verdict.", repeatButton(c, "Renew verdict…"));
 
 function newServers(c) {

@@ -4,12 +4,12 @@ import { byId, el, listCard, show, table } from "./dom.js";
 import { behaviour } from "./findings.js";
 import { showNames, who } from "./names.js";
 import { get, watch } from "./server.js";
-import { ago, help, plural } from "./words.js";
+import { ago, help, plural, until } from "./words.js";
 
 const columns = [["Customer", "name wide"], ["Finding", "wide"], ["Reason", "wide all"], ["By", "wide"], ["Dismissed", "when"], ["Ends", "when"]];
 
 function row(d) {
-  const cells = [who(d.pseudonym), behaviour(d), d.reason, d.by ?? "–", ago(d.since), ago(d.until)];
+  const cells = [who(d.pseudonym), behaviour(d), d.reason, d.by ?? "–", ago(d.since), until(d.until)];
   return mayDismiss ? [...cells, undoButton(d)] : cells;
 }
 

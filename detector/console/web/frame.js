@@ -3,7 +3,7 @@ import { byId } from "./dom.js";
 import { forgetReason, mayReveal } from "./reason.js";
 import { watchSearch } from "./search.js";
 import { remove } from "./server.js";
-import { distance } from "./words.js";
+import { relative } from "./words.js";
 
 const every = 10_000; // ms
 
@@ -19,8 +19,8 @@ async function logOut({ target }) {
 }
 
 function age() {
-  for (const time of document.querySelectorAll("time.ago")) {
-    const text = distance(time.dateTime);
+  for (const time of document.querySelectorAll("time.ago, time.until")) {
+    const text = relative[time.className](time.dateTime);
     if (time.textContent !== text) time.textContent = text;
   }
 }

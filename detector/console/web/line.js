@@ -1,6 +1,6 @@
 // Says whether a line is restricted, and what a cleanup would do to it.
 import { el } from "./dom.js";
-import { ago, minute, span } from "./words.js";
+import { ago, minute, span, until } from "./words.js";
 
 const stages = ["warned", "walled", "probation", "released"];
 
@@ -14,7 +14,7 @@ const soon = ({ interval_seconds: seconds }) => seconds > 60 ? `within ${span(se
 
 const fault = "A fault on our side holds up the release. Promise no time, and tell the abuse team now.";
 
-const deadline = (time) => [minute(time), " (", ago(time), ")"];
+const deadline = (time) => [minute(time), " (", until(time), ")"];
 
 function warned({ ticket: { garden } }) {
   const reply = { word: "No, only warned", tone: "warn", stage: "warned" };
@@ -41,7 +41,7 @@ function freeing({ service }) {
 }
 
 const probation = ({ ticket: { garden } }) => ({
-  word: "No, on probation", rest: [", which ends ", ago(garden.until)], tone: "warn", stage: "probation", clause: "The line works, on probation",
+  word: "No, on probation", rest: [", which ends ", until(garden.until)], tone: "warn", stage: "probation", clause: "The line works, on probation",
   tell: ["The line works. All steps and updates must be finished before ", deadline(garden.until), ". If the infection is active after that, the line is restricted."],
 });
 

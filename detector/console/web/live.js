@@ -4,7 +4,7 @@ import { showNames } from "./names.js";
 import { comeBack } from "./place.js";
 import { enableSearch } from "./search.js";
 import { fromScript, patience, watch } from "./server.js";
-import { ago, minute } from "./words.js";
+import { ago, until } from "./words.js";
 
 const main = byId("main");
 let fresh; // the page as it is now, unless it is as before
@@ -41,7 +41,7 @@ const read = () => new Promise((done, fail) => {
 // local turns times into those of whoever looks.
 function local() {
   for (const time of main.querySelectorAll("time")) {
-    const say = time.classList.contains("ago") ? ago : minute;
+    const say = { ago, until }[time.className];
     time.replaceWith(say(time.dateTime));
   }
 }

@@ -7,7 +7,7 @@ import { identityOfTicket, revealOnce, who } from "./names.js";
 import { addressWith, pages, selection } from "./paging.js";
 import { standingReason } from "./reason.js";
 import { explain, get, Refusal } from "./server.js";
-import { ago, count, plural } from "./words.js";
+import { ago, count, plural, until } from "./words.js";
 
 const perReveal = 1000; // pseudonyms that a request may have
 
@@ -33,7 +33,7 @@ function line(m) {
   const garden = m.ticket?.garden;
   switch (garden?.state) {
     case "walled": return el("span", { class: "hot" }, "walled");
-    case "probation": return [el("span", { class: "warn" }, "on probation"), " ", el("span", { class: "note" }, "ends ", ago(garden.until))];
+    case "probation": return [el("span", { class: "warn" }, "on probation"), " ", el("span", { class: "note" }, "ends ", until(garden.until))];
     case "warned": return "warned";
     default: return muted("normal");
   }

@@ -2,7 +2,7 @@
 import { dismissButton, mayDismiss, undoButton } from "./dismiss.js";
 import { el } from "./dom.js";
 import { behaviour } from "./findings.js";
-import { ago } from "./words.js";
+import { ago, until } from "./words.js";
 
 const head = (finding, state) => el("p", {}, el("strong", {}, behaviour(finding)), " ", el("span", { class: "state" }, state));
 
@@ -15,7 +15,7 @@ function dismissal(d, withdrawn) {
     head(d, "dismissed"),
     el("p", {}, `Reason: ${d.reason}`),
     covered.map(did),
-    el("p", { class: "muted" }, "Dismissed ", d.by ? `by ${d.by} ` : "", ago(d.since), ". It counts again ", ago(d.until), "."),
+    el("p", { class: "muted" }, "Dismissed ", d.by ? `by ${d.by} ` : "", ago(d.since), ". It counts again ", until(d.until), "."),
     mayDismiss ? el("p", {}, undoButton(d)) : null);
 }
 

@@ -65,18 +65,29 @@ export function setClock(date) {
   if (date) skew = Date.parse(date) - Date.now();
 }
 
-// distance says how far a time is from now.
+const length = (seconds) => seconds < 100 ? "1 min" : span(seconds);
+
+// distance says how long ago something was. A contact has the end of its slice, which may be yet to come.
 export function distance(text) {
   const seconds = (now() - Date.parse(text)) / 1000;
-  const away = Math.abs(seconds);
-  if (seconds < -5 && away < 60) return "within a minute";
-  if (away < 60) return "just now";
-  const length = away < 100 ? "1 min" : span(away);
-  return seconds < 0 ? `in ${length}` : `${length} ago`;
+  return seconds < 60 ? "just now" : `${length(seconds)} ago`;
 }
 
-// ago shows a time as its distance from now, which the frame keeps current. Its title has the exact time.
-export const ago = (text) => el("time", { class: "ago", datetime: text, title: second(text).textContent }, distance(text));
+// remaining says how far away a deadline is.
+function remaining(text) {
+  const seconds = (Date.parse(text) - now()) / 1000;
+  if (seconds <= 0) return distance(text);
+  return seconds < 60 ? "within a minute" : `in ${length(seconds)}`;
+}
+
+// relative has the words for each class of times that the frame keeps current.
+export const relative = { ago: distance, until: remaining };
+
+const relativeTime = (kind, text) => el("time", { class: kind, datetime: text, title: second(text).textContent }, relative[kind](text));
+
+// ago shows the time of an event, and until that of a deadline. Their titles have the exact time.
+export const ago = (text) => relativeTime("ago", text);
+export const until = (text) => relativeTime("until", text);
 
 const protocols = { 1: "ICMP", 6: "TCP", 17: "UDP", 58: "ICMPv6" };
 
