@@ -183,6 +183,11 @@ func readChain(r io.Reader, head Chain) (s segment, err error) {
 	if head.Lines < s.start.Lines { // the head is written before a file is rotated
 		s.requests++
 	}
+	return followChain(br, s, head)
+}
+
+// followChain continues a segment to the end of its file.
+func followChain(br *bufio.Reader, s segment, head Chain) (segment, error) {
 	for c := &s.end; ; {
 		line, err := br.ReadSlice('\n')
 		switch {
@@ -252,7 +257,7 @@ func openAudit(path string) (*auditFile, error) {
 		head, err = readHead(path)
 	}
 	if err == nil {
-		f.segment, err = readChain(fd, head)
+		f.segment, err = recheckChain(fd, info.Size(), head)
 	}
 	if err != nil {
 		return nil, errors.Join(err, fd.Close())
