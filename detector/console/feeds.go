@@ -93,6 +93,3 @@ func (r feedRow) InUse() string { return api.InUse(r.Feed.Feed) }
 
 // Aside counts the other entries by reason.
 func (r feedRow) Aside() string { return api.SetAside(r.Feed.Feed) }
-
-// Age returns that of the newest entry.
-func (r feedRow) Age() string { return api.Age(r.Feed.Feed, time.Now()) }

@@ -129,9 +129,12 @@ func (l *list) Chart() template.HTML {
 	if !l.Narrow() {
 		shown = slices.Concat(l.found, l.calm)
 	}
-	groups := make([]chart.Entry, len(shown))
-	for i, c := range shown {
-		groups[i] = chart.Entry{ID: int(c.Number), Link: "case?number=" + strconv.Itoa(int(c.Number)), Summary: c.Summary}
+	var groups []chart.Entry
+	for _, c := range shown {
+		if c.IsCampaign() { // the clients of a server are no peers
+			continue
+		}
+		groups = append(groups, chart.Entry{ID: int(c.Number), Link: "case?number=" + strconv.Itoa(int(c.Number)), Summary: c.Summary})
 	}
 	return chart.Draw("case", help("Peers", "peers"), groups)
 }

@@ -75,6 +75,7 @@ if (mayReveal) {
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     typed = byId("reason").value.trim() || null;
+    byId("main").focus({ preventScroll: true }); // this form is about to disappear
     changed();
   });
   hideButton.addEventListener("click", () => {

@@ -39,7 +39,7 @@ const decided = (say) => (pseudonyms) => {
   drawSelection();
 };
 
-const sent = decided((n) => `Released ${plural(n, "notice")}. The next poll sends what is released.`);
+const sent = decided((n) => `Released ${plural(n, "notice")}. Each leaves this queue once it is sent.`);
 const dismissed = decided((n) => `Dismissed the findings of ${plural(n, "customer")}. The next poll updates the queue.`);
 
 function dismissSelected() {
