@@ -13,8 +13,11 @@ export function notice(e) {
   ];
 }
 
-// showNotice fills a fold with an event, or hides it if there is none.
+// showNotice fills a fold with an event, or hides it if there is none. A queue has hundreds, so each is
+// drawn only while it is open.
 export function showNotice(details, event) {
   details.hidden = !event;
-  show(details.lastElementChild, event ? notice(event) : null);
+  const draw = () => show(details.lastElementChild, event && details.open ? notice(event) : null);
+  details.ontoggle = draw;
+  draw();
 }
