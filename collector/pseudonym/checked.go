@@ -2,8 +2,7 @@ package pseudonym
 
 import (
 	"bufio"
-	"bytes"
-	"crypto/sha256"
+	"hash/maphash"
 	"io"
 	"sync/atomic"
 )
@@ -12,16 +11,21 @@ import (
 type checked struct {
 	segment
 	size int64
-	sum  []byte // SHA-256
+	sum  uint64
 }
 
 // lastChecked spares the console, which appends for each page, from parsing the whole file each time. It
 // is known by its hash, so it is of no use for another file, or for one in which any byte has changed.
 var lastChecked atomic.Pointer[checked]
 
+// checkSeed makes that hash, which need not resist a forger: the next lines continue the chain as it was
+// checked, and [VerifyAudit] reads every line.
+var checkSeed = maphash.MakeSeed()
+
 // recheckChain is [readChain] for a file of some size. It parses only the lines after [lastChecked].
 func recheckChain(file io.ReaderAt, size int64, head Chain) (s segment, err error) {
-	hash := sha256.New()
+	hash := new(maphash.Hash)
+	hash.SetSeed(checkSeed)
 	from := func(offset int64) io.Reader {
 		return io.TeeReader(io.NewSectionReader(file, offset, size-offset), hash)
 	}
@@ -29,7 +33,7 @@ func recheckChain(file io.ReaderAt, size int64, head Chain) (s segment, err erro
 	isKnown := false
 	if known != nil && known.leadsTo(head) {
 		_, err := io.CopyN(io.Discard, from(0), known.size)
-		isKnown = err == nil && bytes.Equal(hash.Sum(nil), known.sum)
+		isKnown = err == nil && hash.Sum64() == known.sum
 	}
 	if isKnown {
 		s, err = followChain(bufio.NewReaderSize(from(known.size), maxAuditLine), known.segment, head)
@@ -39,7 +43,7 @@ func recheckChain(file io.ReaderAt, size int64, head Chain) (s segment, err erro
 	}
 	isComplete := size > 0 && s.end == head && s.ending == ending{}
 	if err == nil && isComplete {
-		lastChecked.Store(&checked{s, size, hash.Sum(nil)})
+		lastChecked.Store(&checked{s, size, hash.Sum64()})
 	}
 	return s, err
 }
