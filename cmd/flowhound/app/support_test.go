@@ -163,7 +163,11 @@ func TestSupportReachesOnlyItsCallers(t *testing.T) {
 	hides("POST reveal", `{"pseudonym": "`+address+`", "reason": "call"}`, "quentin")
 	hides("GET tickets?host="+address, "", `"source_of"`)
 	hides("POST lookup", searchFor("100.64.0.2"), address)
-	takeCall(d.search("desk", "quentin").Hosts[0].Pseudonym, 403)
+	former := d.search("desk", "quentin").Hosts[0].Pseudonym
+	takeCall(former, 403)
+	d.want(403, "sam", "POST cleanups", `{"pseudonym": "`+address+`"}`)
+	d.want(200, "anna", "POST cleanups", `{"pseudonym": "`+former+`"}`)
+	d.want(403, "sam", "DELETE cleanups/"+address, "")
 
 	d.search("sam", "perpetua")
 	keys, err := pseudonym.ReadKeyFile(d.cfg.Collector.Keys.File)

@@ -129,7 +129,7 @@ func (c Callers) Cleanup(r *http.Request) (any, error) {
 	if asked.Customer != "" {
 		return nil, errNoCaller
 	}
-	if err := c.needFound(r, asked.Pseudonym); err != nil {
+	if err := c.needOwnCleanups(r, asked.Pseudonym); err != nil {
 		return nil, err
 	}
 	var recorded json.RawMessage
@@ -140,7 +140,7 @@ func (c Callers) Cleanup(r *http.Request) (any, error) {
 // Undo answers DELETE /api/v1/cleanups/{pseudonym}.
 func (c Callers) Undo(r *http.Request) (any, error) {
 	name := r.PathValue("pseudonym")
-	if err := c.needFound(r, name); err != nil {
+	if err := c.needOwnCleanups(r, name); err != nil {
 		return nil, err
 	}
 	undo, err := http.NewRequestWithContext(asTriage(r).Context(), http.MethodDelete, cleanupsPath+"/"+name, http.NoBody)
@@ -164,6 +164,18 @@ func (c Callers) needFound(r *http.Request, name string) error {
 	found, err := c.onlyFound(r, []string{name})
 	if err == nil && len(found) == 0 {
 		return errNoCaller
+	}
+	return err
+}
+
+// needOwnCleanups is needFound, and also refuses an address whose cleanups the detector gives to a subscriber.
+func (c Callers) needOwnCleanups(r *http.Request, name string) error {
+	if err := c.needFound(r, name); err != nil {
+		return err
+	}
+	host, err := c.host(r.Context(), name)
+	if host != nil && host.ListedAs != "" {
+		return refuse(http.StatusForbidden, "What was seen at this address belongs to a subscriber. Search for the caller's name.")
 	}
 	return err
 }
