@@ -51,6 +51,7 @@ func TestDismissInConsole(t *testing.T) {
 	v.awaitText("#standing", "Not on the infected list: dismissed")
 	v.awaitText("#withdrawn", "Reason: mail relay, ticket 7")
 	v.awaitText("#withdrawn", "Dismissed by anna")
+	v.Await("document.activeElement.matches('.evidence')")
 	v.check("a dismissed finding")
 	shoot("dismissed")
 

@@ -151,7 +151,7 @@ func recordCleanup(v reviewer, a *appliance) {
 	v.recordCleanup(time.Time{}, "")
 	v.reads("A cleanup is recorded")
 	a.awaitTickets(api.TicketQuiet, 1)
-	v.look(page, "Cleanup recorded by desk", "Too early to tell", "First notice")
+	v.look(page, "Recorded by desk", "Too early to tell", "First notice")
 	v.press("#evidence summary")
 	v.reads("before the cleanup", "600 servers", "flows cannot tell yet", "the customer cleaned up")
 	v.Screen(1280, 1700, "light")

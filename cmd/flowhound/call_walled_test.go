@@ -72,13 +72,13 @@ func TestSupportTakesCall(t *testing.T) {
 	v.logIn("sam")
 	v.Screen(1280, 1000, "light")
 	v.findCaller(x.line.Name)
-	v.reads(x.line.Name, subscriber.Address(0).String()+" · connected", "Yes, walled", "From the notice written", "Probably a camera "+markup,
+	v.reads(x.line.Name, subscriber.Address(0).String()+" · online since", "Yes, walled", "From the notice written", "Probably a camera "+markup,
 		"Pull out the device's power plug", "on probation for 45 min", "First notice")
 	v.check("walled")
 
 	x.service.stop()
 	v.recordCleanup(time.Time{}, markup)
-	v.reads("Cleanup recorded by sam", "“"+markup+"”", "Yes, still walled", "Promise no time")
+	v.reads("Recorded by sam", "“"+markup+"”", "Yes, still walled", "Promise no time")
 
 	writeText(t, x.config, strings.Replace(textOf(x.config), "  texts:", "  # texts:", 1))
 	x.startService()

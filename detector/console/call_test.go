@@ -133,6 +133,11 @@ func reported(c *caller) {
 	c.ticket.Activities[0] = api.Activity{Kind: "listed", Last: c.ago(2), State: api.ActivityUnknown}
 }
 
+func withComputer(c *caller) {
+	computer := api.DeviceAdvice{Kinds: []string{"listed"}, Guess: "We cannot be sure, but it is probably a Windows computer.", Steps: []string{"Scan it."}}
+	c.sent.Devices = append(c.sent.Devices, computer)
+}
+
 func dismissed(c *caller) {
 	unlisted(c)
 	c.host.Dismissals = []api.Dismissal{{Kind: "scan", Since: c.now}}
@@ -150,6 +155,7 @@ type phone struct {
 	*peer.Browser
 	caller  atomic.Pointer[caller]
 	reveals atomic.Int64
+	cleanup atomic.Pointer[api.CleanupRequest]
 }
 
 func (p *phone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -175,6 +181,10 @@ func (p *phone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			host["subscriber"] = c.name
 		}
 		answer = map[string][]any{"hosts": {host}}
+	case route == "cleanups":
+		var asked api.CleanupRequest
+		_ = json.NewDecoder(r.Body).Decode(&asked)
+		p.cleanup.Store(&asked)
 	case route != "login":
 		w.WriteHeader(http.StatusNotFound)
 	}
@@ -230,20 +240,20 @@ func TestCallInEveryState(t *testing.T) {
 		}
 	}
 	const accusation = "appears to be infected|Reset it|Record cleanup"
-	const promise = "lifts that|works again|work again|line works"
+	const promise = "works again|work again|line works"
 
-	f("warned", "still active|No, only warned|in 3 h|Probably a security camera|Reset it|Record cleanup|First notice", "Undo the|Delivered|notice sent")
-	f("walled", "The line is walled, because|Yes, walled 3 h ago|No, last seen|written 10 h ago|within 5 min, on probation for 2 h", "Undo the", walled)
+	f("warned", "still active|No, only warned|Probably a security camera|Reset it|Also say|in 3 h|For you|record nothing|If it is the router|Record cleanup|First notice", "Undo the|Delivered|notice sent")
+	f("walled", "The line is walled, because|Yes, walled since|day, |we restrict|No, last seen|written 10 h ago|within 5 min, on probation for 2 h", "Undo the", walled)
 	f("no claims", "no longer frees|ask the abuse team|does not free the line", promise, walled, noClaims)
 	f("no claims, claimed", "Yes, walled|no longer frees|Cleanup recorded", promise, walled, noClaims, claimed)
-	f("claimed", "about to be freed|still walled|Too early to tell|Undo the cleanup|recorded by sam", "Record cleanup|line works", walled, claimed)
+	f("claimed", "about to be freed|still walled|Too early to tell|Undo the cleanup|a new notice goes out|Recorded by sam", "Record cleanup|line works", walled, claimed)
 	f("probation", "No, on probation|Too early to tell|another 60 min|switched on|being checked|Undo the cleanup", "verified", onProbation)
 	f("garden down", "still walled by a fault|Promise no time|Not confirmed", promise, onProbation, func(c *caller) {
 		c.ticket.History[2].Undelivered = []string{"garden"}
 		c.service.Outputs[0].Error = "refused"
 	})
-	f("undone", "appears to be infected|Record cleanup|undone by sam", "No, on probation|Undo the", onProbation, undone)
-	f("verified", "cleanup is verified|nothing more to do", accusation, onProbation, stopped)
+	f("undone", "appears to be infected|walled again at the bot's next activity|Record cleanup|undone by sam", "No, released|No, on probation|Undo the", onProbation, undone)
+	f("verified", "cleanup is verified|nothing more to do|History|Cleanup verified", accusation, onProbation, stopped)
 	f("verified on probation", "cleanup is verified", "must be finished", onProbation, func(c *caller) { c.ticket.Activities[0].State = api.ActivityStopped })
 	f("paused", "Not known, last seen 5 h ago|steps are still needed", "and is still active", unlisted, func(c *caller) { c.ticket.Activities[0].Last = c.ago(300) })
 	f("returned", "shown again|Note by sam: “only unplugged”|Reset it|does not extend", "Too early", onProbation, seenAgain)
@@ -252,13 +262,18 @@ func TestCallInEveryState(t *testing.T) {
 	f("reported", "has reported|Cannot tell|cannot verify|Record cleanup", "is still active\\.", reported)
 	f("reported, cleaned", "cannot verify it|We cannot confirm", "[Tt]oo early", reported, onProbation)
 	f("review", "no notice about it was sent|A specialist|Do not tell the caller", accusation+"|Send notice", waitsFor(api.TicketReview))
+	f("not polled", "Only a suspicion|Do not tell the caller", accusation+"|bot score", noTicket, func(c *caller) {
+		c.status = api.NotPolled
+		c.host.BotScore = 85
+	})
+	f("two devices", "The camera is still active. For the Windows computer, FlowHound cannot tell|Tick each", "Not ticked", withComputer)
 	f("accounting", "not certain yet|Do not tell the caller", accusation, waitsFor(api.TicketAccounting))
 	f("undelivered", "may not have seen it|Not delivered yet to: desk", "notice sent|Delivered", func(c *caller) {
 		c.ticket.History[0].Undelivered = []string{"desk"}
 	})
 	f("not kept", "was not kept|Reset it", "From the notice|was sent|Whole text", func(c *caller) { c.sent = nil })
-	f("dismissed", "about to be freed|was a mistake|Apologise|false alarm", accusation, walled, dismissed)
-	f("retracted", "was a mistake|Apologise", accusation, ended, func(c *caller) { c.ticket.Retracted = c.now })
+	f("dismissed", "about to be freed|was a mistake|We are sorry|false alarm", accusation, walled, dismissed)
+	f("retracted", "was a mistake|We are sorry", accusation, ended, func(c *caller) { c.ticket.Retracted = c.now })
 	f("quiet", "matter is closed|Probably|can come back|Reset it", "verified|Record cleanup", ended)
 	f("watched", "does not count as infected", accusation, noTicket, unlisted, func(c *caller) { c.host.List = score.Watch })
 	f("clean", "no sign of an infection|ordinary fault", accusation, noTicket, unlisted)
@@ -269,7 +284,7 @@ func TestCallInEveryState(t *testing.T) {
 	f("walled without traffic", "Yes, walled|Record cleanup", "Nothing", walled, func(c *caller) { c.host = nil })
 	f("flows missing", "missing traffic data|cannot confirm", "no sign of", noTicket, unlisted, func(c *caller) { c.service.Blind = "no flows" })
 	f("sender stopped", "may be out of date|Promise no time", promise, walled, func(c *caller) { c.service.State = api.ReportNotRunning })
-	f("no sender", "no notice|Not known here|usual steps|Record cleanup", "From the notice|no earlier infection", noTicket, func(c *caller) { c.service.State = api.ReportNotSetUp })
+	f("no sender", "no notice|Not known here|Do not tell the caller|usual steps|Record cleanup", "From the notice|no earlier infection", noTicket, func(c *caller) { c.service.State = api.ReportNotSetUp })
 	f("holder", "may not be the caller|Ask for the name", accusation+"|walled", walled, func(c *caller) { c.status = api.HoldersTicket })
 	f("no garden", "Not by FlowHound|Record cleanup", "walled|probation", noGarden)
 	f("garden removed", "Not known|no release is on record", promise+"|Not by FlowHound", walled, noGarden)
@@ -289,12 +304,12 @@ func TestCallInEveryState(t *testing.T) {
 	})
 	f("cleaned again", "Too early to tell|being checked", "verified", onProbation, stopped, func(c *caller) { c.host.Cleanup.Time = c.now })
 	f("stopped, undelivered", "Probably", "verified", onProbation, stopped, func(c *caller) { c.ticket.State = api.TicketUndelivered })
-	f("another kind dismissed", "The line is walled, because", "mistake:|Apologise", walled, dismissed, func(c *caller) {
+	f("another kind dismissed", "The line is walled, because", "mistake:|We are sorry", walled, dismissed, func(c *caller) {
 		c.ticket.State = api.TicketReview
 		c.ticket.Findings = []score.Part{{Kind: "spam"}}
 		c.host.Dismissals[0].Kind = "spam"
 	})
-	f("new after a retraction", "no notice about them|usual steps", "From the notice|neighbour", ended, seenAgain, func(c *caller) {
+	f("new after a retraction", "new suspicion|Do not tell the caller", "From the notice|neighbour", ended, seenAgain, func(c *caller) {
 		c.ticket.Quiet = time.Time{}
 		c.ticket.Retracted = c.ago(1)
 		c.sent.Devices[0].Reported = "the neighbour's camera"
@@ -320,6 +335,40 @@ func TestCallersTextStaysText(t *testing.T) {
 	if p.Eval("!document.querySelector('main img') && document.documentElement.scrollWidth <= 390") != true {
 		t.Error("the page has the markup, or is wider than the screen")
 	}
+}
+
+func TestTicksGoIntoNote(t *testing.T) {
+	p := pickUp(t)
+	p.forget()
+	p.show(withComputer)
+	const record = "document.querySelector('#record-cleanup .main').click()"
+	p.Eval("document.querySelector('#record-cleanup .tick').click()")
+	p.Eval(record)
+	inOrder(t, p.show(withComputer, walled), "Not ticked: the Windows computer", "Record cleanup anyway")
+	if p.cleanup.Load() != nil {
+		t.Fatal("the cleanup was recorded before the warning")
+	}
+	p.Eval(record)
+	p.Await("document.activeElement.matches('#cleanup h2')")
+	inOrder(t, p.cleanup.Load().Note, "Cleaned: the camera. Not ticked: the Windows computer.")
+}
+
+// The sender learns of a dismissal only at its next poll.
+func TestDismissedNoticeIsNotOffered(t *testing.T) {
+	b := peer.Browse(t)
+	status := map[string]any{"ready": true, "notices": []string{}, "roles": map[string]any{"detector": api.Status{Epoch: new(someCases(0).Epoch)}}}
+	c := warnedCaller()
+	f := func(change func(*caller), want bool) {
+		t.Helper()
+		change(c)
+		b.Open(serve(t, map[string]any{"status": status, "hosts/h": *c.host, "tickets": pageOf(c.ticket)}) + "/host?pseudonym=h")
+		b.Await("document.querySelector('#state')")
+		if got := b.Eval("document.querySelector('#review').checkVisibility()"); got != want {
+			t.Errorf("the notice is offered: got %v, want %t", got, want)
+		}
+	}
+	f(waitsFor(api.TicketReview), true)
+	f(dismissed, false)
 }
 
 func TestRefreshDoesNotDisturbCall(t *testing.T) {

@@ -63,7 +63,7 @@ func TestForgottenCustomer(t *testing.T) {
 	if strings.Contains(text, "Record cleanup") {
 		t.Errorf("a closed ticket has the button:\n%s", text)
 	}
-	inOrder(t, read(pageOf(api.Ticket{Pseudonym: "h", State: api.TicketNotified, Wait: &api.Wait{Seconds: 3600}})), "Record cleanup", "It closes after")
+	inOrder(t, read(pageOf(api.Ticket{Pseudonym: "h", State: api.TicketNotified, Incident: "first", Wait: &api.Wait{Seconds: 3600}})), "Record cleanup", "It closes after")
 	walled := api.Ticket{Pseudonym: "h", State: api.TicketNotified, Garden: &api.TicketGarden{State: api.GardenWalled, ClaimsLeft: 3}}
 	inOrder(t, read(pageOf(walled)), "notified", "The line is in the walled garden")
 	inOrder(t, read(noTickets), "no recent traffic")

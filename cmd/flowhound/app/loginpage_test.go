@@ -68,7 +68,7 @@ func TestLogInAndOutInBrowser(t *testing.T) {
 	reads("Has the caller cleaned up?")
 	reads("ottoline")
 	b.Eval("document.querySelector('#record-cleanup .main').click()")
-	reads("recorded by sam")
+	reads("Recorded by sam")
 	if len(b.Faults) > 0 {
 		t.Errorf("the pages ask for more than support may: %q", b.Faults)
 	}

@@ -1,5 +1,7 @@
 // Says whether the bot of a line, or of one of its devices, has stopped.
 import { isAfter, isReport, newest } from "./call.js";
+import { capital } from "./campaign.js";
+import { deviceName } from "./devices.js";
 import { el } from "./dom.js";
 import { ago, now, span } from "./words.js";
 
@@ -31,13 +33,29 @@ export const onlyReported = "Known only from another organisation's report, so F
 
 const switchedOff = "A device that is switched off looks like a clean one.";
 
+const deedsOf = (signs) => list.format(new Set(signs.map((sign) => deeds[sign.kind] ?? "contacting computers that criminals control")));
+
+const sharesKind = (device, devices) => devices.some((other) => other !== device && other.kinds.some((kind) => device.kinds.includes(kind)));
+
+// whoIsActive speaks of each of several devices, if the kinds of activity tell them apart.
+function whoIsActive({ advice, activities }, active) {
+  const devices = advice?.devices ?? [];
+  const own = (signs, device) => sharesKind(device, devices) ? [] : signs.filter((sign) => device.kinds.includes(sign.kind));
+  const canTellApart = devices.length > 1 && devices.some((device) => own(active, device).length);
+  if (!canTellApart) return `It was ${deedsOf(active)}.`;
+  function say(device) {
+    const name = deviceName(device, devices);
+    if (own(active, device).length) return `${capital(name)} is still active.`;
+    if (haveStopped(own(activities, device))) return `${capital(name)} has probably stopped.`;
+    return `For ${name}, FlowHound cannot tell.`;
+  }
+  return devices.map(say).join(" ");
+}
+
 // whileInfected is the answer for a line without a cleanup that holds.
 export function whileInfected(call) {
   const active = activeSigns(call);
-  if (active.length) {
-    const seen = new Set(active.map((sign) => deeds[sign.kind] ?? "contacting computers that criminals control"));
-    return { word: "No", tone: "hot", rest: [", last seen ", ago(lastOf(active))], detail: `It was ${list.format(seen)}.` };
-  }
+  if (active.length) return { word: "No", tone: "hot", rest: [", last seen ", ago(lastOf(active))], detail: whoIsActive(call, active) };
   const last = (verb) => call.lastSeen ? [`, last ${verb} `, ago(call.lastSeen)] : null;
   if (call.isOnlyReported) return { word: "Cannot tell", rest: last("reported"), detail: onlyReported };
   if (haveStopped(call.activities)) return { word: "Probably", rest: last("seen"), detail: switchedOff };
@@ -67,7 +85,7 @@ export function afterCleanup(call) {
 export function deviceState(call, device) {
   const badge = (tone, ...words) => el("span", { class: `state ${tone}` }, words);
   const isOwn = (sign) => device.kinds.includes(sign.kind);
-  const isShared = call.advice.devices.some((other) => other !== device && other.kinds.some((kind) => isOwn({ kind })));
+  const isShared = sharesKind(device, call.advice.devices);
   const last = lastOf(call.signs.filter(isOwn));
   const activities = call.activities.filter(isOwn);
   if (isShared || !last) return null; // activity is known by its kind, not by device

@@ -1,4 +1,6 @@
 // Says who a host is: a customer by its name and address, an outside host by its address, owner and listings.
+import { capital } from "./campaign.js";
+import { spoken } from "./day.js";
 import { el } from "./dom.js";
 import { listings } from "./entry.js";
 import { behaviour, flow } from "./findings.js";
@@ -13,7 +15,7 @@ function particulars(shown) {
   const { subscriber, address, tenure } = shown;
   if (!subscriber) return el("bdi", {}, owner(shown));
   if (!address) return "no present address is known";
-  return [code(address), tenure?.from ? [" · connected ", ago(tenure.from)] : null];
+  return [code(address), tenure?.from ? [" · online since ", spoken(tenure.from)] : null];
 }
 
 // heading takes what the page has read, and the host's own ticket.
@@ -21,7 +23,6 @@ export function heading({ h, shown = {}, warning }, ticket) {
   const name = shown.subscriber ?? shown.address ?? short(h.pseudonym);
   // The newest flow of an active bot usually awaits its accounting record, but only a proven one walls a line.
   const hasProof = ticket.garden?.state === "walled" || shown.flows?.some((f) => f.attribution === "confirmed");
-  const isProven = shown.subscriber && hasProof;
   const isDoubtful = !hasProof && shown.flows?.every((f) => f.attribution === "disputed");
   const first = ticket.history?.findLast((step) => step.type === "infected")?.time ?? ticket.first_notice;
   return [
@@ -29,7 +30,6 @@ export function heading({ h, shown = {}, warning }, ticket) {
       el("div", { class: "heading" },
         el("h1", {}, el("bdi", {}, name)),
         el("p", { class: "muted" }, particulars(shown),
-          isProven ? " · our records confirm that the traffic was this customer's" : null,
           isDoubtful ? " · the traffic may have been another customer's" : null)),
       first ? el("p", { class: "note" }, "First notice ", ago(first)) : null),
     warning ? el("p", { class: "blind" }, warning) : null,
@@ -44,25 +44,46 @@ function holder(f) {
   return [", held by ", el("bdi", {}, f.subscriber), session, doubt];
 }
 
-function source(f) {
+// sentBy says a revealed evidence flow with its source.
+export function sentBy(f) {
   const nat = f.public_address ? [" behind ", code(f.public_address)] : null;
   const victim = f.victim ? [" against ", code(f.victim)] : null;
-  return el("li", {}, `${behaviour(f)}: `, flow(f.flow), ", sent by ", code(f.address), nat, victim, holder(f));
+  return [flow(f.flow), ", sent by ", code(f.address), nat, victim, holder(f)];
 }
 
-// sources says who sent each evidence flow of a revealed host, and which feeds name it.
-export function sources(shown = {}) {
-  const items = [...shown.flows?.map(source) ?? [], ...listings(shown)];
+// revealedFlow returns that of a finding. The finding may have got a newer one since.
+export function revealedFlow(h, finding, { flows = [] } = {}) {
+  const ofKind = (list) => list.filter(({ kind }) => kind === finding.kind);
+  const candidates = ofKind(flows);
+  const isOnlyOne = candidates.length === 1 && ofKind(h.findings).length === 1;
+  return candidates.find((f) => isOnlyOne || JSON.stringify(f.flow) === JSON.stringify(finding.flow));
+}
+
+// sources lists the revealed flows that no finding shows, and the feeds that name a host.
+export function sources(h, shown = {}) {
+  const inFindings = h.findings.map((p) => revealedFlow(h, p, shown));
+  const stillCounts = (f) => h.findings.some((p) => p.kind === f.kind);
+  const others = (shown.flows ?? []).filter((f) => stillCounts(f) && !inFindings.includes(f));
+  const items = [...others.map((f) => el("li", {}, `${behaviour(f)}: `, sentBy(f))), ...listings(shown)];
   return items.length ? el("ul", { id: "sources" }, items) : null;
 }
 
+// confirmation says that a verdict has made a host a C2 server. c is its case, or null.
+function confirmation(h, c) {
+  const number = c?.servers?.find((s) => s.pseudonym === h.pseudonym && s.listed_by)?.listed_by;
+  if (!number) return null;
+  const family = number === c.number && c.family ? ` of ${capital(c.family)}` : "";
+  return [el("strong", {}, `A confirmed C2 server${family}`), " (", el("a", { href: `case?number=${number}` }, `case ${number}`), "). "];
+}
+
 // outsider describes a host that is no customer.
-export function outsider({ h, shown = {} }) {
+export function outsider({ h, c, shown = {} }) {
   const links = lookUps(shown);
   const inbound = (h.services ?? []).filter((s) => s.inbound);
   const details = listings({ ...shown, services: inbound });
   return el("section", { class: "card prose", id: "state", "aria-label": "State" },
     el("p", { class: "says" },
+      confirmation(h, c),
       h.outside || shown.outside ? "This host is outside your network, and no customer." : "This host is not known as a customer.",
       h.seed ? ` It is a feed match${listed(h.feeds)}.` : null,
       h.victim ? " It is the victim of an attack." : null),

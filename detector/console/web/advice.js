@@ -1,7 +1,7 @@
-// What to tell the caller: the next step, and the devices and steps of the notice.
+// What to tell the caller: the devices and steps of the notice, what else to say, and what is only for the agent.
 import { deviceState, onlyReported } from "./activity.js";
 import { isNotice, isReport } from "./call.js";
-import { el, svg } from "./dom.js";
+import { el, fact, svg } from "./dom.js";
 import { restriction } from "./line.js";
 import { meaning } from "./situations.js";
 import { ago } from "./words.js";
@@ -53,23 +53,39 @@ const wholeText = ({ text }) => el("details", { id: "whole-text", class: "after"
   el("summary", { id: "whole-text-summary" }, "Whole text of the notice"),
   el("p", { class: "letter", dir: "auto" }, text));
 
+// script is a list of rows, each with a title and some sentences. It leaves out what is empty.
+function script(rows) {
+  const given = Object.entries(rows).filter(([, texts]) => texts.some(Boolean));
+  const row = ([title, texts]) => fact(title, texts.filter(Boolean).map((text) => el("p", {}, text)));
+  return given.length ? el("dl", { class: "script" }, given.map(row)) : null;
+}
+
+const notYet = "If the caller cannot or will not do the steps yet, record nothing. Ask them to keep the device unplugged, and to call again.";
+
+const router = "If it is the router, pass the call to your router support: it needs a reset, a new password and an update, or replacing.";
+
+const mayBeRouter = ({ guess = "" }) => /router/i.test(guess);
+
 export function advise(call) {
-  const { tell, needsCleanup, hasSteps = needsCleanup } = meaning(call);
+  const { say, caution, needsCleanup, hasSteps = needsCleanup } = meaning(call);
   const advice = hasSteps ? call.advice : undefined;
   const line = restriction(call);
   const isOver = call.situation === "verified" && line.stage !== "walled"; // so that no deadline matters
   const mayBeAnothers = hasSteps && call.isAddress && call.steps.length + call.cleanups.length > 0;
-  const points = [
+  const words = [say, isOver ? null : line.say];
+  const cautions = [
     mayBeAnothers ? "Another customer may have had this address. Ask whether the notices and cleanups on this page are the caller's." : null,
-    isOver ? null : line.tell,
+    line.caution,
     hasSteps && isUndelivered(call) ? "The last notice is not delivered yet, so the caller may not have seen it. Explain it from the start." : null,
-    tell,
+    caution,
     needsCleanup && !advice ? "FlowHound has no steps for this line. Ask the abuse team for them." : null,
   ];
-  return [
-    el("div", { class: "title" }, el("h2", {}, "What to tell the caller"), advice ? el("p", { class: "note" }, source(call)) : null),
-    el("ul", { class: "tell" }, points.filter(Boolean).map((point) => el("li", {}, point))),
-    advice?.devices.map((d) => device(call, d)),
-    call.shown?.advice && call.situation !== "moved" ? wholeText(call.shown.advice) : null,
-  ];
+  const title = (text, note) => el("div", { class: "title" }, el("h2", {}, text), note ? el("p", { class: "note" }, note) : null);
+  const steps = (text) => [title(text, source(call)), advice.devices.map((d) => device(call, d))];
+  const whole = call.shown?.advice && call.situation !== "moved" ? wholeText(call.shown.advice) : null;
+  if (needsCleanup && advice) {
+    const otherwise = [notYet, advice.devices.some(mayBeRouter) ? router : null];
+    return [script({ "Before you start": cautions }), steps("What to tell the caller"), script({ "Also say": words, "For you": otherwise }), whole];
+  }
+  return [title("What to tell the caller"), script({ "For you": cautions, "Say": words }), advice ? steps("The steps") : null, whole];
 }

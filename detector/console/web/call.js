@@ -37,13 +37,21 @@ function activitiesOf({ activities = [], cleaned }, cleanup) {
   return activities.map((a) => isOutdated(a) ? { ...a, state: "unknown" } : a);
 }
 
+const withdrawnOf = (h) => [h.withdrawn ?? [], h.dismissals ?? []].flat();
+
+// isWithdrawn reports whether a finding of a ticket has ceased to count.
+export function isWithdrawn(h, { kind }) {
+  const hasKind = (findings) => findings.some((p) => p.kind === kind);
+  return hasKind(withdrawnOf(h)) && !hasKind(convicting(h));
+}
+
 // isMistake reports whether all that stood against the customer was taken back.
 function isMistake({ h, ticket, activities, isInfected, lastSeen }) {
   if (ticket.retracted && !waitingStates.includes(ticket.state)) return !isInfected || !isAfter(lastSeen, ticket.retracted);
-  const withdrawn = [h.withdrawn ?? [], h.dismissals ?? []].flat();
+  const withdrawn = withdrawnOf(h);
   if (isInfected || !withdrawn.length) return false;
   if (!ticket.findings) return withdrawn.some((w) => w.by !== "exemption"); // that is listed without any suspicion
-  return [...ticket.findings, ...activities].every(({ kind }) => withdrawn.some((w) => w.kind === kind));
+  return [...ticket.findings, ...activities].every((sign) => isWithdrawn(h, sign));
 }
 
 // hasReturned reports whether the bot was seen after the latest cleanup. One that went on only while the
@@ -72,8 +80,8 @@ function situationOf(call) {
   if (isCleanupCurrent) return "returned";
   if (isOpen) return "infected";
   if (hasEnded) return "quiet";
-  if (isInfected) return "untold";
   if (call.service.state === "unreadable") return "unreadable";
+  if (isInfected) return call.mayGetTicket ? "waiting" : "untold";
   if (call.service.blind) return "unseen";
   if (h.list) return "watched";
   return h.out + h.in > 0 ? "clean" : "unseen";
@@ -96,7 +104,8 @@ function lineOf({ h, ticket, service, steps, cleanup, situation, isAddress }) {
   }
   if (situation === "mistake") return "open";
   if (garden.state === "probation" && !isUndone(h, garden.claimed)) return "probation";
-  return garden.since && garden.state !== "warned" ? "released" : "warned";
+  if (!garden.since || garden.state === "warned") return "warned";
+  return ["infected", "returned"].includes(situation) ? "due" : "released";
 }
 
 // assess joins a host, the page of its tickets, and what was revealed of it, which may be undefined.
@@ -113,6 +122,7 @@ export function assess(h, { service, host: found, advice }, shown) {
     isOfHolder: found?.status === "holder" || Boolean(h.listed_as),
     holder: found?.status === "holder" ? found.ticket?.pseudonym : h.listed_as, // a support login does not get that ticket
     isAddress: Boolean(shown?.address) && !shown.subscriber,
+    mayGetTicket: ["running", "blind", "stopped"].includes(service.state) && found?.status !== "no_evidence",
     isInfected: h.list === "infected",
     isOnlyReported: signs.length > 0 && signs.every(isReport),
     lastSeen: newest([...activities.map((a) => a.last), ...convicting(h).map((p) => p.time)]) ?? lastInfected,

@@ -35,9 +35,15 @@ function open(title, says, customers, then) {
   dialog.showModal();
 }
 
-function ask(h, finding) {
+// holdFocus moves the focus from a button that is about to disappear to the part of the page around it.
+function holdFocus(place) {
+  dialog.close();
+  place.focus({ preventScroll: true });
+}
+
+function ask(h, finding, place) {
   const customer = { pseudonym: h.pseudonym, kinds: [finding.kind] };
-  open(`Dismiss “${behaviour(finding)}” for this customer`, effect(h, finding), [customer], () => {});
+  open(`Dismiss “${behaviour(finding)}” for this customer`, effect(h, finding), [customer], () => holdFocus(place));
 }
 
 // askToDismiss opens the dialog for the findings of several customers.
@@ -53,7 +59,7 @@ export function dismissButton(h, finding) {
   const twins = h.findings.filter((p) => p.kind === finding.kind);
   const suffix = twins.indexOf(finding) > 0 ? `-${twins.indexOf(finding)}` : "";
   const button = el("button", { type: "button", id: `dismiss-${finding.kind}${suffix}`, "aria-label": `Dismiss ${behaviour(finding)}` }, "Dismiss…");
-  button.addEventListener("click", () => ask(h, finding));
+  button.addEventListener("click", () => ask(h, finding, button.closest("[tabindex]")));
   return button;
 }
 

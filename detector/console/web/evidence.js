@@ -1,5 +1,5 @@
 // What a specialist wants of a host: its findings, its case, its ticket and its traffic.
-import { requestAddress, sources } from "./address.js";
+import { requestAddress, revealedFlow, sentBy, sources } from "./address.js";
 import { dismissButton } from "./dismiss.js";
 import { el, fact, table } from "./dom.js";
 import { behaviour, convicting, flow } from "./findings.js";
@@ -19,9 +19,14 @@ function caseOf(p) {
   return [isSupport ? name : el("a", { href: `case?number=${p.case}` }, name), p.confirmed ? el("small", {}, "confirmed") : null];
 }
 
-const row = (p, remark, button) => [
+function evidenceFlow(p, revealed) {
+  if (!p.flow && !revealed) return null;
+  return el("small", {}, "Evidence flow: ", revealed ? sentBy(revealed) : flow(p.flow));
+}
+
+const row = (p, remark, button, revealed) => [
   [el("span", {}, behaviour(p)), remark ? el("small", {}, remark) : null],
-  [`This host ${p.text}.`, p.flow ? el("small", {}, "Evidence flow: ", flow(p.flow)) : null],
+  [`This host ${p.text}.`, evidenceFlow(p, revealed)],
   caseOf(p),
   String(p.weight),
   p.time ? ago(p.time) : null,
@@ -29,10 +34,10 @@ const row = (p, remark, button) => [
 ];
 
 // findings lists what a host did, the heaviest part first.
-function findings(h) {
+function findings(h, shown) {
   const strong = convicting(h);
   const rows = [
-    ...h.findings.map((p) => row(p, strong.includes(p) ? "" : "a hint", dismissButton(h, p))),
+    ...h.findings.map((p) => row(p, strong.includes(p) ? "" : "a hint", dismissButton(h, p), revealedFlow(h, p, shown))),
     ...(h.before_cleanup ?? []).map((p) => row(p, "before the cleanup")),
   ];
   if (!rows.length) return null;
@@ -92,6 +97,7 @@ const ranks = (h) => el("p", { class: "note" }, h.out + h.in ? [`${plural(h.out,
 
 // digest says in a line what the evidence has.
 export function digest(h) {
+  if (isSupport) return "not needed for a call";
   const families = [...new Set(h.findings.map(familyOf).filter(Boolean))];
   const earlier = h.before_cleanup ? `${h.before_cleanup.length} before the cleanup` : "";
   const score = h.bot_score ? `bot score ${h.bot_score}` : "";
@@ -102,7 +108,7 @@ export function digest(h) {
 export function evidence({ h, c, tickets, shown, window, epochEnd }) {
   if (isSupport) return [findings(h), standing(h)];
   return [
-    findings(h), sources(shown), standing(h), inCase(h, c, window), requestAddress(h, c), offerForQuiet(h, c), withdrawn(h), hostTicket(tickets),
+    findings(h, shown), sources(h, shown), inCase(h, c, window), standing(h), requestAddress(h, c), offerForQuiet(h, c), withdrawn(h), hostTicket(tickets),
     history(h, epochEnd), services(h), beacons(h), peers(h), ranks(h),
   ];
 }

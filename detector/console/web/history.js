@@ -42,9 +42,10 @@ function ofStep(step) {
 
 const by = (login) => login ? ` by ${login}` : "";
 
+// A cleanup has the time that the customer gave, not that of its recording.
 function ofCleanup(c) {
-  if (c.undone) return { time: c.time, title: `Cleanup recorded, and later undone${by(c.undone_by)}` };
-  return { time: c.time, title: `Cleanup recorded${by(c.by)}`, detail: c.note ? quote(c.note) : null };
+  if (c.undone) return { time: c.time, title: "Cleanup", detail: `It was later undone${by(c.undone_by)}.` };
+  return { time: c.time, title: "Cleanup", detail: [c.by ? `Recorded by ${c.by}. ` : null, c.note ? quote(c.note) : null] };
 }
 
 const ofDismissal = (d) => ({ time: d.since, title: `Dismissed as a false alarm${by(d.by)}` });
@@ -53,17 +54,18 @@ const ofDismissal = (d) => ({ time: d.since, title: `Dismissed as a false alarm$
 const isCleanup = ({ type, reason }) => type === "cleaned" || type === "quiet" && reason === "cleaned";
 
 const item = ({ time, title, detail, isBad }) => el("li", { class: isBad ? "look" : null },
-  el("span", {}, title), " ", ago(time), detail ? el("small", {}, detail) : null);
+  el("span", {}, title), " ", time ? ago(time) : null, detail ? el("small", {}, detail) : null);
 
 const list = (entries) => el("ol", { class: "history" }, entries.map(item));
 
-export function history({ h, steps, cleanups }) {
+export function history({ h, steps, cleanups, situation }) {
   const entries = [
     ...steps.filter((step) => !isCleanup(step)).map(ofStep).reverse(),
     ...cleanups.map(ofCleanup),
     ...(h.dismissals ?? []).map(ofDismissal),
   ];
   entries.sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
+  if (situation === "verified") entries.unshift({ title: "Cleanup verified", detail: "The bot has stopped." }); // its time is not stored
   const earlier = entries.slice(most);
   return [
     el("div", { class: "title" }, el("h2", {}, "History")),

@@ -35,7 +35,7 @@ function drawCustomer(page) {
   show(places.top, heading(page, call.ticket), answer(call));
   show(places.advice, advise(call));
   showCleanup(call);
-  show(places.review, review(call.ticket, page.draft));
+  show(places.review, review(call, page.draft));
   show(places.history, history(call));
   show(places.digest, digest(page.h));
   show(places.evidence, evidence(page));
@@ -44,6 +44,7 @@ function drawCustomer(page) {
 
 function drawOutsider(page) {
   const rest = evidence({ ...page, shown: { flows: page.shown?.flows } }); // its listings come first
+  document.querySelector("nav [aria-current]")?.removeAttribute("aria-current");
   show(byId("main"), heading(page, {}), outsider(page), el("section", { class: "card evidence" }, el("h2", {}, "Evidence"), rest));
 }
 

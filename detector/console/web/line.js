@@ -1,6 +1,7 @@
 // Says whether a line is restricted, and what a cleanup would do to it.
+import { spoken } from "./day.js";
 import { el } from "./dom.js";
-import { ago, minute, span, until } from "./words.js";
+import { ago, span, until } from "./words.js";
 
 const stages = ["warned", "walled", "probation", "released"];
 
@@ -14,44 +15,56 @@ const soon = ({ interval_seconds: seconds }) => seconds > 60 ? `within ${span(se
 
 const fault = "A fault on our side holds up the release. Promise no time, and tell the abuse team now.";
 
-const deadline = (time) => [minute(time), " (", until(time), ")"];
+const deadline = (time) => [spoken(time), " (", until(time), ")"];
 
 function warned({ ticket: { garden } }) {
   const reply = { word: "No, only warned", tone: "warn", stage: "warned" };
-  if (garden.state !== "warned") return { ...reply, tell: "The line is not restricted now. It will be if the infection shows again." };
-  if (!garden.until) return { ...reply, tell: "The line is not restricted. The time to clean up begins once the notice is delivered." };
-  return { ...reply, tell: ["The line is not restricted now. It will be if the infection is still active after ", deadline(garden.until), "."] };
+  if (garden.state !== "warned") return { ...reply, say: "Your line is not restricted now. It will be if the infection shows again." };
+  if (!garden.until) return { ...reply, say: "Your line is not restricted. The time to clean up begins once our notice is delivered." };
+  return { ...reply, say: ["Your line is not restricted now. It will be if the infection is still active after ", deadline(garden.until), "."] };
 }
 
 function walled({ ticket: { garden }, service }) {
-  const reply = { word: "Yes, walled", rest: [" ", ago(garden.since)], tone: "hot", stage: "walled", clause: "The line is walled", isWalled: true };
-  const remedy = isStuck(service) ? fault : "Recording a cleanup lifts that.";
-  if (garden.claims_left > 0) return { ...reply, tell: `We have restricted the internet access. ${remedy}` };
-  const tell = [
-    el("strong", {}, "A cleanup no longer frees this line"), ", because too many have failed. It is freed by itself some time after the infection ",
-    "has stopped, which takes an hour or more. Promise no time. If the caller cannot wait, ask the abuse team.",
-  ];
-  return { ...reply, tell };
+  const reply = {
+    word: "Yes, walled", rest: [" since ", spoken(garden.since)], detail: "Walled: we restrict its internet access.",
+    tone: "hot", stage: "walled", clause: "The line is walled", isWalled: true,
+    say: "We have restricted your internet access because of the infection.",
+  };
+  if (garden.claims_left === 0) {
+    const caution = [
+      el("strong", {}, "A cleanup no longer frees this line"), ", because too many have failed. It is freed an hour or more after the infection ",
+      "has stopped. Promise no time. If the caller cannot wait, ask the abuse team.",
+    ];
+    return { ...reply, caution };
+  }
+  if (isStuck(service)) return { ...reply, caution: fault };
+  return { ...reply, say: `${reply.say} It works again once you have done the steps and told us.` };
 }
 
 function freeing({ service }) {
   const reply = { word: "Yes, still walled", stage: "walled" };
-  if (isStuck(service)) return { ...reply, tone: "hot", clause: "The line is still walled by a fault on our side", tell: fault };
-  return { ...reply, tone: "warn", rest: `, to be freed ${soon(service)}`, clause: "The line is about to be freed", tell: `The line should work again ${soon(service)}.` };
+  if (isStuck(service)) return { ...reply, tone: "hot", clause: "The line is still walled by a fault on our side", caution: fault };
+  return { ...reply, tone: "warn", rest: `, to be freed ${soon(service)}`, clause: "The line is about to be freed", say: `Your line should work again ${soon(service)}.` };
 }
 
 const probation = ({ ticket: { garden } }) => ({
-  word: "No, on probation", rest: [", which ends ", until(garden.until)], tone: "warn", stage: "probation", clause: "The line works, on probation",
-  tell: ["The line works. All steps and updates must be finished before ", deadline(garden.until), ". If the infection is active after that, the line is restricted."],
+  word: "No, on probation", rest: [", which ends ", until(garden.until)], detail: "Probation: full access for now, to finish the steps.",
+  tone: "warn", stage: "probation", clause: "The line works, on probation",
+  say: ["Your line works. All steps and updates must be finished before ", deadline(garden.until), ". If the infection is active after that, we restrict the line."],
 });
 
-// Each has the answer in a word, with its rest and detail. The clause begins the page's first sentence, and tell is for the caller.
+// Each has the answer in a word, with its rest and detail. The clause begins the page's first sentence. say is for the
+// caller, and caution for the agent.
 const lines = {
   warned, walled, freeing, probation,
   walling: (call) => ({ ...walled(call), word: "Being walled", rest: ", not confirmed yet", clause: "The line is being walled" }),
+  due: () => ({
+    word: "Not at the moment", detail: "It is walled again at the bot's next activity.", tone: "warn", stage: "warned",
+    say: "Your line will be restricted again as soon as the infection is active, without another warning.",
+  }),
   released: ({ ticket }) => ({
     word: "No, released", rest: [" ", ago(ticket.garden.since)], tone: "fine", stage: "released",
-    tell: "The line is not restricted now. It can be again if the infection shows again.",
+    say: "Your line is not restricted now. It can be again if the infection shows again.",
   }),
   open: () => ({ word: "No", tone: "fine", detail: "If the line does not work, FlowHound is not the cause." }),
   unmanaged: () => ({ word: "Not by FlowHound", detail: "It is not set up to restrict lines here. If the line does not work, check your other systems." }),
@@ -90,5 +103,5 @@ export function outlook(call) {
   if (isStuck(service)) return fault;
   const last = garden.claims_left === 1 ? " This is the last cleanup that frees it." : "";
   const time = service.probation_seconds ? ` for ${span(service.probation_seconds)}` : "";
-  return `The line works again ${soon(service)}, on probation${time}, so the caller can fetch updates. It stays free if the bot has stopped.${last}`;
+  return `The line works again ${soon(service)}, on probation${time}, so the caller can fetch updates. If the bot goes on, it is walled again.${last}`;
 }

@@ -27,7 +27,6 @@ const jointOf = (call) => restriction(call).isWalled ? "because" : "but";
 const infected = (call) => ({
   tone: "hot", needsCleanup: true, bot: whileInfected(call),
   says: withLine(call, jointOf(call), infection(call, restriction(call).clause ? "it" : "this line")),
-  tell: "Go through the steps with the caller, then record the cleanup.",
 });
 
 function relapse({ advice }) {
@@ -39,23 +38,24 @@ function relapse({ advice }) {
 const returned = (call) => ({
   ...infected(call),
   says: withLine(call, jointOf(call), relapse(call)),
-  tell: "The last cleanup has not solved it. A step may have been missed, or it is another device. Go through all steps again, then record a new cleanup.",
+  say: "The last cleanup has not solved it: a step may have been missed, or it is another device.",
 });
 
 const untold = (call) => ({
   ...infected(call), tone: "warn",
   says: "This line shows signs of an infection, but no notice about them was sent from here.",
-  tell: "The caller may not know of this. Say that a device may be infected, not that it is, and offer the steps as a precaution.",
+  caution: [noAccusation(), " Offer the steps only if the caller has had a warning, or asks for them."],
 });
 
 function cleaned(call) {
   const canCheck = checks(call).length > 0;
   const doubt = canCheck ? "it is too early to tell whether it has worked" : "FlowHound cannot verify it";
-  const check = canCheck ? "Ask the caller to leave the cleaned devices switched on, so that we can check." : "We cannot confirm that it has worked.";
+  const check = canCheck ? "Please leave the cleaned devices switched on, so that we can check." : "We cannot confirm that it has worked.";
   return {
     tone: "warn", hasSteps: true, bot: afterCleanup(call),
     says: [restriction(call).clause, `A cleanup is recorded, but ${doubt}.`].filter(Boolean).join(". "),
-    tell: `The cleanup is recorded. Do not say that the line is clean. ${check}`,
+    say: `We have recorded your cleanup. ${check}`,
+    caution: "Do not say that the line is clean.",
   };
 }
 
@@ -63,23 +63,23 @@ const verified = (call) => ({
   tone: "fine",
   says: withLine(call, "and", "the cleanup is verified: the infection has stopped"),
   bot: { word: "Yes", tone: "fine", detail: call.isOnlyReported ? "Later reports have not named this line." : "It has not shown again, while the line was in use." },
-  tell: "The cleanup has worked, and there is nothing more to do. A device that was only unplugged must be cleaned before it is used again.",
+  say: "The cleanup has worked, and there is nothing more to do. A device that was only unplugged must be cleaned before it is used again.",
 });
 
 const quiet = (call) => ({
   hasSteps: true,
   says: withLine(call, "and", "the infection has not shown for some time, so the matter is closed"),
   bot: { word: "Probably", rest: call.lastSeen ? [", last seen ", ago(call.lastSeen)] : null, detail: "No cleanup explains it, so the device may only be switched off." },
-  tell: "We no longer see the problem. If nobody has cleaned the device, it can come back, so the steps are still worth doing.",
+  say: "We no longer see the problem. If nobody has cleaned the device, it can come back, so the steps are still worth doing.",
 });
 
 function mistake(call) {
   const cleared = { tone: "fine", bot: { word: "No bot is known", tone: "fine" } };
-  if (!call.ticket.incident) return { ...cleared, says: "A suspicion about this line was dismissed as a false alarm.", tell: `There is nothing to clean. ${otherCause}` };
+  if (!call.ticket.incident) return { ...cleared, says: "A suspicion about this line was dismissed as a false alarm.", say: "There is nothing to clean.", caution: otherCause };
   return {
     ...cleared,
     says: withLine(call, "and", "our notice was a mistake: nothing stands against this customer"),
-    tell: "Apologise: we have taken the notice back. The caller can ignore it, and has nothing to clean.",
+    say: "We are sorry: we have taken our notice back. You can ignore it, and have nothing to clean.",
   };
 }
 
@@ -94,15 +94,16 @@ const waits = {
 const waiting = (call) => ({
   tone: "warn", needsCleanup: restriction(call).isWalled,
   says: withLine(call, "and", `there is a ${call.ticket.incident ? "new " : ""}suspicion about this line, but no notice about it was sent`),
-  bot: { word: "Only a suspicion", detail: waits[call.ticket.state] },
-  tell: [noAccusation(), " Do not call the line clean either. Say that we will get in touch if there is something to do."],
+  bot: { word: "Only a suspicion", detail: waits[call.ticket.state] ?? "No notice is decided on." },
+  caution: [noAccusation(), " Do not call the line clean either."],
+  say: "We will get in touch if there is something to do.",
 });
 
 const moved = ({ holder }) => ({
   tone: "warn",
   says: "What was seen at this address belongs to a customer who had it then, and who may not be the caller.",
   bot: { word: "Not known" },
-  tell: [
+  caution: [
     noAccusation(), " Addresses pass from one customer to the next. Ask for the name of the caller's line, and search for that. ",
     holder && !("support" in document.body.dataset) ? el("a", { href: hostPage(holder), id: "holder" }, "Open that customer's page") : null,
   ],
@@ -112,7 +113,8 @@ const clean = ({ lastTraffic }) => ({
   tone: "fine",
   says: "FlowHound sees no sign of an infection on this line.",
   bot: { word: "No bot is known", tone: "fine", detail: [lastTraffic ? ["The line was seen in use ", ago(lastTraffic), ". "] : null, "Not every infection can be seen."] },
-  tell: `We know of no infection, and there is nothing to clean. ${otherCause}`,
+  say: "We know of no infection, and there is nothing to clean.",
+  caution: otherCause,
 });
 
 const watched = (call) => ({
@@ -124,17 +126,19 @@ const watched = (call) => ({
 const unseen = ({ service }) => ({
   says: `Nothing is known against this line, but FlowHound ${service.blind ? "may be missing its traffic" : "has seen no recent traffic from it"}.`,
   bot: { word: "No bot is known", detail: "Without traffic, FlowHound cannot tell whether there is one." },
-  tell: `We know of no infection, but cannot confirm that the line is clean. ${otherCause}`,
+  say: "We know of no infection, but cannot confirm that your line is clean.",
+  caution: otherCause,
 });
 
 const unreadable = () => ({
   tone: "warn",
   says: "FlowHound cannot tell at present whether this customer got a notice.",
   bot: { word: "Not known" },
-  tell: "Offer to call back, and ask the abuse team.",
+  caution: "Offer to call back, and ask the abuse team.",
 });
 
 const situations = { infected, returned, untold, cleaned, verified, quiet, mistake, waiting, moved, clean, watched, unseen, unreadable };
 
-// meaning returns the state in a sentence, its tone, whether the bot has stopped, and what to tell the caller.
+// meaning returns the state in a sentence, its tone, whether the bot has stopped, what to say to the caller, and
+// a caution for the agent.
 export const meaning = (call) => situations[call.situation](call);

@@ -1,4 +1,5 @@
 // What flowhound report has done, for the pages of a host and of the health.
+import { isWithdrawn } from "./call.js";
 import { el, fact } from "./dom.js";
 import { behaviour } from "./findings.js";
 import { fold, isOpen } from "./fold.js";
@@ -38,7 +39,7 @@ const when = (name, time) => time ? fact(name, ago(time)) : null;
 function facts(t) {
   const known = [
     t.state === "review" ? when("Waiting since", t.since) : null,
-    when("First notice", t.first_notice),
+    when("This ticket opened", t.first_notice),
     t.last_notice !== t.first_notice ? when("Last notice", t.last_notice) : null,
     when("Cleaned", t.cleaned),
     t.reason === "cleaned" ? null : when("Quiet", t.quiet),
@@ -58,9 +59,10 @@ export async function readDraft(ticket) {
 }
 
 // review lets a specialist read and send a waiting notice.
-export function review(t, draft) {
+export function review({ h, ticket: t }, draft) {
   const { dataset } = document.body;
   if (t.state !== "review" || "support" in dataset) return null;
+  if (t.findings.every((p) => isWithdrawn(h, p))) return null; // the sender drops it at its next poll
   const isMain = !t.wait; // an open ticket has the cleanup
   const button = el("button", { type: "button", class: isMain ? "main" : null, id: `send-${t.pseudonym}` }, "Send notice");
   button.addEventListener("click", () => askToSend([t]));

@@ -32,7 +32,7 @@ export function services(h) {
       h.services.map((s) => [name(s), count(s.peers), count(s.unanswered), count(s.flows), bytes(s.bytes), ago(newest(s))]))];
 }
 
-const what = (p) => p.seed ? el("strong", { class: "hot" }, `feed match${listed(p.feeds)}`) : p.same_cluster ? "same case" : p.suspect ? "another case" : "";
+const what = (p) => p.seed ? el("strong", { class: "hot" }, `feed match${listed(p.feeds)}`) : p.same_cluster ? "same case" : p.suspect ? "in a case" : "";
 
 const direction = (p) => (p.out && p.in ? "both" : p.out ? "outbound" : "inbound") + (p.answered ? "" : ", no reply");
 
