@@ -1808,7 +1808,7 @@ components:
               type: integer
 
     Botnet:
-      description: A case, with the customers that it convicts. Before a verdict, members that other evidence convicts count too.
+      description: A case, with the customers that it convicts. Until a verdict takes effect, members that other evidence convicts count too.
       allOf:
         - {$ref: "#/components/schemas/Tally"}
         - type: object
@@ -1821,6 +1821,7 @@ components:
             state: {type: string, description: The state of the case.}
             confirmed: {type: boolean, description: True if the verdict `botnet` is in force.}
             hidden: {type: integer, description: The number of further customers that the verdict `botnet` would convict.}
+            takes_effect: {type: string, format: date-time, description: "When the next analysis is due, if the verdict convicts nobody before it."}
             last_active: {type: string, format: date-time, description: The end of the latest slice with traffic between members.}
             expires: {type: string, format: date-time, description: "When the confirmation of a server with bots ends, if that is near or past."}
             expired: {type: boolean, description: True if `expires` is past.}

@@ -95,10 +95,12 @@ func TestConsoleOfC2Cases(t *testing.T) {
 	look("c2-overview", "", "Check case "+v.botnet+": C2 connection, 105 customers")
 
 	page := "case?number=" + v.botnet
-	look("c2-case", page, "1 to 25 of 105")
+	look("c2-case", page, "Show more of the 105")
 	if got := text("#entry dd"); !strings.HasPrefix(got, "demo-feed|not named|unknown|105|") {
 		t.Errorf("got the entry %q, want its feed and its 105 clients", got)
 	}
+	v.Eval("document.querySelector('#members-more').click()")
+	v.Await("document.querySelector('#members-last')")
 	v.Eval("document.querySelector('#members-last').click()")
 	v.Await("document.querySelector('#members')?.innerText.includes('101 to 105 of 105')")
 	v.check("the last page of members")

@@ -118,7 +118,9 @@ func (v *viewer) behaviour(kind, title, text string) {
 	address := func(selector string) string {
 		return v.Eval(fmt.Sprintf("document.querySelector(%q).getAttribute('href')", selector)).(string)
 	}
-	v.open("", title)
+	v.open("", "by behaviour")
+	v.Eval("document.querySelector('#behaviours-summary').click()")
+	v.awaitText("#behaviours", title)
 	v.open(address("#kind-"+kind), title+":")
 	v.look(address("td.name a"), "Infected: "+title)
 	if v.Eval(fmt.Sprintf("document.querySelector('#findings').innerText.includes(%q) && document.querySelector('.timeline rect') !== null", text)) != true {

@@ -174,7 +174,7 @@ func (d keptDemo) lookAtPages(t *testing.T) {
 		{"dismissals", "dismissals", "line-4691"},
 		{"lookup", "lookup", "search"},
 		{"open-case", casePage(""), "Example Colo"},
-		{"p2p-case", casePage("mozi"), "line-4801"},
+		{"p2p-case", casePage("mozi") + "&offset=0", "line-4801"},
 		{"case", casePage("mirai"), "Example Camera Cloud"},
 		{"customer", "host?pseudonym=" + d.find("line-4711"), "Camera unplugged for a minute"},
 		{"overview", "", "Example VPS"},

@@ -64,7 +64,7 @@ func TestOwnersInConsole(t *testing.T) {
 	v.open(page, "waits for a verdict", "not shown")
 	v.Eval("document.querySelector('#reason').value = 'ticket 7'")
 	v.press("#show-names")
-	v.reads(server, hostileOwner+" AS64500", "1 to 25 of 30")
+	v.reads(server, hostileOwner+" AS64500", "Show more of the 30")
 	v.Await("!document.querySelector('main').innerText.includes('p1.1.')")
 	v.Eval(`import("./console/server.js").then((s) => s.redraw())`)
 	v.check("owners-phone")
@@ -80,7 +80,7 @@ func TestOwnersInConsole(t *testing.T) {
 		t.Errorf("want a line for each of the %v hosts on the page, and case %s in that of the server:\n%s", shown, number, audit)
 	}
 
-	v.look("", "Is "+server+" a C2 server?", "Owner: "+hostileOwner+" AS64500", server+" TCP 48101", "None refused, last record")
+	v.look("", "Is "+server+" a C2 server?", "belongs to "+hostileOwner+" AS64500", server+" TCP 48101", "None refused, last record")
 	v.wantNoHostileElement()
 	v.press("#stage-open")
 	v.reads(api.StageTitle(api.StageOpen), campaigns[1].bots[0].String())
@@ -104,6 +104,7 @@ func TestOwnersInConsole(t *testing.T) {
 	v.Await(fmt.Sprintf("document.querySelector('#send')?.innerText.includes(%q)", hostileLine))
 	v.wantNoHostileElement()
 	v.press("#send .main")
+	v.reads("You have released 1 notice")
 	x.awaitTickets(api.TicketNotified, campaignScanners+len(campaigns[0].bots)+1)
 	v.open(page, "Notified 31", hostileLine)
 	v.wantExportOfCase(append(slices.Clone(campaigns[0].bots), campaigns[0].latecomer))

@@ -155,7 +155,7 @@ func TestReviewQueueByName(t *testing.T) {
 	x.wantFailureOfOne(waiting, heir)
 
 	v.open("customers", lineName(2))
-	v.open(fmt.Sprint("case?number=", waiting.Findings[0].Case), lineName(2), listedServers[0].String())
+	v.open(fmt.Sprint("case?number=", waiting.Findings[0].Case, "&offset=0"), lineName(2), listedServers[0].String())
 	x.wantOnlyAudited()
 	v.press("#hide-names")
 	if page := v.Eval("document.body.innerHTML + JSON.stringify(localStorage)").(string); strings.Contains(page, "isp.example") || strings.Contains(page, "daily review") {

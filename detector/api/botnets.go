@@ -21,11 +21,13 @@ type Botnet struct {
 	Family    string `json:"family,omitempty"` // by its verdict, or else by a feed
 	State     string `json:"state"`            // as that of a [Case]
 	Confirmed bool   `json:"confirmed,omitempty"`
-	// Tally counts the customers that it convicts. Before a verdict, its bots that other evidence convicts count too.
+	// Tally counts the customers that it convicts. Until a verdict takes effect, its bots that other evidence convicts count too.
 	Tally
 	// Hidden counts the customers that the verdict botnet would add to them.
-	Hidden     int       `json:"hidden,omitempty"`
-	LastActive time.Time `json:"last_active"`
+	Hidden int `json:"hidden,omitempty"`
+	// TakesEffect is when the next analysis is due, if the verdict convicts nobody before it.
+	TakesEffect time.Time `json:"takes_effect,omitzero"`
+	LastActive  time.Time `json:"last_active"`
 	// Expires and Expired are those of the [Case]. Remaining counts the bots of its largest server that may not have stopped.
 	Expires   time.Time `json:"expires,omitzero"`
 	Expired   bool      `json:"expired,omitempty"`
@@ -48,7 +50,11 @@ func (c customers) botnets(e *epoch.Epoch, infected []customer) (list []Botnet, 
 			continue
 		}
 		b := newBotnet(e, c.known, x)
-		if !b.Confirmed {
+		awaitsAnalysis := x.ListsServers() && x.Verdict.Since >= e.Slice && len(bots) == 0
+		if awaitsAnalysis {
+			b.TakesEffect = e.End(e.Slice + 1)
+		}
+		if !b.Confirmed || awaitsAnalysis {
 			known, hidden := c.splitBots(x)
 			bots = append(bots, known...)
 			b.Hidden = hidden

@@ -19,17 +19,21 @@ type botnetRow struct {
 	isNotified bool // it is open, but a verdict would send no further notice
 }
 
-// botnetRows returns the botnets that wait for a person, and then the largest.
+// botnetRows returns the botnets that need a verdict, the others that wait for a person, and then the largest.
 func botnetRows(botnets []api.Botnet, notified []uint32) []botnetRow {
-	var waiting, settled []botnetRow
+	var open, expiring, settled []botnetRow
 	for _, b := range botnets {
 		row := botnetRow{b, slices.Contains(notified, b.Number)}
-		if row.Verdict().Tone == "" {
+		switch {
+		case row.Verdict().Tone == "":
 			settled = append(settled, row)
-		} else {
-			waiting = append(waiting, row)
+		case row.State == cases.Open:
+			open = append(open, row)
+		default:
+			expiring = append(expiring, row)
 		}
 	}
+	waiting := slices.Concat(open, expiring)
 	room := max(mostBotnets/2, mostBotnets-len(settled))
 	rows := slices.Concat(waiting[:min(room, len(waiting))], settled)
 	return rows[:min(mostBotnets, len(rows))]

@@ -169,6 +169,8 @@ func TestCaseWithAMove(t *testing.T) {
 	r.has("#members tbody tr", "waits for review")
 	r.counts("#members td .hot", 3)
 	r.counts("main .main", 1)
+	r.has("#members tbody tr:nth-child(3)", "walled")
+	r.has("main", "Show the other 14", "evidence for 16 open tickets", "2 cleaned since")
 }
 
 // Each state has its sentence, and asks for a decision only if one is due.
@@ -188,6 +190,8 @@ func TestCaseStates(t *testing.T) {
 	f(func(c *botnetCase) { c.Expires = c.Seen.Add(72 * time.Hour) }, 1, "The confirmation expires in 3 days", "Renew verdict")
 	f(func(c *botnetCase) { c.State, c.UnreviewedServers = cases.Open, 1 }, 1, "does not cover their new server")
 	f(func(c *botnetCase) { c.State, c.Verdict = cases.Harmless, nil }, 0, "counts against nobody")
+	f(func(c *botnetCase) { c.State, c.Verdict, c.Dismissed = cases.Dismissed, nil, 1 }, 0, "1 of its 2 customers is dismissed")
+	f(func(c *botnetCase) { c.Verdict.Time = c.Seen.Add(-10 * time.Minute) }, 0, "by anna less than 1")
 	f(func(c *botnetCase) { c.Life = cases.Gone }, 0, "The case is gone", "yes, not in use")
 	f(func(c *botnetCase) {
 		c.Life, c.History = cases.Gone, []api.CaseEvent{{What: cases.MergedInto, Case: 7}}
@@ -199,7 +203,10 @@ func TestCaseWithThreeThousandCustomers(t *testing.T) {
 	c := movedBotnet(125)
 	r.open(c, "")
 	r.isSmall("3,000 customers")
-	r.has("main", "2,250 of its 3,000 customers", "Send the first 100 notices", "2,000 moved", "375 walled", "31 of 3,000 customers drawn", "1 to 25 of 3,000")
+	r.has("main", "2,250 of its 3,000 customers", "Send the first 100 notices", "2,000 moved", "375 walled", "31 of 3,000 customers drawn", "Show more of the 3,000")
+	r.counts("#members [data-reveal]", 10)
+	r.open(c, "&offset=0")
+	r.has("#members", "1 to 25 of 3,000")
 	r.counts("#members [data-reveal]", 25)
 
 	r.open(c, "&view=verified&offset=9999")

@@ -56,7 +56,7 @@ func (rows inputs) Summary() toned {
 	case slices.ContainsFunc(rows, func(row input) bool { return row.Tone == "" }):
 		return toned{Text: "no warning"}
 	}
-	return toned{"all is arriving", "fine"}
+	return toned{"yes, everything", "fine"}
 }
 
 func fineIf(isFine bool) string {
@@ -124,11 +124,20 @@ func noticesInput(s api.ReportService) input {
 	case lacking > 0:
 		in.Figure = finding.Plural(lacking, "event")
 		in.Says = "not delivered yet"
-		in.Detail = "To " + strings.Join(behind, ", ")
+		in.Detail = "Waiting for " + withAnd(behind)
 	default:
 		in.Figure = "All"
 		in.Says = "delivered"
-		in.Detail = "To " + strings.Join(names, ", ")
+		in.Detail = "Sent to " + withAnd(names)
 	}
 	return in
+}
+
+// withAnd lists names in a sentence.
+func withAnd(names []string) string {
+	if len(names) < 2 {
+		return strings.Join(names, "")
+	}
+	last := len(names) - 1
+	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

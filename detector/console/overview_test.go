@@ -117,7 +117,9 @@ func TestOverview(t *testing.T) {
 		"30 new in 24 h", "1,200 customers 23 more than a week ago", "900 active, 300 idle", "7 quiet",
 		"Unknown case 17 needs a verdict", "<b>qakbot</b> case 3 expires", "Port scan, TCP 23",
 		"mirai case 12 confirmed p1.1.aaaaaa TCP 5976 moved", "from p1.1.bbbbbb and 2,998 more servers",
-		"case 2 notices sent None known: 2,733 outside peers", "without a known botnet: 21 customers", "Port scan (1,200)")
+		"case 2 notices sent None known: 2,733 outside peers", "21 customers are infected without a known botnet", "Port scan (1,200)")
+	m.overview.Botnets[0].Hidden, m.overview.Botnets[0].TakesEffect = 12, time.Now()
+	m.says("Up to 12 hidden bots will follow at the next analysis")
 	for range 500 {
 		m.overview.Botnets = append(m.overview.Botnets, m.overview.Botnets[2])
 	}
@@ -136,10 +138,17 @@ func TestOverview(t *testing.T) {
 	m.says("The checklist cannot be read", "No decision is listed", "Nothing to show", "no such resource")
 }
 
+func TestOpenBotnetComesFirst(t *testing.T) {
+	rows := botnetRows([]api.Botnet{{Number: 1, Confirmed: true, Expires: time.Now()}, {Number: 2, State: "open"}}, nil)
+	if rows[0].Number != 2 {
+		t.Errorf("got %+v, want the open case before the one that expires", rows)
+	}
+}
+
 func TestIsDataArriving(t *testing.T) {
 	m := newMorning(t)
-	m.says("all is arriving", "4,000 a second 0 to 50 flows a second in the last 2 h", "2 of 2 routers, last packet 1 s ago",
-		"87 % of flows have a name None refused", "2 of 2 working", "All delivered To desk, garden")
+	m.says("yes, everything", "4,000 a second 0 to 50 flows a second in the last 2 h", "2 of 2 routers, last packet 1 s ago",
+		"87 % of flows have a name None refused", "2 of 2 working", "All delivered Sent to desk and garden")
 
 	m.checklist.Problems[1] = problem.Problem{Level: problem.Setup, Topic: "accounting"}
 	m.says("check accounting")
@@ -149,7 +158,7 @@ func TestIsDataArriving(t *testing.T) {
 	m.tickets.Service.Outputs[1].Pending = 3
 	m.answers["exporters"] = []router{}
 	m.says("check flows, accounting, feeds, notices", "None received yet", "9 leases known Reload",
-		"1 of 2 working threatfox is stale", "3 events not delivered yet To garden")
+		"1 of 2 working threatfox is stale", "3 events not delivered yet Waiting for garden")
 	m.tickets.Service.Halted = true
 	m.says("Notices Stopped")
 

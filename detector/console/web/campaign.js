@@ -35,6 +35,7 @@ const classes = {
 function reason(s) {
   if (s.left_out) return capital(s.left_out);
   if (s.undecided) return "The bots have left for it, but the flows cannot tell whether it is their C2 server";
+  if (s.standing === "replaced" && s.notified) return `Stays as evidence for ${plural(s.notified, "open ticket")}`;
   if (s.standing === "replaced") return "Stays confirmed, as evidence rests on it";
   if (s.successor) return ["Took over the bots of ", s.parent ? nameOf(s.parent) : "a confirmed server"];
   if (s.standing === "confirmed") return "Confirmed by the verdict";

@@ -1,10 +1,10 @@
 // One case: its state, what waits, its servers, why they belong together, and its customers.
 import { capital, isCampaign, isConfirmed } from "./campaign.js";
 import { curve } from "./curve.js";
-import { decision, needsVerdict } from "./decision.js";
+import { decision, needsVerdict, receipt } from "./decision.js";
 import { byId, el, show } from "./dom.js";
 import { entry } from "./entry.js";
-import { events } from "./events.js";
+import { events, judgedAgo } from "./events.js";
 import { graph } from "./graph.js";
 import { judgeButton } from "./judge.js";
 import { joined, members } from "./members.js";
@@ -19,7 +19,7 @@ import { signs, sure } from "./signs.js";
 import { during, timeline } from "./timeline.js";
 import { about, ago, count, help, kind, listed, plural, services, short, until } from "./words.js";
 
-const timelineRows = 12;
+const timelineRows = 10;
 let hasScrolled = false; // to the section that the address names
 
 const nameOfCase = (c) => capital(c.family ?? c.entry?.family ?? about(c).title ?? c.kind);
@@ -40,7 +40,7 @@ function badge(c) {
 function signature({ case: c, expires }) {
   const { is = "open", by, time } = c.verdict ?? {};
   if (is === "open") return ["found ", ago(c.since)];
-  const given = [by ? ["by ", el("bdi", {}, by), " "] : null, time ? ago(time) : null];
+  const given = [by ? ["by ", el("bdi", {}, by), " "] : null, time ? judgedAgo(time) : null];
   if (c.until) return [given, ", reopens ", until(c.until)];
   if (!expires) return given;
   return [given, c.expired ? ", expired " : ", expires ", until(expires)];
@@ -62,12 +62,25 @@ function end(c) {
   return ["This case has merged into ", el("a", { href: `case?number=${merge.case}` }, `case ${merge.case}`), ". Set a verdict there."];
 }
 
+function dismissed({ case: c, counts }) {
+  const who = c.dismissed < counts.all
+    ? `${count(c.dismissed)} of its ${customers(c, counts.all)} ${c.dismissed === 1 ? "is" : "are"} dismissed and it accuses no other now`
+    : "All its customers are dismissed";
+  return `${who}, so it needs no verdict and raises no alert.`;
+}
+
+function pending({ infected, hidden, takes_effect: due }) {
+  const adds = hidden ? ` Up to ${plural(hidden, "hidden bot")} will then join the ${count(infected)} already known.` : null;
+  return ["The verdict takes effect at the next analysis, due ", until(due), ".", adds];
+}
+
 function summary(view) {
   const { case: c, moves: [move] } = view;
   if (c.life === "gone") return [description(view), end(c)];
-  if (c.state === "dismissed") return [description(view), "All its customers are dismissed, so it needs no verdict and raises no alert."];
+  if (c.state === "dismissed") return [description(view), dismissed(view)];
   if (c.state === "harmless") return [description(view), "That counts against nobody."];
   if (!isConfirmed(c)) return description(view);
+  if (view.pending) return pending(view.pending);
   if (move) return ["The botnet moved to a new server ", ago(move.confirmed), ". ", stillInfected(view)];
   if (isCampaign(c) && view.confirmed) return [`The botnet has ${plural(view.confirmed, "confirmed C2 server")}. `, stillInfected(view)];
   return [description(view), stillInfected(view)];
@@ -99,7 +112,9 @@ function activity({ case: c, customers: page }) {
 // size draws the number of hosts, if that has ever changed.
 function size(c) {
   if (c.sizes.every((s) => s.hosts === c.hosts)) return null;
-  return el("details", { id: "size" }, el("summary", {}, `Size over time: ${c.life}`), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts"));
+  const sizes = c.sizes.map((s) => s.hosts);
+  const range = `between ${count(Math.min(c.hosts, ...sizes))} and ${plural(Math.max(c.hosts, ...sizes), "host")}`;
+  return el("details", { id: "size" }, el("summary", {}, `Size over time: ${range}`), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts"));
 }
 
 function drawing(view) {
@@ -129,16 +144,27 @@ function signsOfMove(groups = []) {
   return [{ for: true, text: `${count(moved)} of ${plural(moved + free("behind"), "bot")} moved to the new server, not counting walled or cleaned lines` }];
 }
 
+// remark says why the figures of an indicator differ from those elsewhere on the page.
+function remark({ case: c, cleaned_members: cleaned }, sign) {
+  if (sign.id === "known-bots" && isCampaign(c) && cleaned) return `Counted in recent flows, which still include ${plural(cleaned, "line")} cleaned since.`;
+  if (sign.id === "little-data" && c.kind === "overlay" && c.outside_hosts > c.customers) {
+    return "That is the median. Most hosts are outside, and only their links to your customers are seen.";
+  }
+  return null;
+}
+
 function indicators(view) {
   const { case: c, centre } = view;
+  const remarked = c.signs.map((sign) => ({ ...sign, remark: remark(view, sign) }));
   const hasLinks = !c.key || centre; // hosts that a rule found have some only with a centre
+  const trend = ["growing", "shrinking"].includes(c.life) ? `${c.life} within the last day` : c.life;
   const matches = c.seeds ? [plural(c.seeds, "host"), " in a feed", listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")];
   return el("section", { class: "card" },
     el("h2", {}, "Indicators"),
-    signs({ ...c, signs: [...c.signs, ...signsOfMove(view.picture?.groups)] }),
+    signs({ ...c, signs: [...remarked, ...signsOfMove(view.picture?.groups)] }),
     c.rule ? el("p", {}, `Matches an allowlist rule in collector.harmless: ${c.rule}`) : null,
     sure(c,
-      el("p", {}, kind(c), " · ", help("Trend", c.life), " · ", matches, hasLinks ? ` · ${services(c.ports)}` : null),
+      el("p", {}, kind(c), " · ", help("Trend", trend), " · ", matches, hasLinks ? ` · ${services(c.ports)}` : null),
       el("ul", {}, c.evidence.map((text) => el("li", {}, text))),
       isConfirmed(c) ? el("p", { id: "covers" }, covers(c)) : null,
       el("p", {}, c.clears)));
@@ -156,6 +182,7 @@ function draw([view, revealed]) {
   show(byId("main"),
     top(view),
     sender.warning ? el("p", { class: "blind bad" }, `⚠ ${sender.warning} `, el("a", { href: "tickets" }, "Tickets")) : null,
+    receipt,
     decision(view),
     servers(view, revealed),
     entry(view, revealed?.hosts ?? []),

@@ -41,11 +41,20 @@ function newServers(c) {
   return card(title, "Only a confirmed server puts its clients on the infected list. Check the owner, and tick the C2 servers.", repeatButton(c, "Decide on servers…"));
 }
 
+// receipt confirms that notices were released. It outlasts a refresh.
+export const receipt = el("p", { id: "receipt", class: "card fine", role: "status", tabindex: "-1" });
+
+function confirmSent(released) {
+  if (!released.length) return;
+  receipt.textContent = `You have released ${plural(released.length, "notice")} for sending. A ticket below says “notified” once its notice is delivered.`;
+  queueMicrotask(() => receipt.focus()); // after the dialog has closed
+}
+
 async function send(c) {
   const { tickets } = await get(`api/v1/tickets?case=${c.number}&state=review&top=${mostSent}`);
   if (!tickets.length) return refresh(); // a colleague has sent them
   await revealOnce({ tickets: tickets.map((t) => t.pseudonym) });
-  return askToSend(tickets);
+  return askToSend(tickets, confirmSent);
 }
 
 const sendFault = el("span", { class: "hot", role: "alert" }); // outlasts a refresh

@@ -10,6 +10,7 @@ import { explain, get, Refusal } from "./server.js";
 import { ago, count, plural, until } from "./words.js";
 
 const perReveal = 1000; // pseudonyms that a request may have
+const firstRows = 10; // until a person asks for more
 
 const viewTitles = {
   all: "All", review: "To review", unsent: "Not sent yet", notified: "Notified", none: "No ticket",
@@ -41,7 +42,7 @@ function line(m) {
 
 function evidence(c, m) {
   if (m.view === "verified") return "None since, while the line was in use";
-  if (m.view === "cleaned") return "None since; not verified yet";
+  if (m.view === "cleaned") return "None since the cleanup";
   if (m.finding && !isCampaign(c)) return capital(m.finding);
   const kinds = new Set([...m.server ? ["c2"] : [], ...m.ticket?.kinds ?? []]);
   const parts = [...kinds].map((kind) => behaviour({ kind }));
@@ -120,8 +121,15 @@ function exportButton(c) {
   return el("span", {}, exportState, " ", button);
 }
 
+const isCut = ({ total }) => total > firstRows && !selection.has("offset");
+
+function more({ total, size }) {
+  const label = total > size ? `Show more of the ${count(total)}` : `Show the other ${total - firstRows}`;
+  return el("a", { id: "members-more", href: addressWith("members", { offset: 0 }) }, label);
+}
+
 function foot({ case: c, customers, sender }) {
-  return el("div", { class: "title after" }, pages("members", "offset", customers),
+  return el("div", { class: "title after" }, isCut(customers) ? more(customers) : pages("members", "offset", customers),
     el("nav", { class: "views", "aria-label": "Other lists of these customers" },
       c.dismissed ? el("a", { href: "dismissals", id: "dismissals" }, `${count(c.dismissed)} dismissed`) : null,
       c.customers ? el("a", { href: `customers?case=${c.number}`, id: "infected" }, "Infected customers") : null,
@@ -132,10 +140,11 @@ function foot({ case: c, customers, sender }) {
 // members is the card of a case's customers. Without customer prefixes, any host may be one.
 export function members(view) {
   const columns = columnsOf(view);
-  const rows = view.customers.rows.map((m) => columns.map((column) => column.draw(m)));
+  const shown = isCut(view.customers) ? view.customers.rows.slice(0, firstRows) : view.customers.rows;
+  const rows = shown.map((m) => columns.map((column) => column.draw(m)));
   return el("section", { id: "members", class: "card dense" },
     el("div", { class: "title" }, el("h2", {}, view.case.customers === undefined ? "Hosts" : "Customers"), views(view)),
     view.unread ? el("p", { class: "blind" }, `The list and the counts leave out ${plural(view.unread, "member")} of this very large case.`) : null,
-    rows.length ? table("By the state of the ticket, and then the newest first", columns.map((column) => column.heading), rows) : el("p", { class: "muted" }, "Nobody is in this view."),
+    rows.length ? table("By the state of the ticket, with walled lines first", columns.map((column) => column.heading), rows) : el("p", { class: "muted" }, "Nobody is in this view."),
     foot(view));
 }

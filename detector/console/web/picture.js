@@ -36,16 +36,16 @@ function placeNodes(c, nodes, height) {
 
 const box = (y, height, content) => svg("foreignObject", { y, height, width: "100%" }, content);
 
-function groupName(g, isOnly) {
+function groupName(g, isFirst) {
   const s = g.count === 1 ? "" : "s";
-  const names = { behind: "not seen to move", known: `known bot${s}`, other: isOnly ? `customer${s}` : `other${s}` };
+  const names = { behind: "not seen to move", known: `known bot${s}`, other: isFirst ? `customer${s}` : `other${s}` };
   return names[g.name] ?? g.name;
 }
 
-function groupLabel(g, _, all) {
+function groupLabel(g, place) {
   const details = [[g.review, "to review"], [g.walled, "walled"], [g.verified, "verified"]].filter(([n]) => n);
   return box(g.top, g.size, el("p", {},
-    el("strong", {}, `${count(g.count)} ${groupName(g, all.length === 1)}`),
+    el("strong", {}, `${count(g.count)} ${groupName(g, place === 0)}`),
     el("small", { class: "more" }, details.map(([n, what]) => `${count(n)} ${what}`).join(", "))));
 }
 

@@ -66,7 +66,9 @@ function clients(s) {
   if (!s.clients) return el("span", { class: "muted" }, "none now");
   const least = s.count > 1 ? "≥ " : "";
   const hasKnownBots = s.known_bots > 0 && ["proposed", "waiting", "left_out"].includes(s.standing);
-  return [least + count(s.clients), hasKnownBots ? el("small", {}, least + plural(s.known_bots, "known bot")) : null];
+  return [least + count(s.clients),
+    hasKnownBots ? el("small", {}, least + plural(s.known_bots, "known bot")) : null,
+    s.cleaned ? el("small", {}, `${count(s.cleaned)} cleaned since`) : null];
 }
 
 // tone is the class of a server's lane, and of its node and lines in the picture.

@@ -1,13 +1,26 @@
 // Says how sure it is that a case is a botnet, and why.
+import { capital } from "./campaign.js";
 import { el } from "./dom.js";
 import { count, help } from "./words.js";
 
 // suspected is what the indicators are about: one host is no botnet.
 const suspected = (c) => c.confidence?.endsWith("infected") ? "an infection" : "a botnet";
 
+// wording folds the figures on a vendor's cloud, which may argue either way.
+function wording(c, { id, text }) {
+  const colon = text.indexOf(": ");
+  if (id !== "vendor-cloud" || colon < 0) return text;
+  const name = `sign-${c.number}-${id}`;
+  return [text.slice(0, colon),
+    el("details", { id: name, class: "note" }, el("summary", { id: `${name}-summary` }, "Does that apply here?"), `${capital(text.slice(colon + 2))}.`)];
+}
+
+const item = (c, s) => el("li", { class: s.for ? "for" : "against" },
+  el("span", {}, s.for ? `For ${suspected(c)}: ` : "Against: "), wording(c, s), s.remark ? el("div", { class: "note" }, s.remark) : null);
+
 // signs lists what speaks for a botnet and what against it, first what decided.
 export const signs = (c) => c.signs.length
-  ? el("ul", { class: "signs" }, c.signs.toSorted((a, b) => (c.level === "probably harmless" ? a.for - b.for : b.for - a.for)).map((s) => el("li", { class: s.for ? "for" : "against" }, el("span", {}, s.for ? `For ${suspected(c)}: ` : "Against: "), s.text)))
+  ? el("ul", { class: "signs" }, c.signs.toSorted((a, b) => (c.level === "probably harmless" ? a.for - b.for : b.for - a.for)).map((s) => item(c, s)))
   : el("p", {}, "There are no indicators for or against a botnet.");
 
 // sure explains the numbers behind a case, for whoever asks.

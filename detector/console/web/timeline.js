@@ -1,6 +1,6 @@
 // Draws rows of events on one axis of time.
 import { el, svg } from "./dom.js";
-import { minute } from "./words.js";
+import { ago, minute } from "./words.js";
 
 const columns = 48; // into which counts are summed
 const shortest = 3600_000; // ms of an axis
@@ -48,7 +48,7 @@ export function timeline(rows, now, caption) {
   return el("figure", { class: "timeline" },
     rows.map((row) => [el("div", {}, row.label),
       svg("svg", { role: "img", "aria-label": row.text }, svg("title", {}, row.text), drawing(row, at))]),
-    el("div", { class: "axis" }, [begin, end].map((t) => minute(new Date(t).toISOString()))),
+    el("div", { class: "axis" }, [begin, end].map((t) => ago(new Date(t).toISOString()))),
     el("figcaption", {}, caption));
 }
 

@@ -43,6 +43,10 @@ type View struct {
 	// Confirmed counts the servers that the verdict lists, and Expires is when that has to be renewed.
 	Confirmed int       `json:"confirmed"`
 	Expires   time.Time `json:"expires,omitzero"`
+	// Pending is the botnet while its verdict waits for the next analysis.
+	Pending *api.Botnet `json:"pending,omitempty"`
+	// CleanedMembers counts the cleaned customers that the case still has in its flows.
+	CleanedMembers int `json:"cleaned_members"`
 
 	Customers Page[Customer] `json:"customers"`
 	Counts    map[string]int `json:"counts"` // by view
@@ -97,11 +101,16 @@ func Read(get Getter, s Selection) (*View, error) {
 		Joins:       joinsOf(c, customers),
 		Review:      reviewOf(c, customers),
 		Sender:      sender,
+		Pending:     readPending(get, c),
 	}
 	v.Counts, v.Infected = count(customers)
+	v.CleanedMembers = countCleanedMembers(customers)
 	v.Confirmed, v.Expires = confirmationOf(c, servers)
 	if s.EachServer {
 		v.Servers = pageOf(servers, s.ServerOffset, serversPerPage)
+	}
+	for i := range v.Servers.Rows {
+		v.Servers.Rows[i].countClients(c, customers)
 	}
 	if err := addTickets(get, v.Customers.Rows); err != nil {
 		v.Sender = unreadable(err)
@@ -133,6 +142,21 @@ func ReadExport(get Getter, s Selection) ([]Customer, error) {
 func readCase(get Getter, number uint32) (*api.CaseDetails, error) {
 	c := new(api.CaseDetails)
 	return c, get(fmt.Sprintf("/api/v1/cases/%d?top=%d&clients=true", number, maxMembers), c)
+}
+
+func readPending(get Getter, c *api.CaseDetails) *api.Botnet {
+	hasNewVerdict := c.Verdict != nil && !c.Verdict.Time.Before(c.Seen)
+	if !hasNewVerdict || c.ListedServers == 0 {
+		return nil
+	}
+	var overview api.Overview
+	_ = get("/api/v1/overview", &overview) // it fails only if the case does
+	for i, b := range overview.Botnets {
+		if b.Number == c.Number && !b.TakesEffect.IsZero() {
+			return &overview.Botnets[i]
+		}
+	}
+	return nil
 }
 
 func withoutLists(c api.CaseDetails) api.CaseDetails {

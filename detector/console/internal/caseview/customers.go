@@ -42,7 +42,7 @@ func isTarget(c *api.CaseDetails, m api.CaseMember) bool {
 }
 
 // customersOf returns the present and former members, and all others with a ticket of the case: a cleaned or walled
-// customer drops out of the flows. They are ordered by view, and then as the case has them.
+// customer drops out of the flows. They are ordered by need, and then as the case has them.
 func customersOf(c *api.CaseDetails, index []api.IndexedTicket) (all []Customer) {
 	tickets := byHost(index)
 	isTaken := map[string]bool{}
@@ -73,10 +73,17 @@ func customersOf(c *api.CaseDetails, index []api.IndexedTicket) (all []Customer)
 			all = append(all, x)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Customer) int {
-		return cmp.Compare(slices.Index(viewOrder, a.View), slices.Index(viewOrder, b.View))
-	})
+	slices.SortStableFunc(all, func(a, b Customer) int { return cmp.Compare(a.rank(), b.rank()) })
 	return all
+}
+
+// rank follows the order of the views, with the walled lines first in each.
+func (x *Customer) rank() int {
+	rank := 2 * slices.Index(viewOrder, x.View)
+	if !x.indexed.Walled {
+		rank++
+	}
+	return rank
 }
 
 func (x *Customer) viewByTicket() string {
@@ -141,6 +148,17 @@ func count(all []Customer) (byView map[string]int, infected int) {
 		}
 	}
 	return byView, infected
+}
+
+func countCleanedMembers(all []Customer) (n int) {
+	for i := range all {
+		x := &all[i]
+		isMember := !x.Since.IsZero() && x.Until.IsZero()
+		if isMember && x.isCleaned() {
+			n++
+		}
+	}
+	return n
 }
 
 // Some is a number of hosts, with the pseudonyms of as many as a sentence can name.

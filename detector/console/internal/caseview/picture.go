@@ -17,6 +17,8 @@ const (
 type Picture struct {
 	Groups []Group `json:"groups"`
 	Nodes  []Pool  `json:"nodes"`
+	// CleanedAfterMove counts the cleaned customers that would else be in the group of those that moved.
+	CleanedAfterMove int `json:"cleaned_after_move"`
 }
 
 // The names of the groups.
@@ -66,6 +68,11 @@ func pictureOf(get Getter, c *api.CaseDetails, pools []Pool, customers []Custome
 	for i := range customers {
 		name := groupOf(&customers[i], before, now)
 		members[name] = append(members[name], &customers[i])
+	}
+	for _, x := range members[groupCleaned] {
+		if before[x.Pseudonym] && now[x.Pseudonym] {
+			p.CleanedAfterMove++
+		}
 	}
 	for _, name := range groupOrder {
 		all := members[name]

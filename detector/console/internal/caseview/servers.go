@@ -33,6 +33,10 @@ type Pool struct {
 	Standing  string `json:"standing"`
 	MorePorts int    `json:"more_ports,omitempty"`
 	InUse     bool   `json:"in_use"`
+	// Notified counts the customers with an open ticket that are known to have used it. Cleaned counts those of its
+	// Clients that have cleaned up since, if the case remembers exactly these.
+	Notified int `json:"notified"`
+	Cleaned  int `json:"cleaned"`
 
 	hosts []string // all pseudonyms
 }
@@ -201,6 +205,20 @@ func (p *Pool) takeIn(s Pool) {
 	p.FirstUsed = cmp.Or(p.FirstUsed, s.FirstUsed)
 	if !s.FirstUsed.IsZero() && s.FirstUsed.Before(p.FirstUsed) {
 		p.FirstUsed = s.FirstUsed
+	}
+}
+
+func (p *Pool) countClients(c *api.CaseDetails, customers []Customer) {
+	known := clients{}
+	known.addRemembered(c, *p)
+	for i := range customers {
+		switch x := &customers[i]; {
+		case !known[x.Pseudonym]:
+		case x.View == viewNotified:
+			p.Notified++
+		case x.isCleaned() && len(known) == p.Clients:
+			p.Cleaned++
+		}
 	}
 }
 

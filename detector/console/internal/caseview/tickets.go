@@ -60,19 +60,19 @@ type Ticket struct {
 func newTicket(t *api.Ticket) *Ticket {
 	short := &Ticket{Label: t.Label, Garden: t.Garden, Kinds: []string{}}
 	for _, p := range t.Findings {
-		short.see(p.Kind, p.Time)
+		short.see(p.Time)
+		short.Kinds = append(short.Kinds, p.Kind)
 		short.servers = append(short.servers, p.Server)
 	}
-	for _, a := range t.Activities {
-		short.see(a.Kind, a.Last)
+	for _, a := range t.Activities { // their kinds include what convicts nobody
+		short.see(a.Last)
 	}
 	slices.Sort(short.Kinds)
 	short.Kinds = slices.Compact(short.Kinds)
 	return short
 }
 
-func (t *Ticket) see(kind string, at time.Time) {
-	t.Kinds = append(t.Kinds, kind)
+func (t *Ticket) see(at time.Time) {
 	if at.After(t.LastSeen) {
 		t.LastSeen = at
 	}
