@@ -24,7 +24,8 @@ type ticketList struct {
 const reviewList = "review"
 
 // reviewPage is the length of a page that has the review queue alone. All of it can be sent at once.
-const reviewPage = 500
+// Twice as many take over a second to show with their names and notices.
+const reviewPage = 250
 
 // pageSize returns the length of a page that has the list alone.
 func (l ticketList) pageSize() int {
