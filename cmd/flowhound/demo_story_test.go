@@ -208,6 +208,12 @@ func (d keptDemo) visit() {
 	if got := d.caseOf("gafgyt"); got != open {
 		d.t.Errorf("case %d has the verdict, want %d", got, open)
 	}
+	var overview api.Overview
+	d.getJSON("/api/v1/overview", &overview)
+	hasAllBots := func(b api.Botnet) bool { return b.Number == open && b.Infected >= 8 && b.Infected+b.Hidden == 20 }
+	if !slices.ContainsFunc(overview.Botnets, hasAllBots) {
+		d.t.Errorf("case %d has lost bots by its verdict: %+v", open, overview.Botnets)
+	}
 
 	waiting := d.find("line-4723")
 	d.submit("tickets/"+waiting+"/send", api.SendRequest{Kinds: []string{"c2"}}, new(any))

@@ -66,7 +66,8 @@ func TestJourney(t *testing.T) {
 	j.check("the dialog of the verdict")
 	j.Eval(`const f = document.querySelector("#judge form"); f.verdict.value = "botnet reported"; f.verdict.dispatchEvent(new Event("change")); f.by.value = "anna"; f.note.value = "ticket 7"`)
 	j.press("#judge .main")
-	j.await("Verdict: botnet, reported by anna")
+	j.await("Verdict: botnet")
+	j.await("Reported. By anna")
 
 	request := j.ask("ticket 7")
 	j.await("Not answered yet")
