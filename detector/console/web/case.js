@@ -81,7 +81,7 @@ function summary(view) {
   if (c.state === "harmless") return [description(view), "That counts against nobody."];
   if (!isConfirmed(c)) return description(view);
   if (view.pending) return pending(view.pending);
-  if (move) return ["The botnet moved to a new server ", ago(move.confirmed), ". ", stillInfected(view)];
+  if (move) return ["The botnet moved to a new server, confirmed ", ago(move.confirmed), ". ", stillInfected(view)];
   if (isCampaign(c) && view.confirmed) return [`The botnet has ${plural(view.confirmed, "confirmed C2 server")}. `, stillInfected(view)];
   return [description(view), stillInfected(view)];
 }
@@ -141,21 +141,29 @@ function signsOfMove(groups = []) {
   const free = (name) => groups.filter((g) => g.name === name).reduce((n, g) => n + g.count - g.walled, 0);
   const moved = free("moved");
   if (!moved) return [];
-  return [{ for: true, text: `${count(moved)} of ${plural(moved + free("behind"), "bot")} moved to the new server, not counting walled or cleaned lines` }];
+  const behind = free("behind");
+  const share = behind ? `${count(moved)} of ${plural(moved + behind, "bot")}` : "every bot";
+  return [{ for: true, text: `${share} moved to the new server, not counting walled or cleaned lines` }];
 }
 
 // remark says why the figures of an indicator differ from those elsewhere on the page.
 function remark({ case: c, cleaned_members: cleaned }, sign) {
-  if (sign.id === "known-bots" && isCampaign(c) && cleaned) return `Counted in recent flows, which still include ${plural(cleaned, "line")} cleaned since.`;
+  if (sign.id === "known-bots" && isCampaign(c) && cleaned) return `That includes ${plural(cleaned, "line")} cleaned since.`;
   if (sign.id === "little-data" && c.kind === "overlay" && c.outside_hosts > c.customers) {
     return "That is the median. Most hosts are outside, and only their links to your customers are seen.";
   }
   return null;
 }
 
+// Once a case is confirmed, its own sentence no longer heads the page. It has the comparison with chance.
+function textOf(c, sign) {
+  const isTheEvidence = sign.id === "known-bots" && isCampaign(c) && isConfirmed(c);
+  return isTheEvidence ? c.says : sign.text;
+}
+
 function indicators(view) {
   const { case: c, centre } = view;
-  const remarked = c.signs.map((sign) => ({ ...sign, remark: remark(view, sign) }));
+  const remarked = c.signs.map((sign) => ({ ...sign, text: textOf(c, sign), remark: remark(view, sign) }));
   const hasLinks = !c.key || centre; // hosts that a rule found have some only with a centre
   const trend = ["growing", "shrinking"].includes(c.life) ? `${c.life} within the last day` : c.life;
   const matches = c.seeds ? [plural(c.seeds, "host"), " in a feed", listed(c.feeds)] : ["no ", help("Feed matches", "feed matches")];

@@ -103,7 +103,7 @@ function afterUndo({ ticket, line, situation }) {
   const isClosedByIt = ticket.quiet ? ticket.reason === "cleaned" : situation === "cleaned" && ticket.incident;
   const reopens = isClosedByIt ? "the ticket reopens, and a new notice goes out" : "what was seen before the cleanup counts again";
   const isFreedByIt = ["freeing", "probation"].includes(line) && situation !== "mistake";
-  return `Undo only a mistake: ${reopens}.${isFreedByIt ? " The bot's next activity then walls the line." : ""}`;
+  return `Only if it was recorded by mistake: ${reopens}.${isFreedByIt ? " The bot's next activity then walls the line." : ""}`;
 }
 
 // showCleanup brings the card up to date.

@@ -7,10 +7,10 @@ import { tone } from "./servers.js";
 import { ago, count } from "./words.js";
 
 // Sizes in px.
-const dotPitch = 13;
+const dotPitch = 15;
 const leastGroup = 56;
 const groupGap = 14;
-const nodeHeight = 84;
+const nodeHeight = 92;
 const nodeGap = 34;
 
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
@@ -57,8 +57,8 @@ const nodeTitles = {
 function node(s) {
   const isNew = s.successor && s.standing === "confirmed";
   return box(s.top, nodeHeight, el("p", { class: `node ${s.tone}` },
-    el("small", {}, isNew ? "New C2 server" : nodeTitles[s.standing], s.count > 1 ? el("span", { class: "more" }, `, pool of ${count(s.count)}`) : null),
-    el("strong", {}, nameOf(s.pseudonym), s.count > 1 ? ", …" : null),
+    el("small", {}, isNew ? "New C2 server" : nodeTitles[s.standing], s.count > 1 ? `, pool of ${count(s.count)}` : null),
+    s.named.slice(0, 2).map((pseudonym) => el("strong", {}, nameOf(pseudonym))),
     el("small", {}, ownerOf(s.pseudonym))));
 }
 
@@ -67,7 +67,8 @@ function move(s, i, nodes) {
   const below = nodes[i + 1];
   if (!below?.named.includes(s.parent)) return null;
   const top = s.top + nodeHeight;
-  return box(top, below.top - top, el("p", { class: "move" }, el("span", {}, "↑ moved ", ago(s.listed_since))));
+  const left = below.in_use ? null : below.last_used;
+  return box(top, below.top - top, el("p", { class: "move" }, el("span", {}, "↑ moved ", ago(left ?? s.listed_since))));
 }
 
 // linesTo returns the links of the node at a place. Those of a cleaned or quiet customer carry no traffic now.

@@ -64,10 +64,10 @@ const answers = {
 
 function clients(s) {
   if (!s.clients) return el("span", { class: "muted" }, "none now");
-  const least = s.count > 1 ? "≥ " : "";
+  const least = s.count > 1 ? "at least " : "";
   const hasKnownBots = s.known_bots > 0 && ["proposed", "waiting", "left_out"].includes(s.standing);
   return [least + count(s.clients),
-    hasKnownBots ? el("small", {}, least + plural(s.known_bots, "known bot")) : null,
+    hasKnownBots ? el("small", {}, `with ${plural(s.known_bots, "known bot")}`) : null,
     s.cleaned ? el("small", {}, `${count(s.cleaned)} cleaned since`) : null];
 }
 

@@ -6,13 +6,13 @@ import { count, help } from "./words.js";
 // suspected is what the indicators are about: one host is no botnet.
 const suspected = (c) => c.confidence?.endsWith("infected") ? "an infection" : "a botnet";
 
-// wording folds the figures on a vendor's cloud, which may argue either way.
+// wording keeps the first figure on a vendor's cloud, and folds the others, which may argue either way.
 function wording(c, { id, text }) {
-  const colon = text.indexOf(": ");
-  if (id !== "vendor-cloud" || colon < 0) return text;
+  const figure = text.match(/: (.+? known bots)/)?.[1];
+  if (id !== "vendor-cloud" || !figure) return text;
   const name = `sign-${c.number}-${id}`;
-  return [text.slice(0, colon),
-    el("details", { id: name, class: "note" }, el("summary", { id: `${name}-summary` }, "Does that apply here?"), `${capital(text.slice(colon + 2))}.`)];
+  return [`${figure}, as with a vendor's cloud`,
+    el("details", { id: name, class: "note" }, el("summary", { id: `${name}-summary` }, "Does that apply here?"), `${capital(text)}.`)];
 }
 
 const item = (c, s) => el("li", { class: s.for ? "for" : "against" },
