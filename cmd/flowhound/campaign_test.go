@@ -321,7 +321,7 @@ func TestCampaignInConsole(t *testing.T) {
 		s.hold(slices.Concat(c.bots, []netip.Addr{c.latecomer}), outsider(46, 12), 5555)
 	}
 	awaitCase("second server", second, func(d api.CaseDetails) bool { return d.UnreviewedServers == 1 })
-	v.look(page, "1 server joined after the verdict", "no, joined later", "The verdict left it out")
+	v.look(page, "1 server joined after the verdict", "no, joined later", "no, left out")
 	v.run([]string{"cases", "--server", x.http}, "1 server joined after the verdict")
 	if _, isWatched := x.desk(x.stateDir).watch[c.latecomer]; !isWatched {
 		t.Error("the client of the second server is not on the watch list")

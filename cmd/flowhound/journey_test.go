@@ -76,7 +76,7 @@ func TestJourney(t *testing.T) {
 	if address, _, _ := strings.Cut(named[1], ","); len(named) < 20 || strings.Contains(j.text(), address) {
 		t.Errorf("%q is named on the page, or few of %q", address, named)
 	}
-	j.await("revealed, by ")
+	j.await("Addresses revealed")
 	j.check("the case with its answer")
 
 	j.see("/cases", "1 confirmed botnet: still active", "active now")

@@ -34,7 +34,7 @@ const classes = {
 
 function reason(s) {
   const isSharedAndLeftOut = s.class === "shared" && s.left_out?.startsWith("the verdict");
-  if (isSharedAndLeftOut) return `${capital(s.left_out)}; other customers use it too`;
+  if (isSharedAndLeftOut) return "Also used by customers outside this case";
   if (s.left_out) return capital(s.left_out);
   if (s.undecided) return "The bots have left for it, but the flows cannot tell whether it is their C2 server";
   if (s.standing === "replaced" && s.notified) return `Stays as evidence for ${plural(s.notified, "open ticket")}`;

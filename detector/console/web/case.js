@@ -112,9 +112,7 @@ function activity({ case: c, customers: page }) {
 // size draws the number of hosts, if that has ever changed.
 function size(c) {
   if (c.sizes.every((s) => s.hosts === c.hosts)) return null;
-  const sizes = c.sizes.map((s) => s.hosts);
-  const range = `between ${count(Math.min(c.hosts, ...sizes))} and ${plural(Math.max(c.hosts, ...sizes), "host")}`;
-  return el("details", { id: "size" }, el("summary", {}, `Size over time: ${range}`), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts"));
+  return el("details", { id: "size" }, el("summary", {}, "Size over time"), curve(c.sizes.map((s) => [s.time, s.hosts]), c.seen, "hosts"));
 }
 
 function drawing(view) {
@@ -136,19 +134,21 @@ function covers(c) {
   return c.unreviewed_members ? `${covered}, and not the ${count(c.unreviewed_members)} that joined later.` : `${covered}.`;
 }
 
-// signsOfMove has an indicator if bots have gone to a successor. A walled or cleaned line cannot follow.
+// signsOfMove has an indicator if bots have gone to a successor. What a walled line does proves nothing.
 function signsOfMove(groups = []) {
-  const free = (name) => groups.filter((g) => g.name === name).reduce((n, g) => n + g.count - g.walled, 0);
-  const moved = free("moved");
-  if (!moved) return [];
-  const behind = free("behind");
-  const share = behind ? `${count(moved)} of ${plural(moved + behind, "bot")}` : "every bot";
-  return [{ for: true, text: `${share} moved to the new server, not counting walled or cleaned lines` }];
+  const [moved, behind] = ["moved", "behind"].map((name) => groups.find((g) => g.name === name) ?? { count: 0, walled: 0 });
+  const free = moved.count - moved.walled;
+  if (!free) return [];
+  const text = `${count(moved.count)} of ${plural(moved.count + behind.count, "bot")} moved to the new server`;
+  return [{ for: true, text, remark: moved.walled ? `Only the ${count(free)} outside the garden count as evidence.` : null }];
 }
 
 // remark says why the figures of an indicator differ from those elsewhere on the page.
-function remark({ case: c, cleaned_members: cleaned }, sign) {
-  if (sign.id === "known-bots" && isCampaign(c) && cleaned) return `That includes ${plural(cleaned, "line")} cleaned since.`;
+function remark({ case: c, infected, cleaned_members: cleaned }, sign) {
+  const countsCleaned = sign.id === "known-bots" && isCampaign(c) && cleaned > 0;
+  const addsUp = isConfirmed(c) && infected + cleaned === c.customers;
+  if (countsCleaned && addsUp) return `The ${count(c.customers)} are ${count(infected)} infected and ${count(cleaned)} just cleaned.`;
+  if (countsCleaned) return `That includes ${plural(cleaned, "line")} cleaned since.`;
   if (sign.id === "little-data" && c.kind === "overlay" && c.outside_hosts > c.customers) {
     return "That is the median. Most hosts are outside, and only their links to your customers are seen.";
   }

@@ -1,5 +1,5 @@
 // The history of a case, with the customers that joined last.
-import { capital, isCampaign, some } from "./campaign.js";
+import { capital, some } from "./campaign.js";
 import { el } from "./dom.js";
 import { nameOf } from "./names.js";
 import { ago, now, plural } from "./words.js";
@@ -17,9 +17,9 @@ function title({ case: c, moves }, event) {
   if (["botnet", "harmless", "later"].includes(event.what)) return `Verdict: ${event.what}`;
   if (event.what === "open") return "Verdict withdrawn";
   if (event.what === "revealed") return "Addresses revealed";
-  if (event.what === "appeared" && c.sizes.length) return `Appeared with ${plural(c.sizes[0].hosts, "host")}${isCampaign(c) ? ", servers included" : ""}`;
+  if (event.what === "appeared" && c.sizes.length) return `Appeared with ${plural(c.sizes[0].hosts, "host")}`;
   const heirs = moves.filter((move) => move.confirmed === event.time);
-  if (event.what === "moved" && heirs.length === 1) return ["Moved to ", nameOf(heirs[0].server)];
+  if (event.what === "moved" && heirs.length === 1) return ["Move to ", nameOf(heirs[0].server), " confirmed"];
   return [capital(event.what), event.case ? [" ", el("a", { href: `case?number=${event.case}` }, `case ${event.case}`)] : null];
 }
 

@@ -10,7 +10,7 @@ import { ago, count } from "./words.js";
 const dotPitch = 15;
 const leastGroup = 56;
 const groupGap = 14;
-const nodeHeight = 92;
+const nodeHeight = 98;
 const nodeGap = 34;
 
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
@@ -98,7 +98,7 @@ function legend(c, marks) {
   };
   if (isCampaign(c)) {
     meanings.live = "C2 traffic now";
-    meanings.plain = isConfirmed(c) ? "no other sign" : "other client";
+    meanings.plain = isConfirmed(c) ? "hidden bot" : "other client";
   }
   const drawn = Object.keys(meanings).filter((kind) => marks.some((m) => m.kind === kind));
   const sample = (kind) => mark({ kind, d: strokes[kind] ? "M11 7h0" : "M1 7h20" });

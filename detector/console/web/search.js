@@ -109,6 +109,7 @@ function answered({ result, says, hosts }, time) {
   const list = hosts.length ? el("ul", {}, hosts.map((host) => el("li", {}, match(host, result), tenure(host.tenure)))) : null;
   const title = isOneHost && result === "found" ? "Found" : titles[result];
   show(byId("looked-up"), el("div", { class: "blind" }, el("strong", {}, title), el("p", {}, says), list));
+  if (result === "similar") byId("looked-up").querySelector("a").focus();
 }
 
 async function lookUp(event) {

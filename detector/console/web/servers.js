@@ -66,9 +66,9 @@ function clients(s) {
   if (!s.clients) return el("span", { class: "muted" }, "none now");
   const least = s.count > 1 ? "at least " : "";
   const hasKnownBots = s.known_bots > 0 && ["proposed", "waiting", "left_out"].includes(s.standing);
-  return [least + count(s.clients),
+  return [least + count(s.clients - s.cleaned),
     hasKnownBots ? el("small", {}, `with ${plural(s.known_bots, "known bot")}`) : null,
-    s.cleaned ? el("small", {}, `${count(s.cleaned)} cleaned since`) : null];
+    s.cleaned ? el("small", {}, `and ${count(s.cleaned)} cleaned since`) : null];
 }
 
 // tone is the class of a server's lane, and of its node and lines in the picture.

@@ -8,10 +8,10 @@ const suspected = (c) => c.confidence?.endsWith("infected") ? "an infection" : "
 
 // wording keeps the first figure on a vendor's cloud, and folds the others, which may argue either way.
 function wording(c, { id, text }) {
-  const figure = text.match(/: (.+? known bots)/)?.[1];
+  const figure = text.match(/: (.+?) are not known bots/)?.[1];
   if (id !== "vendor-cloud" || !figure) return text;
   const name = `sign-${c.number}-${id}`;
-  return [`${figure}, as with a vendor's cloud`,
+  return [`${figure} are suspect only for this traffic, as with a vendor's cloud`,
     el("details", { id: name, class: "note" }, el("summary", { id: `${name}-summary` }, "Does that apply here?"), `${capital(text)}.`)];
 }
 
