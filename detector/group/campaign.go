@@ -42,6 +42,7 @@ type Server struct {
 	// Clients are the customers that use it, and Bots the known bots among them.
 	Clients, Bots int
 	Class         Class `json:",omitempty"` // the same for all ports of a host
+	Use           Use   `json:",omitempty"` // likewise
 }
 
 // Class says what the clients of a server make of it.
