@@ -2838,6 +2838,10 @@ components:
           description: What its clients make of it. Omitted if the latest search did not find it.
           type: string
           enum: [candidate, sinkhole, bots-only, shared]
+        use:
+          description: How its clients use it. Only `returns`, `stays` and `uploads` are a reason to propose it. Omitted if that was not judged.
+          type: string
+          enum: [returns, stays, uploads, once, downloads, unknown]
         proposed:
           description: True if the verdict `botnet` confirms it, unless the verdict names other `servers`. Omitted otherwise.
           type: boolean

@@ -26,6 +26,9 @@ type CaseServer struct {
 	KnownBots int `json:"known_bots"`
 	// Class says what its clients make of it: candidate, sinkhole, bots-only or shared. It is "" if no search has it.
 	Class string `json:"class,omitempty"`
+	// Use says how they use it: returns, stays and uploads are evidence; once, downloads and unknown are none. It is ""
+	// if nothing has judged that.
+	Use string `json:"use,omitempty"`
 	// Proposed says that the verdict botnet lists it, unless the person chooses otherwise. LeftOut says why not, to be
 	// read after "because". Warning says why a listing does not convict all its clients.
 	Proposed bool   `json:"proposed,omitempty"`
@@ -56,7 +59,7 @@ func clientsByServer(x *cases.Case) map[string][]string {
 	clients := map[string][]string{}
 	for _, pair := range x.Pairs {
 		client, server := x.Members[pair[0]], x.Members[pair[1]]
-		if x.Campaign.HasServer(client.Host.Pseudonym) {
+		if x.Campaign.IsServer(client.Host) {
 			client, server = server, client
 		}
 		clients[name(server)] = append(clients[name(server)], name(client))
@@ -84,6 +87,7 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 	}
 	if found, isFound := x.Found(p.Endpoint); isFound {
 		s.Clients, s.KnownBots, s.Class = found.Clients, found.Bots, found.Class.String()
+		s.Use = found.Use.String()
 	} else if !p.IsListed() {
 		s.Clients, s.KnownBots = t.Clients, t.KnownBots
 	}

@@ -25,7 +25,7 @@ func newCompany(e *epoch.Epoch, known *cases.Cases, x *cases.Case) *company {
 	for _, m := range x.Members {
 		for _, v := range c.vertices(m.Host.Pseudonym) {
 			c.in[v] = true
-			if x.Role(m) != "" || x.Campaign.HasServer(m.Host.Pseudonym) {
+			if x.Role(m) != "" || x.Campaign.IsServer(m.Host) {
 				c.centre[v] = true
 			}
 		}

@@ -92,7 +92,7 @@ func choose(known *cases.Cases, v *wire.Verdict) error {
 	if v.Servers != nil {
 		return known.CheckChoice(x, *v.Servers)
 	}
-	if choice := x.Choice(); v.Is == cases.Botnet && len(choice) > 0 {
+	if choice := x.Choice(); v.Is == cases.Botnet && x.Campaign != nil {
 		v.Servers = &choice
 	}
 	return nil

@@ -102,7 +102,7 @@ func (g Group) with(convicted Group) Group {
 	if len(convicted.Members) == 0 || !g.isCampaign() {
 		return g
 	}
-	isFound := func(s hostgroup.Server) bool { return g.Campaign.HasServer(s.Host.Pseudonym) }
+	isFound := func(s hostgroup.Server) bool { return g.Campaign.IsServer(s.Host) }
 	convicted.Campaign = withServers(convicted.Campaign, slices.DeleteFunc(slices.Clone(convicted.Campaign.Servers), isFound))
 	g = g.union(&convicted)
 	g.Links = max(g.Links, len(g.Pairs))

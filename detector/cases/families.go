@@ -92,6 +92,9 @@ func (c *Cases) targets(former map[flow.Pseudonym][]flow.Pseudonym) map[string][
 
 // addTo adds the hosts of a case to a family, under their newest and their former names.
 func (c *Cases) addTo(f *finding.Family, x *Case, former map[flow.Pseudonym][]flow.Pseudonym) {
+	if x.isCampaign() && !x.IsFollowed() && !x.HasExpired() { // a verdict that lists no server says nothing of any client
+		return
+	}
 	kind := all.KindOf(x.Kind)
 	for _, m := range x.Members {
 		if c.IsDismissed(x, m.Host.Pseudonym) || !x.isCovered(m) {

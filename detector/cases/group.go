@@ -52,7 +52,7 @@ func (g *Group) roleIn(k *finding.Kind, m Member) finding.Role {
 	switch {
 	case m.Host.Pseudonym == g.Centre && k.Centre.Role != "":
 		return k.Centre.Role
-	case g.Campaign.HasServer(m.Host.Pseudonym):
+	case g.Campaign.IsServer(m.Host):
 		return finding.Server
 	}
 	return k.Others
@@ -70,7 +70,7 @@ func (g *Group) isTarget(m Member) bool {
 	if m.Host.Pseudonym == g.Centre {
 		return g.ActsAs(m) != finding.Bot
 	}
-	return g.Campaign.HasServer(m.Host.Pseudonym)
+	return g.Campaign.IsServer(m.Host)
 }
 
 // Members are hosts in canonical order.

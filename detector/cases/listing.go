@@ -219,7 +219,7 @@ func (x *Case) isCovered(m Member) bool {
 	case !x.isCampaign():
 		return true
 	case x.isTarget(m):
-		return x.lists(m.Host.Pseudonym)
+		return x.listedSince(m.Host) > 0
 	}
 	return m.Since <= x.Reviewed
 }

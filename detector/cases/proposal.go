@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,6 +15,8 @@ import (
 // Proposal is what a case says of one of its endpoints to the person who decides.
 type Proposal struct {
 	Endpoint
+	// Found is what the search has found of it, zero if it is not in the newest group.
+	Found hostgroup.Server
 	// IsProposed says that a verdict lists it, unless the person chooses otherwise. Else LeftOut says why not. It is ""
 	// for an endpoint that is only there because it is listed.
 	IsProposed bool
@@ -38,6 +41,11 @@ var (
 		hostgroup.BotsOnly:     "nearly all its clients are known bots, or they use it once, as with a victim or a loader",
 		hostgroup.SharedServer: "other customers use it too",
 	}
+	byUse = map[hostgroup.Use]string{
+		hostgroup.UseUnknown:   "the flows do not show that its clients stay connected, keep returning or upload",
+		hostgroup.UseOnce:      "its clients use it once, as with a victim or a loader",
+		hostgroup.UseDownloads: "its clients download from it, as from a site that proxies scrape",
+	}
 )
 
 const (
@@ -47,17 +55,20 @@ const (
 
 // Proposals returns one for each endpoint.
 func (x *Case) Proposals() []Proposal {
-	isMain := map[Endpoint]bool{}
-	hasUnshared := false
-	for _, e := range x.mainEndpoints() {
-		isMain[e] = true
-		hasUnshared = hasUnshared || !x.Track(e.Host).IsShared
+	if !x.isCampaign() {
+		return nil
+	}
+	hasEvidence := map[flow.Host]bool{}
+	hasUnshared := x.ListsServers()
+	for _, s := range x.Campaign.Proposed() {
+		hasEvidence[s.Host] = true
+		hasUnshared = hasUnshared || !x.Track(s.Host).IsShared
 	}
 	proposals := make([]Proposal, len(x.Endpoints))
 	for i, e := range x.Endpoints {
 		t := x.Track(e.Host)
 		found, isFound := x.Found(e)
-		p := Proposal{Endpoint: e, Warning: t.warning()}
+		p := Proposal{Endpoint: e, Found: found, Warning: t.warning()}
 		switch {
 		case e.IsListed():
 			p.IsProposed = isFound
@@ -65,18 +76,26 @@ func (x *Case) Proposals() []Proposal {
 			p.IsProposed = true
 		case e.Port == 0:
 			p.LeftOut = noPort
-		case t.IsShared && (hasUnshared || x.ListsServers()):
+		case t.IsShared && hasUnshared:
 			p.LeftOut = sharedAddress
 		case byStanding[t.Standing] != "":
 			p.LeftOut = byStanding[t.Standing]
-		case isMain[e], t.Standing == succession.Unsure && t.Clients > 0:
+		case isFound && hasEvidence[e.Host], t.Standing == succession.Unsure && t.Clients > 0:
 			p.IsProposed = true
 		case isFound:
-			p.LeftOut = byClass[found.Class]
+			p.LeftOut = cmp.Or(byUse[found.Use], byClass[found.Class])
 		}
 		proposals[i] = p
 	}
 	return proposals
+}
+
+// FirstProposals returns what a new case of a campaign would say of each of its servers.
+func FirstProposals(c *hostgroup.Campaign) []Proposal {
+	var x Case
+	x.Campaign = c
+	x.followEndpoints(0)
+	return x.Proposals()
 }
 
 func (t *Track) warning() string {
@@ -100,7 +119,8 @@ func (x *Case) Proposed() (proposed []Endpoint) {
 }
 
 // Choice returns the servers that a verdict lists if the person changes nothing: the proposed and the listed ones.
-func (x *Case) Choice() (choice wire.Choice) {
+func (x *Case) Choice() wire.Choice {
+	choice := wire.Choice{} // in the log, nil would stand for a later proposal
 	for _, p := range x.Proposals() {
 		if p.IsProposed || p.IsListed() {
 			choice = append(choice, wire.Name{Pseudonym: p.Host.Pseudonym, Generation: p.Generation})
@@ -115,14 +135,17 @@ func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
 	if len(choice) == 0 {
 		return errors.New("servers: the verdict botnet confirms at least one; if none is a C2 server, the case is harmless")
 	}
+	withPort := map[flow.Pseudonym]bool{}
+	for _, e := range x.Endpoints {
+		withPort[e.Host.Pseudonym] = withPort[e.Host.Pseudonym] || e.Port != 0
+	}
 	for _, name := range choice {
-		isServer := func(e Endpoint) bool { return e.Host.Pseudonym == c.names.newest(name).Pseudonym }
-		hasPort := func(e Endpoint) bool { return isServer(e) && e.Port != 0 }
+		hasPort, isServer := withPort[c.names.newest(name).Pseudonym]
 		text := name.Pseudonym.Text(name.Generation)
-		if !slices.ContainsFunc(x.Endpoints, isServer) {
+		if !isServer {
 			return fmt.Errorf("servers: %s is no server of case %d", text, x.Number)
 		}
-		if !slices.ContainsFunc(x.Endpoints, hasPort) {
+		if !hasPort {
 			return fmt.Errorf("servers: %s cannot be confirmed: %s", text, noPort)
 		}
 	}

@@ -33,6 +33,7 @@ func (e *computation) observeMember(g *observedGroup, x graph.Vertex) (o result.
 	o.Partners = e.partners(g.draft, x)
 	o.ListedPeers = e.listedPeers(x)
 	o.Peering = e.peering(g, x)
+	o.UsesProposed = e.usesAny(x, g.proposed)
 	if g.HasEvidence {
 		o.Flow, o.LastSent = e.evidence(g, x)
 	}
@@ -46,6 +47,7 @@ func (e *computation) addObserved(sum *result.Observed, part result.Observed) {
 	sum.ClientShare += part.ClientShare
 	sum.ServerShare += part.ServerShare
 	sum.Customer = sum.Customer || part.Customer
+	sum.UsesProposed = sum.UsesProposed || part.UsesProposed
 	sum.Partners += part.Partners
 	sum.ListedPeers += part.ListedPeers
 	if sum.Peering == result.OnePartner && part.Peering == result.OnePartner {
@@ -138,6 +140,7 @@ type observedGroup struct {
 	hasServers    bool          // its clients connect to nearly the same servers
 	isOrdinary    bool          // most of its links use common services
 	hasLittleData bool          // most of its links look like control traffic
+	campaignServers
 }
 
 // membersMessage is what a node sends in the second round.
@@ -169,6 +172,8 @@ func (e *computation) gatherMembers(drafts []draft) error {
 			hasServers:    g.judgement.Has(p2p.SameServers),
 			isOrdinary:    g.Facts.Most(g.Facts.Ordinary),
 			hasLittleData: p2p.LittleData.Holds(&g.Facts),
+
+			campaignServers: serversOf(g.Campaign),
 		})
 	}
 	messages, err := round.Gather(&e.ring, own)
@@ -212,7 +217,7 @@ func newMembers(g *draft) []result.Member {
 		if centre != nil && m.Host == centre.Host {
 			members[i].Role = kind.Centre.Role
 		}
-		if g.Campaign.HasServer(m.Pseudonym) {
+		if g.Campaign.IsServer(m.Host) {
 			members[i].Role = finding.Server
 		}
 		if g.Ranks != nil {

@@ -67,8 +67,8 @@ func (c *Campaign) Has(class Class) bool {
 	return slices.ContainsFunc(c.Servers, func(s Server) bool { return s.Class == class })
 }
 
-// IsMain reports whether the case is about the servers of a class, so that a verdict lists them. Those that only
-// bots use are the main ones if there are no better ones.
+// IsMain reports whether the case is about the servers of a class. Those that only bots use are the main ones
+// if there are no better ones.
 func (c *Campaign) IsMain(class Class) bool {
 	if class == BotsOnly {
 		return !c.Has(Candidate) && !c.Has(Sinkhole)
@@ -85,7 +85,26 @@ func (c *Campaign) Main() []Server {
 	return slices.DeleteFunc(slices.Clone(c.Servers), func(s Server) bool { return s.Class >= serverClasses || !isMain[s.Class] })
 }
 
-// HasServer reports whether a host is one of the servers. The campaign may be nil.
+// Proposed returns the servers that a verdict lists, unless the person chooses others: the main ones with evidence.
+func (c *Campaign) Proposed() []Server {
+	return slices.DeleteFunc(c.Main(), func(s Server) bool { return !s.HasEvidence() })
+}
+
+// IsServer reports whether a host is one of the servers. The campaign may be nil.
+func (c *Campaign) IsServer(h flow.Host) bool {
+	_, isServer := c.find(h)
+	return isServer
+}
+
+// find returns the place of a server's first port.
+func (c *Campaign) find(h flow.Host) (place int, isServer bool) {
+	if c == nil {
+		return 0, false
+	}
+	return slices.BinarySearchFunc(c.Servers, h, func(s Server, h flow.Host) int { return s.Host.Compare(h) })
+}
+
+// HasServer is [Campaign.IsServer] for a host whose shard is not known. It reads all servers.
 func (c *Campaign) HasServer(p flow.Pseudonym) bool {
 	if c == nil {
 		return false
@@ -100,10 +119,7 @@ func (c *Campaign) HasServer(p flow.Pseudonym) bool {
 
 // IsBystander reports whether a host is a server that the case names, and is not about. The campaign may be nil.
 func (c *Campaign) IsBystander(h flow.Host) bool {
-	if c == nil {
-		return false
-	}
-	place, isServer := slices.BinarySearchFunc(c.Servers, h, func(s Server, h flow.Host) int { return s.Host.Compare(h) })
+	place, isServer := c.find(h)
 	return isServer && !c.IsMain(c.Servers[place].Class)
 }
 

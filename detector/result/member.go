@@ -48,6 +48,8 @@ type Observed struct {
 	// sent there. Both are zero if the group is probably harmless and has no confirmed bot.
 	Flow     flow.OwnFlow `json:"-"`
 	LastSent flow.Slice   `json:"-"`
+	// UsesProposed says that it is linked with a server that its campaign proposes.
+	UsesProposed bool `json:",omitempty"`
 }
 
 // Peering says how a host takes part in a group without a centre. The zero value means that it sent

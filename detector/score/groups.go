@@ -2,6 +2,7 @@ package score
 
 import (
 	"math"
+	"slices"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -66,6 +67,11 @@ func (g *searched) isWatched() bool {
 	return g.kind.Watches == nil || g.kind.Watches(&g.Facts)
 }
 
+// mayHaveVisitors reports whether a campaign has a server without evidence. To use that is no sign of a bot.
+func (g *searched) mayHaveVisitors() bool {
+	return g.Campaign != nil && slices.ContainsFunc(g.Campaign.Servers, func(s group.Server) bool { return !s.HasEvidence() })
+}
+
 // mayBeCustomer reports whether a member is a customer, or nobody knows who is one.
 func (g *searched) mayBeCustomer(m *result.Member) bool { return m.Customer || g.Customers == nil }
 
@@ -107,8 +113,12 @@ func (s *scorer) addBots(g *searched) {
 	if g.known != nil {
 		hint.Case = g.known.Number
 	}
+	mayHaveVisitors := g.mayHaveVisitors()
 	for i := range g.Members {
 		m := &g.Members[i]
+		if mayHaveVisitors && !m.UsesProposed {
+			continue
+		}
 		for _, j := range m.Joins() {
 			if g.mayBeCustomer(m) && s.isBot(g, m) && j.IsEvidence() {
 				s.addBot(g, m, j, hint, convicts)

@@ -9,8 +9,8 @@ import (
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/api"
+	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/score"
 )
 
@@ -22,6 +22,9 @@ type detectedServer struct {
 	Clients   int    `json:"clients"`
 	KnownBots int    `json:"known_bots"`
 	Class     string `json:"class"`
+	Use       string `json:"use,omitempty"`
+	Proposed  bool   `json:"proposed"`
+	LeftOut   string `json:"left_out,omitempty"`
 }
 
 // String returns "203.0.113.9 on TCP 443: 120 clients, 36 known bots (candidate)".
@@ -33,18 +36,24 @@ func (s detectedServer) String() string {
 // describeCampaign sets the servers of a campaign, and what each member is there.
 func (x *detectedGroup) describeCampaign(g *loadedGraph, lists *score.Lists) {
 	campaign := x.kept.Campaign
-	servers := slices.Clone(campaign.Servers)
-	slices.SortStableFunc(servers, func(a, b group.Server) int { return cmp.Or(cmp.Compare(a.Class, b.Class), b.Bots-a.Bots) })
-	for _, s := range servers {
+	proposals := cases.FirstProposals(campaign)
+	slices.SortStableFunc(proposals, func(a, b cases.Proposal) int {
+		return cmp.Or(cmp.Compare(a.Found.Class, b.Found.Class), b.Found.Bots-a.Found.Bots)
+	})
+	for _, p := range proposals {
+		s := p.Found
 		if v, ok := g.view.Find(s.Host); ok {
-			x.Servers = append(x.Servers, detectedServer{g.name(v), s.Proto, s.Port, s.Clients, s.Bots, s.Class.String()})
+			x.Servers = append(x.Servers, detectedServer{
+				Host: g.name(v), Proto: s.Proto, Port: s.Port, Clients: s.Clients, KnownBots: s.Bots,
+				Class: s.Class.String(), Use: s.Use.String(), Proposed: p.IsProposed, LeftOut: p.LeftOut,
+			})
 		}
 	}
 	for _, v := range x.hosts {
-		p := g.view.Host(v).Pseudonym
-		entry := lists.Of(p)
+		h := g.view.Host(v)
+		entry := lists.Of(h.Pseudonym)
 		switch {
-		case campaign.HasServer(p):
+		case campaign.IsServer(h):
 			x.Roles = append(x.Roles, api.AsServer)
 		case entry.List() == score.Infected:
 			x.Roles = append(x.Roles, api.AsKnownBot)
