@@ -3,6 +3,7 @@ package finding
 import (
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -136,8 +137,9 @@ type Pair struct {
 	Answered       bool // or nobody can tell
 	Unproven       bool // nobody can tell
 	Rate           flow.Rate
-	Bytes          uint64 // of both directions
-	Flows          uint32 // 0 if only the link is known
+	Bytes          uint64        // of both directions
+	Flows          uint32        // 0 if only the link is known
+	Balance        graph.Balance // as the caller sees it
 }
 
 // Host is what is known of one host.

@@ -3,6 +3,7 @@ package finding
 import (
 	"iter"
 	"math"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/chain"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -64,6 +65,21 @@ func (w *Window) UnsureLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) it
 	}
 }
 
+// VisitLinks yields the links of a customer to some popular web servers, which [Window.Links] leaves out as visits.
+// Only a search has them, and none to a server that is [graph.Crowded].
+func (w *Window) VisitLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) iter.Seq[Link] {
+	return func(yield func(Link) bool) {
+		all := w.Activity.Visits(x)
+		for i := range all {
+			// A node of a ring may have too few of a server's clients to see that it is crowded.
+			isWanted := hasPeer(all[i].Peer) && w.Peers(all[i].Peer) <= graph.Crowded
+			if isWanted && !yield(Link{&all[i], w, x}) {
+				return
+			}
+		}
+	}
+}
+
 // LinkOf returns the link of one of a host's [graph.Activity.Sent].
 func (w *Window) LinkOf(x graph.Vertex, sent *graph.Sent) Link { return Link{&sent.Outbound, w, x} }
 
@@ -83,6 +99,23 @@ func (l Link) First() flow.Slice { return l.raw.First() }
 
 // Last returns the newest slice in which the host sent.
 func (l Link) Last() flow.Slice { return l.raw.Last }
+
+// Lasted returns for how long the link was in use: from [Link.First] to [Link.Last], or for its longest flow record
+// if that is more. Those slices are of the records' ends.
+func (l Link) Lasted() time.Duration {
+	span := time.Duration(l.raw.Span) * usualSlice
+	if l.w.End != nil {
+		span = l.w.End(l.Last()).Sub(l.w.End(l.First()))
+	}
+	return max(span, l.Held())
+}
+
+// usualSlice is the default length of a slice.
+const usualSlice = 5 * time.Minute
+
+// Held returns how long one connection of the link is known to have lasted, by a single flow record. It is 0 below five
+// minutes, and so with a short active timeout.
+func (l Link) Held() time.Duration { return l.raw.Longest.AtLeast() }
 
 // Flows returns the number of flow records, of both directions. See also [Link.Connections].
 func (l Link) Flows() uint32 { return l.raw.Flows }
@@ -105,12 +138,24 @@ func (l Link) Bulk() Answer {
 	if bulk != AnswerNo || l.raw.Heard || l.raw.Rate > 0 || l.raw.Port < userPort {
 		return bulk
 	}
-	const leastAcks = 1_000_000 / (2 * 1460) * 40 // bytes; a bare ACK for every second segment of a megabyte
 	mayAcknowledge := l.Volume().Per(uint64(l.raw.Flows)).AtLeast(leastAcks) == AnswerYes
 	if mayAcknowledge && l.PeerSent() == AnswerUnknown {
 		return AnswerUnknown
 	}
 	return AnswerNo
+}
+
+// Uploads returns whether the host sent clearly most of the bytes. AnswerNo is a proven download. An even exchange,
+// polling and a few sampled packets are AnswerUnknown.
+func (l Link) Uploads() Answer { return l.transfer().uploads() }
+
+// LeansToUpload is [Link.Uploads] for as little as one large packet, which may be a request or a certificate. It
+// proves nothing about one link, but adds up over the clients of a server.
+func (l Link) LeansToUpload() Answer { return l.transfer().leans() }
+
+func (l Link) transfer() transfer {
+	parts := max(uint64(l.raw.Flows), uint64(l.Held()/usualSlice))
+	return transfer{l.raw.Balance, uint64(l.raw.Bytes), parts, l.raw.Rate, l.isAnswered()}
 }
 
 // SurePackets returns how many packets the link had at least, 0 if they were not counted. The first sampled packet
@@ -223,6 +268,7 @@ func (l Link) asIn(use graph.Use) Link {
 	earlier := *l.raw
 	earlier.Last = use.Slice
 	earlier.Span = 0
+	earlier.Longest = 0
 	earlier.Port = use.Port
 	earlier.Proto = use.Proto
 	earlier.Opened = use.Opened
@@ -259,6 +305,10 @@ func (w *Window) Pair(first, second graph.Vertex, places [2]uint32, s Service) P
 	// The link's own Mutual depends on the sharding, and a ring must find the same as one node.
 	l.Mutual = peer.Has(graph.In) && peer.Has(graph.Out)
 	p := Pair{Caller: places[0], Called: places[1], Service: s, Rate: l.Rate, Flows: l.Flows, Bytes: l.Bytes}
+	p.Balance = l.Balance
+	if !l.Called { // it is the link from the called host
+		p.Balance = l.Balance.Reversed()
+	}
 	caller := first
 	if !firstCalls {
 		caller = second
@@ -296,6 +346,17 @@ func (p *Pair) Reply() Answer {
 
 // Volume returns the bytes of both directions.
 func (p *Pair) Volume() Volume { return Volume{p.Bytes} }
+
+// Uploads is [Link.Uploads] for the host at a place, which is the pair's Caller or Called.
+func (p *Pair) Uploads(place uint32) Answer { return p.transfer(place).uploads() }
+
+func (p *Pair) transfer(place uint32) transfer {
+	t := transfer{p.Balance, p.Bytes, uint64(p.Flows), p.Rate, p.Reply() == AnswerYes || !p.Balance.IsOneWay}
+	if place != p.Caller {
+		t.Balance = t.Reversed()
+	}
+	return t
+}
 
 // bulk returns whether the flows show a link as [graph.Bulk] asks for.
 func (p *Pair) bulk() Answer {

@@ -18,17 +18,18 @@ const tcp, udp = 6, 17
 // no customer. It is immutable; the zero value is empty.
 //
 // Most links are visits, which it leaves out: links to a server of web, DNS or NTP that answers and
-// has [Popular] peers or more. The view's rows have them.
+// has [Popular] peers or more. The view's rows have them, and [Activity.Visits] has some.
 type Activity struct {
 	view    *View
 	watched bitset.Set[Vertex] // links to these are no visits
 	flagged bitset.Set[Vertex] // nil if all hosts are
 	hosts   placeNumbers       // of the vertices whose activity it is: most are outside hosts
 	counts  []Counts           // by the number of the host
-	links   [][]Outbound       // likewise, as the next three
+	links   [][]Outbound       // likewise, as the next four
 	chains  [][]Recurring
 	unsure  [][]Unsure
-	extras  []*extra // nil if it would be empty
+	visits  [][]Outbound // nil in a thin activity
+	extras  []*extra     // nil if it would be empty
 	flows   *Flows
 	oldest  flow.Slice
 	span    Span
@@ -41,6 +42,7 @@ type record struct {
 	links  []Outbound
 	chains []Recurring
 	unsure []Unsure
+	visits []Outbound
 	extra  *extra
 }
 
@@ -74,6 +76,9 @@ func (a *Activity) setRecord(x Vertex, r record) {
 	host := a.hosts.of(uint32(x))
 	a.links[host], a.chains[host] = r.links, r.chains
 	a.unsure[host], a.extras[host] = r.unsure, r.extra
+	if a.visits != nil {
+		a.visits[host] = r.visits
+	}
 }
 
 // valueOf returns that of a host in a list by number, the zero value if the host or the list is missing.
@@ -96,10 +101,10 @@ func (a *Activity) WithoutFlows() *Activity {
 	return &less
 }
 
-// WithoutUnsure returns the activity without the memory of its unsure links.
+// WithoutUnsure returns the activity without the memory of its unsure links and its visits.
 func (a *Activity) WithoutUnsure() *Activity {
 	less := *a
-	less.unsure = nil
+	less.unsure, less.visits = nil, nil
 	return &less
 }
 
@@ -128,6 +133,9 @@ type Outbound struct {
 	Private bool
 	// Span is the number of slices from [Outbound.First] to Last.
 	Span uint16
+	// Longest is the duration of its longest contact, which may have begun before [Outbound.First].
+	Longest Duration
+	Balance Balance
 }
 
 // First returns the slice in which the link began, or the window's oldest one if it began earlier.
@@ -225,7 +233,7 @@ func IsVisit(l Layer, peers int, serves bool) bool {
 	return peers >= Popular && serves && (l == Web || l == Names || l == Time)
 }
 
-// outbound returns a pair as the link in a direction, to a peer.
+// outbound returns a pair as the link in a direction, to a peer. It lacks the balance, which no screen reads.
 func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	flows, bytes := p.unpack()
 	replied := p.live(1-dir) && p.proto != tcp && (p.proto != udp || p.refused()&(1<<(1-dir)) == 0) // in another flush
@@ -233,7 +241,8 @@ func (p *pair) outbound(dir int, peer Vertex, oldest flow.Slice) Outbound {
 	return Outbound{
 		Peer: peer, Last: wide(oldest, p.seen[dir]), Flows: flows, Bytes: uint32(min(bytes, math.MaxUint32)), Port: p.port, Proto: p.proto,
 		Rate: p.sampling(), Opened: p.ends>>openedShift>>dir&1 != 0, Answered: p.answered() && !refuses || replied, Syn: p.rate&synBit != 0,
-		Ack: p.ends&ackBit != 0, Heard: p.live(1 - dir), Private: p.evidence[0]&privateBit != 0, Span: p.seen[dir] - uint16(p.first(oldest)),
+		Ack: p.ends&ackBit != 0, Heard: p.live(1 - dir), Private: p.notes&privateBit != 0, Span: p.seen[dir] - uint16(p.first(oldest)),
+		Longest: p.longest(),
 	}
 }
 

@@ -132,13 +132,14 @@ func (g *Graph) note(r ref, l *lookup) {
 		p.bits |= answeredBit
 	}
 	if c.Traits.Private {
-		p.evidence[0] |= privateBit
+		p.notes |= privateBit
 	}
+	p.noteDuration(c)
 	g.noteCustomers(p)
 	g.pairs[r.shard()].noteFlows(r.local(), l)
 	if l.count {
 		if counts {
-			p.add(uint64(c.Out.Flows)+uint64(c.In.Flows), satAdd(c.Out.Bytes, c.In.Bytes))
+			g.pairs[r.shard()].count(r.local(), l)
 		}
 		g.pairs[r.shard()].chains.note(p, r.local(), c)
 		if p.ends&detailBit != 0 || c.HasCounts() || c.Traits.Amplifier != 0 {
@@ -158,7 +159,7 @@ func (p *pair) preferCounted(c *flow.Contact) bool {
 	}
 	if hasOnlyEvents := bytes == 0 && flows > 0 && p.bits&answeredBit != 0; hasOnlyEvents {
 		p.bits &^= answeredBit
-		p.pack(0, 0)
+		p.packed = 0
 	}
 	return true
 }

@@ -56,7 +56,7 @@ func (p *pair) returnsForLittle() bool {
 // setRegularity notes in a pair that recurs what its chain shows.
 func (ps *pairs) setRegularity(p *pair) {
 	slices := uint8(recurring)
-	if ps.chains.state(p.chain).Irregular() {
+	if ps.chains.state(p.chain()).Irregular() {
 		slices = irregular
 	}
 	p.bits = p.bits&^(slicesMask<<slicesShift) | slices<<slicesShift
@@ -76,7 +76,7 @@ func (ps *pairs) checkBeacon(local uint32) {
 func (ps *pairs) takePending() {
 	for _, f := range ps.flows.pending {
 		p := &ps.entries[f.link>>1]
-		mayBeacon := p.mayBeacon() && ps.chains.state(p.chain).Recurs()
+		mayBeacon := p.mayBeacon() && ps.chains.state(p.chain()).Recurs()
 		if p.live(int(f.link&1)) && (f.listed || mayBeacon || p.returnsForLittle()) {
 			ps.flows.add(f.link, f.OwnFlow)
 		}

@@ -123,7 +123,7 @@ func (ps *pairs) prefetchCalls() {
 		prefetch.Value(&ps.entries[c.pair])
 	}
 	for _, c := range calls {
-		if number := ps.entries[c.pair].chain; number > 0 {
+		if number := ps.entries[c.pair].chain(); number > 0 {
 			prefetch.Value(&ps.chains.states[number-1])
 		}
 	}
@@ -166,15 +166,15 @@ func (by *callsByPair) sorted(calls []call, pairs int) []call {
 
 // extend adds the calls of one slice to a pair's chain, which may be a new one.
 func (ps *pairs) extend(p *pair, calls []chain.Call) {
-	s := ps.chains.state(p.chain)
+	s := ps.chains.state(p.chain())
 	slices.SortFunc(calls, chain.Call.Compare)
 	for _, c := range calls {
 		s.Add(c)
 	}
-	if p.chain == 0 {
-		p.chain = ps.chains.add(s)
+	if p.chain() == 0 {
+		p.setChain(ps.chains.add(s))
 	} else {
-		ps.chains.states[p.chain-1] = s
+		ps.chains.states[p.chain()-1] = s
 	}
 }
 
@@ -214,8 +214,8 @@ func (g *Graph) pacedChains(n *numbers) []Chain {
 	inParallel(flow.Shards, func(s int) {
 		ps, next := &g.pairs[s], first[s]
 		for i := 0; next < first[s+1]; i++ {
-			if p := &ps.entries[i]; p.chain != 0 && p.bits&liveBits != 0 && ps.chains.state(p.chain).Recurs() {
-				all[next] = p.asChain(ps.chains.state(p.chain), n)
+			if p := &ps.entries[i]; p.chain() != 0 && p.bits&liveBits != 0 && ps.chains.state(p.chain()).Recurs() {
+				all[next] = p.asChain(ps.chains.state(p.chain()), n)
 				next++
 			}
 		}

@@ -113,7 +113,7 @@ func (g *Graph) age(r ref, oldest flow.Slice, counter *uint64) {
 	}
 	if p := g.pairEntry(r); p.bits&liveBits != 0 {
 		p.due = uint16(next)
-		p.evidence[0] |= renewedBit
+		p.notes |= renewedBit
 		g.due[next] = append(grow(g.due[next]), r)
 	}
 }

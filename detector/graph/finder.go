@@ -1,6 +1,10 @@
 package graph
 
-import "iter"
+import (
+	"iter"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
 
 // finder finds the pairs of a new view's hosts in the store. Each processor has its own.
 type finder struct {
@@ -22,6 +26,13 @@ type foundPair struct {
 }
 
 func (f *foundPair) pair() *pair { return &f.pairs.entries[f.local] }
+
+// outbound returns the pair as the link of its host, which has sent.
+func (f *foundPair) outbound(oldest flow.Slice) Outbound {
+	l := f.pair().outbound(f.dir, f.peer.Vertex(), oldest)
+	l.Balance = f.pairs.balance(f.local, f.dir)
+	return l
+}
 
 // pairsOf yields the pairs of a host with the wanted ones of its peers, each of which has a place in its row.
 func (f *finder) pairsOf(x Vertex, isWanted func(place int, p Peer) bool) iter.Seq[*foundPair] {

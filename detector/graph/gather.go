@@ -41,6 +41,8 @@ func (g *Graph) FreezeScreened(s *Screen, isThin bool, choose func(*View) Choice
 	}
 	if !isThin {
 		in.dated = choice.Dated
+		in.uncrowded = a.uncrowded(in.visited)
+		a.visits = make([][]Outbound, len(a.counts))
 	}
 	a.gather(in, isThin)
 	if isThin {
@@ -101,13 +103,15 @@ func (a *Activity) gather(in gatherer, isThin bool) {
 // gatherer reads the pairs of one host after the other. Each processor has its own.
 type gatherer struct {
 	finder
-	activity *Activity
-	visited  bitset.Set[Vertex]
-	dated    map[flow.Pseudonym]Period
-	replies  []lastReply // of all its hosts
-	links    slab[Outbound]
-	chains   slab[Recurring]
-	unsure   slab[Unsure]
+	activity  *Activity
+	visited   bitset.Set[Vertex]
+	uncrowded bitset.Set[Vertex] // of the visited; nil for a thin activity
+	dated     map[flow.Pseudonym]Period
+	replies   []lastReply // of all its hosts
+	links     slab[Outbound]
+	chains    slab[Recurring]
+	unsure    slab[Unsure]
+	visits    slab[Outbound]
 
 	// These are of the current host, and their memory is used again.
 	detail Detail
@@ -118,9 +122,9 @@ type gatherer struct {
 // recordOf returns the record of a host.
 func (in *gatherer) recordOf(x Vertex) record {
 	isFlagged := in.activity.IsFlagged(x)
-	in.lists = record{links: in.lists.links[:0], chains: in.lists.chains[:0], unsure: in.lists.unsure[:0]}
+	in.lists = record{links: in.lists.links[:0], chains: in.lists.chains[:0], unsure: in.lists.unsure[:0], visits: in.lists.visits[:0]}
 	in.extra = extra{sent: in.extra.sent[:0], inbox: in.extra.inbox[:0], intakes: in.extra.intakes[:0]}
-	for f := range in.pairsOf(x, func(_ int, p Peer) bool { return isFlagged || !in.isVisit(p) }) {
+	for f := range in.pairsOf(x, func(_ int, p Peer) bool { return isFlagged || !in.isVisit(p) || in.keepsVisit(p) }) {
 		in.addLink(x, f)
 		if isFlagged {
 			in.addExtra(f)
@@ -134,6 +138,7 @@ func (in *gatherer) recordOf(x Vertex) record {
 		links:  in.links.sortedCopy(in.lists.links, func(a, b Outbound) int { return byLastUse(&a, &b) }),
 		chains: in.chains.sortedCopy(in.lists.chains, func(a, b Recurring) int { return byLastUse(&a.Outbound, &b.Outbound) }),
 		unsure: in.unsure.sortedCopy(in.lists.unsure, func(a, b Unsure) int { return byLastUse(&a.Outbound, &b.Outbound) }),
+		visits: in.visits.sortedCopy(in.lists.visits, byPeer),
 		extra:  in.extra.clone(),
 	}
 }
@@ -147,17 +152,18 @@ func (in *gatherer) addLink(x Vertex, f *foundPair) {
 	p, dir, peer, oldest := f.pair(), f.dir, f.peer, in.graph.oldest
 	switch isCaller := p.calling() == dir; {
 	case isCaller && in.isVisit(peer):
+		in.addVisit(f)
 	case isCaller && p.live(dir):
-		l := p.outbound(dir, peer.Vertex(), oldest)
+		l := f.outbound(oldest)
 		in.lists.links = append(in.lists.links, l)
-		if state := f.pairs.chains.state(p.chain); state.Recurs() {
+		if state := f.pairs.chains.state(p.chain()); state.Recurs() {
 			in.lists.chains = append(in.lists.chains, Recurring{l, state})
 		}
 		if in.activity.watched.Has(l.Peer) {
 			in.noteReply(p, x, &l)
 		}
 	case p.isUnsureOf(dir):
-		u := p.unsure(dir, peer.Vertex(), oldest)
+		u := f.unsure(oldest)
 		if u.IsReversed && p.live(dir) {
 			u.PeerPort = f.pairs.flows.last[linkAt(f.local, dir)].DstPort
 		}
@@ -167,9 +173,9 @@ func (in *gatherer) addLink(x Vertex, f *foundPair) {
 
 // addExtra adds a pair to the extra of its host.
 func (in *gatherer) addExtra(f *foundPair) {
-	p, dir, peer, oldest := f.pair(), f.dir, f.peer.Vertex(), in.graph.oldest
+	p, dir, oldest := f.pair(), f.dir, in.graph.oldest
 	var sent Sent
-	if d := &in.detail; p.live(dir) && f.pairs.loadDetail(f.local, d) && d.tell(&sent, p.outbound(dir, peer, oldest), dir, oldest) {
+	if d := &in.detail; p.live(dir) && f.pairs.loadDetail(f.local, d) && d.tell(&sent, f.outbound(oldest), dir, oldest) {
 		in.extra.sent = append(in.extra.sent, sent)
 	}
 	if p.calling() == dir {

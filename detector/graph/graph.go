@@ -111,6 +111,7 @@ func (g *Graph) Link(from, to flow.Host) (Link, bool) {
 		LastSeen: wide(g.oldest, p.seen[dir]),
 		Answered: p.answered(), Mutual: p.live(1 - dir), Rate: p.sampling(), Syn: p.rate&synBit != 0, Refusals: p.refused()&(1<<dir) != 0,
 		Flows: flows, Bytes: bytes, Port: p.port, Proto: p.proto,
-		Called: p.bits&loServesBit == 0 == (dir == forward), Chain: g.pairs[lo.Shard].chains.state(p.chain),
+		Called: p.bits&loServesBit == 0 == (dir == forward), Chain: g.pairs[lo.Shard].chains.state(p.chain()),
+		Balance: g.pairs[lo.Shard].balance(local, dir),
 	}, true
 }

@@ -13,16 +13,16 @@ import (
 // are kept by their low 16 bits: all live ones lie within maxSpan slices from
 // the oldest on. 32 bytes.
 type pair struct {
-	lo, hi   ref
-	chain    uint32    // number of its access chain, 0 for none
-	evidence [2]uint32 // see unpack
-	seen     [2]uint16 // newest slice with traffic lo → hi, and hi → lo
-	due      uint16    // the slice at whose expiry the pair is looked at again
-	port     uint16
-	proto    uint8
-	bits     uint8
-	ends     uint8 // see ends.go
-	rate     uint8 // the sparsest flow.Rate of its contacts, and synBit
+	lo, hi ref
+	packed uint64 // see counters.go
+	notes  uint32
+	seen   [2]uint16 // newest slice with traffic lo → hi, and hi → lo
+	due    uint16    // the slice at whose expiry the pair is looked at again
+	port   uint16
+	proto  uint8
+	bits   uint8
+	ends   uint8 // see ends.go
+	rate   uint8 // the sparsest flow.Rate of its contacts, and synBit
 }
 
 // Bits of pair.bits. The live bit of a direction is 1 << its number.
@@ -46,38 +46,26 @@ const (
 // minutes are 56 days. It leaves 16-bit slices unambiguous by far.
 const maxSpan = 1 << 14
 
+// Bits of pair.notes.
 const (
-	maxFlows = 1<<22 - 1
-	maxBytes = 1<<40 - 1
-	// maxSavedFlows is what snapshots until version 6 hold at most.
-	maxSavedFlows = 1<<24 - 1
-)
-
-// Bits of pair.evidence[0], above the flows.
-const (
-	privateBit = 1 << 30 // see flow.Traits.Private
+	durationBits = 1<<4 - 1 // see pair.longest
+	privateBit   = 1 << 4   // see flow.Traits.Private
 	// renewedBit says that the pair is older than the window. Without it, due is the pair's first slice.
-	renewedBit = 1 << 31
+	renewedBit = 1 << 5
+	largeBit   = 1 << 6 // see counters.go
+	partialBit = 1 << 7 // the surplus leaves out some of the contacts
+
+	chainShift = 32 - localBits // a shard has no more chains than pairs
 )
 
-// unpack returns the 22-bit flow and the 40-bit byte count.
-func (p *pair) unpack() (flows uint32, bytes uint64) {
-	return p.evidence[0] >> 8 & maxFlows, uint64(p.evidence[0]&0xff)<<32 | uint64(p.evidence[1])
-}
+// chain returns the number of the pair's access chain, 0 for none.
+func (p *pair) chain() uint32 { return p.notes >> chainShift }
 
-// add adds to the evidence, saturating.
-func (p *pair) add(flows, bytes uint64) {
-	f, b := p.unpack()
-	p.pack(min(uint64(f)+min(flows, maxFlows), maxFlows), min(b+min(bytes, maxBytes), maxBytes))
-}
-
-func (p *pair) pack(flows, bytes uint64) {
-	p.evidence = [2]uint32{p.evidence[0]&(privateBit|renewedBit) | uint32(flows)<<8 | uint32(bytes>>32), uint32(bytes)}
-}
+func (p *pair) setChain(number uint32) { p.notes = number<<chainShift | p.notes%(1<<chainShift) }
 
 // first returns the slice in which the pair began, or oldest if that was before the window.
 func (p *pair) first(oldest flow.Slice) flow.Slice {
-	if p.evidence[0]&renewedBit != 0 {
+	if p.notes&renewedBit != 0 {
 		return oldest
 	}
 	return wide(oldest, p.due)
@@ -122,6 +110,8 @@ type pairs struct {
 	details map[uint32]*storedDetail // by place, of the pairs with detailBit
 	flows   flows
 	changed bitset.Set[uint32] // places, since the base of the next view
+
+	surpluses map[uint32]int64 // by place, of the pairs with largeBit
 }
 
 func hashPair(lo, hi ref) uint32 { return mix(uint64(lo)<<32|uint64(hi), 0x8ebc6af09c88c6e3) }
@@ -186,8 +176,9 @@ func (g *Graph) dropPair(r ref) {
 		return hashPair(p.lo, p.hi)
 	})
 	ps.dropped = append(ps.dropped, local)
-	ps.chains.remove(ps.entries[local].chain)
+	ps.chains.remove(ps.entries[local].chain())
 	ps.removeDetail(local)
+	delete(ps.surpluses, local)
 	g.stats.Pairs--
 	g.noteDrop(lo, hi)
 	g.release(lo)
@@ -213,7 +204,7 @@ func (ps *pairs) bytes() uint64 {
 	return uint64(cap(ps.entries))*uint64(unsafe.Sizeof(pair{})) + 4*uint64(cap(ps.slots)+cap(ps.free)+cap(ps.dropped)) +
 		chain.Size*uint64(cap(ps.chains.states)) + 4*uint64(cap(ps.chains.free)+cap(ps.chains.called)) + uint64(unsafe.Sizeof(call{}))*uint64(cap(ps.chains.calls)) +
 		detailBytes*uint64(len(ps.details)) + uint64(lastBytes*len(ps.flows.last)+publicBytes*len(ps.flows.publics)) +
-		uint64(unsafe.Sizeof(pendingFlow{}))*uint64(cap(ps.flows.pending))
+		uint64(unsafe.Sizeof(pendingFlow{}))*uint64(cap(ps.flows.pending)) + surplusBytes*uint64(len(ps.surpluses))
 }
 
 // wide returns the slice whose low 16 bits are low, given the oldest one.

@@ -124,7 +124,8 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	*added = *p
 	added.lo, added.hi = lower, higher
 	g.noteCustomers(added)
-	added.chain = g.pairs[r.shard()].chains.add(from.pairs[other.shard()].chains.state(p.chain))
+	added.setChain(g.pairs[r.shard()].chains.add(from.pairs[other.shard()].chains.state(p.chain())))
+	g.pairs[r.shard()].setCounters(r.local(), from.pairs[other.shard()].counters(other.local()))
 	var d Detail
 	if from.pairs[other.shard()].loadDetail(other.local(), &d) {
 		g.pairs[r.shard()].storeDetail(r.local(), &d)

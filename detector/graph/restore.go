@@ -147,8 +147,9 @@ func (r *Restorer) pairs(shard flow.Shard, saved []SavedPair) error {
 	ps.entries = ps.entries[:first+len(saved)]
 	var hashes [group]uint32
 	for i := range saved {
-		p := &ps.entries[first+i]
-		if err := cmp.Or(r.pair(p, shard, &saved[i]), ps.restoreOpening(uint32(first+i), &saved[i])); err != nil {
+		local := uint32(first + i)
+		p := &ps.entries[local]
+		if err := cmp.Or(r.pair(p, shard, &saved[i]), ps.restoreCounters(local, &saved[i]), ps.restoreOpening(local, &saved[i])); err != nil {
 			return fmt.Errorf("pair of hosts %d and %d:%d of shard %d: %w",
 				saved[i].Lo, saved[i].HiShard, saved[i].Hi, shard, err)
 		}
@@ -178,12 +179,11 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 		return fmt.Errorf("direction bits %#x, %d flows, %d bytes: out of range", saved.Live, saved.Flows, saved.Bytes)
 	}
 	p.lo, p.hi, p.bits, p.due, p.port, p.proto = lo, hi, saved.Live, uint16(saved.Due), saved.Port, saved.Proto
-	p.pack(min(uint64(saved.Flows), maxFlows), saved.Bytes)
 	if saved.Private {
-		p.evidence[0] |= privateBit
+		p.notes |= privateBit
 	}
 	if saved.Renewed {
-		p.evidence[0] |= renewedBit
+		p.notes |= renewedBit
 	}
 	if saved.Customers&^customerBits != 0 || saved.Refused&^saved.Live != 0 {
 		return fmt.Errorf("customer bits %#x, refusal bits %#x: out of range", saved.Customers, saved.Refused)
@@ -199,7 +199,7 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 		return fmt.Errorf("a chain after %d slices: out of range", saved.Slices)
 	}
 	p.bits |= saved.Slices << slicesShift
-	p.chain = g.pairs[shard].chains.add(saved.Chain)
+	p.setChain(g.pairs[shard].chains.add(saved.Chain))
 	if saved.Slices == recurring {
 		g.pairs[shard].setRegularity(p)
 	}

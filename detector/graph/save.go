@@ -47,6 +47,10 @@ type SavedPair struct {
 	Rate      flow.Rate
 	Detail    *Detail         // nil if it has none
 	Last      [2]flow.OwnFlow // the newest flow by direction; zero if it is not live, or if none is known
+
+	Surplus int64    // the payload that Lo sent, less that of Hi
+	Partial bool     // Surplus leaves out some of the contacts
+	Longest Duration // of its contacts
 }
 
 // Saver gives out the state of a graph or of one of its shards. The graph can be read
@@ -139,6 +143,7 @@ func (s *Saver) Pairs(to []SavedPair, chunk int) (flow.Shard, []SavedPair) {
 			to = append(to, SavedPair{})
 			saved, ps := &to[len(to)-1], &s.g.pairs[c.shard]
 			s.pair(saved, c.shard, p)
+			saved.Surplus = ps.surplus(at)
 			if p.ends&detailBit != 0 {
 				saved.Detail = new(Detail)
 				ps.loadDetail(at, saved.Detail)
@@ -158,12 +163,14 @@ func (s *Saver) pair(saved *SavedPair, shard flow.Shard, p *pair) {
 	saved.Lo = s.number[shard].of(p.lo.local())
 	saved.HiShard, saved.Hi = p.hi.shard(), s.number[p.hi.shard()].of(p.hi.local())
 	saved.Live, saved.Answered, saved.LoServes = p.bits&liveBits, p.bits&answeredBit != 0, p.bits&loServesBit != 0
-	saved.Slices, saved.Chain = min(p.slices(), recurring), s.g.pairs[shard].chains.state(p.chain)
+	saved.Slices, saved.Chain = min(p.slices(), recurring), s.g.pairs[shard].chains.state(p.chain())
 	saved.Customers, saved.Refused = p.ends&customerBits, p.refused()
 	saved.Opened, saved.Syn, saved.Ack, saved.Rate = p.ends&openedBits>>openedShift, p.rate&synBit != 0, p.ends&ackBit != 0, p.sampling()
 	saved.Flows, saved.Bytes = p.unpack()
-	saved.Private = p.evidence[0]&privateBit != 0
-	saved.Renewed = p.evidence[0]&renewedBit != 0
+	saved.Private = p.notes&privateBit != 0
+	saved.Renewed = p.notes&renewedBit != 0
+	saved.Partial = p.notes&partialBit != 0
+	saved.Longest = p.longest()
 	saved.Due, saved.Port, saved.Proto = wide(s.g.oldest, p.due), p.port, p.proto
 	for dir := forward; dir <= backward; dir++ {
 		if p.live(dir) {

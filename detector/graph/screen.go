@@ -71,7 +71,7 @@ func (s *scale) weigh(ps *pairs, local uint32, dir int, oldest flow.Slice) (shar
 		return 0, false
 	}
 	if p.calling() == dir && !p.isPlainWeb() {
-		s.link = Recurring{p.outbound(dir, 0, oldest), ps.chains.state(p.chain)}
+		s.link = Recurring{p.outbound(dir, 0, oldest), ps.chains.state(p.chain())}
 		share = shareOf(s.Link(&s.link))
 		isFailure = !s.link.Outbound.Answered
 	}
@@ -85,7 +85,7 @@ func (s *scale) weigh(ps *pairs, local uint32, dir int, oldest flow.Slice) (shar
 func (p *pair) isPlainWeb() bool {
 	_, bytes := p.unpack()
 	isAnswered := p.answered() && p.refused() == 0 && bytes > 0
-	return isAnswered && p.chain == 0 && LayerOf(p.proto, p.port) == Web
+	return isAnswered && p.chain() == 0 && LayerOf(p.proto, p.port) == Web
 }
 
 // concern is [scale.weigh] for the marks.

@@ -23,6 +23,9 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 	kept.flows, kept.lastReplies = a.flows, a.lastReplies
 	kept.oldest, kept.span = a.oldest, a.span
 	kept.watched, kept.flagged = a.renumberedSet(a.watched, v), a.renumberedSet(a.flagged, v)
+	if a.visits != nil {
+		kept.visits = make([][]Outbound, len(kept.counts))
+	}
 	var room record
 	for x := range v.OwnedVertices() {
 		if !kept.Has(x) {
@@ -38,6 +41,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 			links:  staying(a.Links(was), &room.links, stays),
 			chains: staying(a.Recurring(was), &room.chains, func(r *Recurring) bool { return stays(&r.Outbound) }),
 			unsure: staying(a.Unsure(was), &room.unsure, func(u *Unsure) bool { return stays(&u.Outbound) }),
+			visits: a.settledVisits(x, v, &room.visits, isVisit),
 			extra:  a.renumberedExtra(was, x, v),
 		})
 	}

@@ -70,7 +70,7 @@ func (ps *pairs) compact(moved *[flow.Shards][]uint32) {
 		if p.bits&liveBits == 0 {
 			continue
 		}
-		p.chain = cs.add(ps.chains.state(p.chain))
+		p.setChain(cs.add(ps.chains.state(p.chain())))
 		p.lo = makeRef(p.lo.shard(), moved[p.lo.shard()][p.lo.local()])
 		p.hi = makeRef(p.hi.shard(), moved[p.hi.shard()][p.hi.local()])
 		kept = append(kept, p)
@@ -86,8 +86,11 @@ func (ps *pairs) compact(moved *[flow.Shards][]uint32) {
 			cs.called = append(cs.called, to[local]-1)
 		}
 	}
-	details, flows := ps.details, ps.flows
-	*ps = pairs{entries: kept, chains: cs}
+	details, flows, surpluses := ps.details, ps.flows, ps.surpluses
+	*ps = pairs{entries: kept, chains: cs, surpluses: make(map[uint32]int64, len(surpluses))}
+	for local, surplus := range surpluses {
+		ps.surpluses[to[local]-1] = surplus
+	}
 	var d Detail
 	for local, stored := range details {
 		stored.load(&d)

@@ -64,4 +64,5 @@ type Link struct {
 	Syn      bool        // a TCP SYN was seen
 	Called   bool        // the port is that of the host that the link leads to
 	Chain    chain.State // the pair's access chain, zero unless it recurs
+	Balance  Balance     // as the host sees it at which the link starts
 }

@@ -5,7 +5,7 @@ import "github.com/flowhound/flowhound/internal/flow"
 // Unsure is a pair of a customer and an outside host that is no [Outbound] link, although the customer may be the
 // client. Either only the server's packets were sampled, or no flow shows who began and the guess may be wrong.
 type Unsure struct {
-	// Outbound is of the direction that has flows, that of the customer if both have.
+	// Outbound is of the direction that has flows, that of the customer if both have. Its balance is the customer's.
 	Outbound
 	// IsReversed says that the outside host was taken for the client. The port is then the customer's.
 	IsReversed bool
@@ -39,13 +39,15 @@ func (p *pair) isUnsureOf(end int) bool {
 	return p.mayBeReversed()
 }
 
-// unsure returns a pair as the customer sees it whose direction is dir.
-func (p *pair) unsure(dir int, peer Vertex, oldest flow.Slice) Unsure {
+// unsure returns the pair as its host sees it, which is a customer.
+func (f *foundPair) unsure(oldest flow.Slice) Unsure {
+	p, dir := f.pair(), f.dir
 	u := Unsure{IsReversed: dir != p.calling()}
 	if !p.live(dir) {
 		dir = 1 - dir
 	}
-	u.Outbound = p.outbound(dir, peer, oldest)
+	u.Outbound = p.outbound(dir, f.peer.Vertex(), oldest)
+	u.Balance = f.pairs.balance(f.local, f.dir)
 	u.Opened = false
 	return u
 }

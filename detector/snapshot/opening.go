@@ -10,16 +10,19 @@ import (
 
 // The opening of a pair says how its contacts began:
 //
-//	bits:u8 marks:u8 [rate:u8] [flow] [flow] [detail]
+//	bits:u8 marks:u8 [rate:u8] [surplus:varint] [flow] [flow] [detail]
 //
 // A detail has the fields of [graph.Detail] in their order, without padding. Version 6 had no marks, its
 // bursts ended with their flow, and it had no uses. Version 5 had no flows, neither here nor in a detail.
 const openingSize = 3
 
-// Bits of an opening's marks.
+// Bits of an opening's marks. Version 8 had the first two.
 const (
 	bitPrivate = 1 << iota
 	bitRenewed
+	bitPartial
+	bitSurplus          // the surplus follows; else it is 0
+	longestShift = iota // the upper four are SavedPair.Longest
 )
 
 // Bits of an opening. The lower two are SavedPair.Opened.
@@ -34,9 +37,13 @@ const (
 func appendOpening(b []byte, p *graph.SavedPair) []byte {
 	b = append(b, p.Opened|flag(p.Syn, bitSyn)|flag(p.Ack, bitAck)|flag(p.Rate > 0, bitRate)|flag(p.Detail != nil, bitDetail)|
 		flag(p.Last[0].Known(), bitFlow)|flag(p.Last[1].Known(), bitFlow<<1))
-	b = append(b, flag(p.Private, bitPrivate)|flag(p.Renewed, bitRenewed))
+	b = append(b, flag(p.Private, bitPrivate)|flag(p.Renewed, bitRenewed)|flag(p.Partial, bitPartial)|
+		flag(p.Surplus != 0, bitSurplus)|byte(p.Longest)<<longestShift)
 	if p.Rate > 0 {
 		b = append(b, byte(p.Rate))
+	}
+	if p.Surplus != 0 {
+		b = binary.AppendVarint(b, p.Surplus)
 	}
 	for _, f := range p.Last {
 		if f.Known() {
@@ -60,16 +67,22 @@ func parseOpening(p *graph.SavedPair, b []byte, version uint16) (rest []byte, er
 	}
 	p.Opened, p.Syn, p.Ack = bits&3, bits&bitSyn != 0, bits&bitAck != 0
 	b = b[1:]
+	var marks byte
 	if version >= 7 {
-		if b[0] >= 2*bitRenewed {
-			return b, fmt.Errorf("pair with marks %#x", b[0])
-		}
-		p.Private = b[0]&bitPrivate != 0
-		p.Renewed = b[0]&bitRenewed != 0
-		b = b[1:]
+		marks, b = b[0], b[1:]
+	}
+	if err := parseMarks(p, marks, version); err != nil {
+		return b, err
 	}
 	if bits&bitRate != 0 {
 		p.Rate, b = flow.Rate(b[0]), b[1:]
+	}
+	if marks&bitSurplus != 0 {
+		surplus, n := binary.Varint(b)
+		if n <= 0 {
+			return b, errShort
+		}
+		p.Surplus, b = surplus, b[n:]
 	}
 	for dir := range p.Last {
 		if bits&(bitFlow<<dir) == 0 {
@@ -91,6 +104,17 @@ func parseOpening(p *graph.SavedPair, b []byte, version uint16) (rest []byte, er
 		return b, errShort
 	}
 	return b[n:], nil
+}
+
+func parseMarks(p *graph.SavedPair, marks byte, version uint16) error {
+	if version < 9 && marks >= bitPartial {
+		return fmt.Errorf("pair with marks %#x", marks)
+	}
+	p.Private = marks&bitPrivate != 0
+	p.Renewed = marks&bitRenewed != 0
+	p.Partial = marks&bitPartial != 0
+	p.Longest = graph.Duration(marks >> longestShift)
+	return nil
 }
 
 // parseFormerDetail reads a detail of version 5 or 6, and returns the rest. Its bursts get the replies and

@@ -128,6 +128,19 @@ func TestVersions5To7(t *testing.T) {
 	}
 }
 
+// Version 8 does not say who sent the bytes, which must not make the login's packets bare ACKs.
+func TestVersion9(t *testing.T) {
+	const login = 1
+	want := readActivity(t, golden(t, 9)).Links(0)[login]
+	if want.Balance != (graph.Balance{Percent: 40, IsOneWay: true}) {
+		t.Errorf("version 9: got %+v, want 40 %% of payload, one way", want.Balance)
+	}
+	want.Balance = graph.Balance{}
+	if got := readActivity(t, golden(t, 8)).Links(0)[login]; got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 // The bits of flows are refused in version 5, not taken for the next pair.
 func TestOpeningBits(t *testing.T) {
 	for _, bits := range []byte{1 << 6, 1 << 7} {

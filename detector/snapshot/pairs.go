@@ -184,6 +184,9 @@ func parsePairs(to []graph.SavedPair, b []byte, oldest flow.Slice, version uint1
 		if version < 7 { // nobody knows when the pair began
 			to[i].Renewed = true
 		}
+		if version < 9 { // nor who sent its bytes
+			to[i].Partial = true
+		}
 	}
 	if !bytes.Equal(b, padding[:]) {
 		return to, fmt.Errorf("%d bytes follow the pairs, want %d zeros", len(b), pairsPadding)

@@ -259,6 +259,9 @@ func randomPairs(rng *rand.Rand, n int, oldest flow.Slice, numbers uint32) (pair
 		p.Opened, p.Syn, p.Ack, p.Rate = uint8(rng.IntN(4)), rng.IntN(2) == 0, rng.IntN(2) == 0, flow.Rate(upTo(uint64(flow.MaxRate)))
 		p.Private = rng.IntN(2) == 0
 		p.Renewed = rng.IntN(2) == 0
+		p.Surplus = int64(upTo(2*p.Bytes)) - int64(p.Bytes)
+		p.Partial = rng.IntN(2) == 0
+		p.Longest = graph.Duration(upTo(15))
 		if rng.IntN(10) == 0 {
 			p.Detail = new(graph.Detail)
 			fill.Random(rng, p.Detail)

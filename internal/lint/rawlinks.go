@@ -27,12 +27,12 @@ var linkMakers = []string{detections + "/link.go", detections + "/deprecated.go"
 
 // rawMembers has, by type, the fields and methods that do not tell "no" or "little" from "unknown".
 var rawMembers = map[string][]string{
-	"graph.Activity": {"Links"},
-	"graph.Outbound": {"Answered", "Opened", "Bytes", "Syn", "Ack", "Heard", "Bulk"},
-	"graph.Link":     {"Answered", "Mutual", "Refusals", "Bytes", "Syn"},
+	"graph.Activity": {"Links", "Visits"},
+	"graph.Outbound": {"Answered", "Opened", "Bytes", "Syn", "Ack", "Heard", "Bulk", "Balance"},
+	"graph.Link":     {"Answered", "Mutual", "Refusals", "Bytes", "Syn", "Balance"},
 	"graph.Use":      {"Answered", "Opened"},
 	"chain.State":    {"Answered", "CallBytes"},
-	"finding.Pair":   {"Answered", "Unproven", "Bytes"},
+	"finding.Pair":   {"Answered", "Unproven", "Bytes", "Balance"},
 	"finding.Group":  {"Bytes"},
 	"finding.Facts":  {"Transfers", "Flow"},
 }
