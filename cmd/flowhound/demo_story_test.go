@@ -28,7 +28,9 @@ var pictures = flag.String("pictures", "", "write the manual's pictures of the d
 // asks for a login once there is one. Ctrl-C leaves nothing behind.
 func TestDemoStory(t *testing.T) {
 	t.Parallel()
-	peer.Slow(t, "plays three days")
+	if testing.Short() { // with the race detector, the days take six minutes
+		t.Skip("plays three days; make test-all runs this")
+	}
 	d := keepDemo(t)
 	d.checkScreen()
 	d.checkCallers()

@@ -37,11 +37,8 @@ func (s *Stage) Continue(ctx context.Context, tick func(address string)) (err er
 // one, so that the collector measures a steady rate.
 func (s *Stage) sendSecond(now time.Time) error {
 	w := s.world
-	for now.Sub(s.end) >= time.Minute {
-		s.end = s.end.Add(time.Minute)
-		if err := w.simulateMinute(s.end); err != nil {
-			return err
-		}
+	if err := s.simulateUntil(now); err != nil {
+		return err
 	}
 	secondsLeft := 60 - now.Second()
 	for _, r := range w.traffic.routers {
@@ -51,4 +48,23 @@ func (s *Stage) sendSecond(now time.Time) error {
 		}
 	}
 	return w.network.flush(w.appliance.accounting)
+}
+
+// simulateUntil simulates the minutes that have ended. After a slow start or a suspend they are many, and the
+// records of all but the last ones are lost, as in an outage: sent late, they would show a fault of the export.
+func (s *Stage) simulateUntil(now time.Time) error {
+	const longestDelay = 2 * time.Minute
+	for now.Sub(s.end) >= time.Minute {
+		s.end = s.end.Add(time.Minute)
+		if err := s.world.simulateMinute(s.end); err != nil {
+			return err
+		}
+		if now.Sub(s.end) <= longestDelay {
+			continue
+		}
+		for _, r := range s.world.traffic.routers {
+			r.unsent = nil
+		}
+	}
+	return nil
 }
