@@ -153,6 +153,10 @@ func (l Link) Uploads() Answer { return l.transfer().uploads() }
 // proves nothing about one link, but adds up over the clients of a server.
 func (l Link) LeansToUpload() Answer { return l.transfer().leans() }
 
+// MayUpload reports whether the flows hint at an upload. It holds for smaller packets than [Link.Uploads] asks of one
+// direction, and for one full packet that was sampled. It is no evidence against the host.
+func (l Link) MayUpload() bool { return l.transfer().mayUpload() }
+
 func (l Link) transfer() transfer {
 	parts := max(uint64(l.raw.Flows), uint64(l.Held()/usualSlice))
 	return transfer{l.raw.Balance, uint64(l.raw.Bytes), parts, l.raw.Rate, l.isAnswered()}

@@ -56,6 +56,19 @@ func (t transfer) leans() Answer {
 	return AnswerUnknown
 }
 
+// mayUpload is [Link.MayUpload].
+func (t transfer) mayUpload() bool {
+	const fullPayload = 1000
+	const largePercent = 80 // of packets with 400 bytes on average
+	if !t.SentMost() && t.Percent < largePercent {
+		return false
+	}
+	if t.rate > 0 {
+		return t.surplus() >= fullPayload
+	}
+	return t.surplus() > SmallFlow
+}
+
 // surplus returns by how many bytes one host's payload exceeds the other's, in the packets that were sampled.
 func (t transfer) surplus() uint64 {
 	percent := uint64(max(t.Percent, -t.Percent))

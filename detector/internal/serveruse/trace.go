@@ -1,0 +1,150 @@
+package serveruse
+
+import (
+	"math"
+	"time"
+
+	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// Trace is what one link shows of the use of its server. Nodes send it to their leader.
+type Trace struct {
+	Facts Fact
+	Pause uint16 // seconds from one flow record to the next, on average; 0 if it is short or sampled
+}
+
+// Fact is a set of things that are true of a link.
+type Fact uint16
+
+// Facts of the client, which the caller of [TraceOf] adds.
+const (
+	ByKnownBot Fact = 1 << (15 - iota)
+	ByRelay         // see [MayRelay]
+)
+
+const (
+	sampled   Fact = 1 << iota
+	public         // a proxy's buyers may ask for the service: web, mail, logins
+	heard          // the server's packets were counted too
+	brief          // it was used at one time; a lone sample does not show that
+	lasting        // it was used for longer than a visit takes
+	steady         // it was in use all the time
+	held           // it is one connection
+	mayUpload      // see [finding.Link.MayUpload]
+	sentData       // mostly the client's data, be it one sampled packet
+	uploaded       // likewise, and too much for a request
+	gotData        // mostly the server's data, be it one sampled packet
+)
+
+const (
+	// longVisit is the time from which a link lasts. One visit may cross the end of a slice.
+	longVisit = 10 * time.Minute
+	// A link is steady after steadyTime with a flow record, or with keepaliveBytes, for each steadyPause.
+	steadyTime, steadyPause = 30 * time.Minute, 5 * time.Minute
+	keepaliveBytes          = 200
+)
+
+// TraceOf returns the trace of a customer's link.
+func TraceOf(l finding.Link) Trace {
+	t := Trace{Facts: paceOf(l) | dataOf(l)}
+	if isPublic(l.Service()) {
+		t.Facts |= public
+	}
+	if l.Lasted() >= steadyTime && !t.has(sampled) {
+		pause := l.Lasted().Seconds() / float64(max(1, l.Flows()))
+		t.Pause = uint16(min(math.Ceil(pause), math.MaxUint16))
+	}
+	return t
+}
+
+func (t Trace) has(all Fact) bool { return t.Facts&all == all }
+
+// IsTunnel reports whether a link carries the client's data, or is a connection that stays open.
+func (t Trace) IsTunnel() bool { return t.has(mayUpload) || t.has(held) }
+
+func isPublic(s finding.Service) bool {
+	if flow.IsHTTPPort(s.Port) || s.Login() {
+		return true
+	}
+	return s.Proto == finding.TCP && s.Ordinary() && !s.Uncommon() && s.Layer() != graph.Names
+}
+
+// paceOf returns the facts of when a link was used.
+func paceOf(l finding.Link) Fact {
+	if l.Rate() > 0 {
+		return sampled | sampledPace(l)
+	}
+	lasted := l.Lasted()
+	if lasted < longVisit {
+		return brief
+	}
+	facts := lasting
+	if l.Held() >= longVisit || l.Handshake() == finding.AnswerNo {
+		facts |= held
+	}
+	pauses := uint64(lasted / steadyPause)
+	// A few large flows are a connection with its keepalives, but on a web port they may be two attacks.
+	hasKeepalives := l.Service().Layer() != graph.Web && l.Volume().AtLeast(keepaliveBytes*pauses) == finding.AnswerYes
+	isInUse := hasKeepalives || uint64(l.Flows()) >= pauses || l.Held() >= steadyTime
+	if lasted >= steadyTime && isInUse {
+		facts |= steady
+	}
+	return facts
+}
+
+// sampledPace is paceOf for a sampled link. Several samples at once are a transfer or an attack. Else, sampling shows
+// hardly any link that is not steady, except for the visits to web servers.
+func sampledPace(l finding.Link) (facts Fact) {
+	const transferSamples = 3
+	switch {
+	case l.Lasted() >= longVisit:
+		facts = lasting
+	case l.SurePackets() > (transferSamples-1)*l.Rate().AtLeast():
+		return brief
+	}
+	if l.Service().Layer() != graph.Web {
+		facts |= steady
+	}
+	if l.Handshake() == finding.AnswerNo {
+		facts |= held
+	}
+	return facts
+}
+
+// dataOf returns the facts of who sent the data of a link.
+func dataOf(l finding.Link) (facts Fact) {
+	if l.PeerSent() == finding.AnswerYes && l.Volume().IsKnown() {
+		facts |= heard
+	}
+	if isDownload(l) {
+		return facts | gotData
+	}
+	if graph.IsSMTP(l.Service().Port) { // whoever delivers mail uploads
+		return facts
+	}
+	if l.MayUpload() {
+		facts |= mayUpload
+	}
+	if l.LeansToUpload() == finding.AnswerYes {
+		facts |= sentData
+	}
+	if l.Uploads() == finding.AnswerYes {
+		facts |= uploaded
+	}
+	return facts
+}
+
+// isDownload reports whether a link leans to a download. In a poll over TLS, the certificates are most of the
+// bytes too, but few of the packets.
+func isDownload(l finding.Link) bool {
+	const largeSample = 600 // bytes on average
+	if l.LeansToUpload() != finding.AnswerNo {
+		return false
+	}
+	if l.Rate() == 0 || l.PeerSent() != finding.AnswerYes {
+		return true
+	}
+	return l.Volume().Per(uint64(l.Flows())).AtLeast(largeSample*l.Rate().N()) == finding.AnswerYes
+}
