@@ -157,6 +157,12 @@ func (l Link) LeansToUpload() Answer { return l.transfer().leans() }
 // direction, and for one full packet that was sampled. It is no evidence against the host.
 func (l Link) MayUpload() bool { return l.transfer().mayUpload() }
 
+// IsLookup reports whether the link is DNS or NTP, and no tunnel on their ports.
+func (l Link) IsLookup() bool {
+	layer := l.Service().Layer()
+	return layer.IsForLookups() && l.w.View.Offers(l.Peer(), layer) && !l.raw.IsTunnel()
+}
+
 func (l Link) transfer() transfer {
 	parts := max(uint64(l.raw.Flows), uint64(l.Held()/usualSlice))
 	return transfer{l.raw.Balance, uint64(l.raw.Bytes), parts, l.raw.Rate, l.isAnswered()}

@@ -69,7 +69,7 @@ func (w *Window) Serves(x graph.Vertex) bool { return w.servers[x]&servesBit != 
 func (w *Window) IsVisit(p graph.Peer) bool { return w.isVisit(p.Vertex(), p.Layer()) }
 
 func (w *Window) isVisit(x graph.Vertex, l graph.Layer) bool {
-	return graph.IsVisit(l, w.Peers(x), w.Serves(x))
+	return graph.IsVisit(l, w.Peers(x), w.Serves(x)) && w.View.Offers(x, l)
 }
 
 // quickIsVisit returns isVisit for a pass over all links. It reads a bit for each server, which fits a cache.
@@ -81,7 +81,7 @@ func (w *Window) quickIsVisit() func(graph.Vertex, graph.Layer) bool {
 		}
 	}
 	return func(x graph.Vertex, l graph.Layer) bool {
-		return graph.IsVisit(l, graph.Popular, visited.Has(x))
+		return graph.IsVisit(l, graph.Popular, visited.Has(x)) && w.View.Offers(x, l)
 	}
 }
 

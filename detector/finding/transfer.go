@@ -69,11 +69,7 @@ func (t transfer) mayUpload() bool {
 	return t.surplus() > SmallFlow
 }
 
-// surplus returns by how many bytes one host's payload exceeds the other's, in the packets that were sampled.
-func (t transfer) surplus() uint64 {
-	percent := uint64(max(t.Percent, -t.Percent))
-	return t.bytes / t.rate.N() * percent / 100
-}
+func (t transfer) surplus() uint64 { return t.Surplus(t.bytes, t.rate) }
 
 // acknowledgesDownload reports whether the host sent too many bare ACKs for keepalives.
 func (t transfer) acknowledgesDownload() bool {

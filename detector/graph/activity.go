@@ -228,7 +228,8 @@ func (a *Activity) Flows() *Flows {
 	return a.flows
 }
 
-// IsVisit reports whether a link in a layer to a server with so many peers is a visit.
+// IsVisit reports whether a link in a layer to a server with so many peers is a visit. [View.Offers] and
+// [Outbound.IsTunnel] have the exceptions.
 func IsVisit(l Layer, peers int, serves bool) bool {
 	return peers >= Popular && serves && (l == Web || l == Names || l == Time)
 }

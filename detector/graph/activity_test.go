@@ -108,6 +108,11 @@ func doingsOf(a *Activity, v, whole *View, x Vertex) doings {
 	for _, l := range a.Links(x) {
 		d.Links = append(d.Links, renumbered(l))
 	}
+	for _, l := range a.Visits(x) {
+		if p, _ := v.Peer(x, l.Peer); p.Has(Out) {
+			d.Visits = append(d.Visits, renumbered(l))
+		}
+	}
 	for _, r := range a.Recurring(x) {
 		d.Recurring = append(d.Recurring, Recurring{renumbered(r.Outbound), r.State})
 	}
@@ -142,7 +147,7 @@ func forgetSurroundings(sent []Sent) {
 }
 
 // checkActivity compares a node's activity with the history, and counts what it has compared.
-func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[4]int) {
+func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[5]int) {
 	t.Helper()
 	watched := numbered(testCustomers)
 	v, _, a := g.FreezeActivity(watching(watched))
@@ -160,7 +165,7 @@ func checkActivity(t *testing.T, h history, whole *View, g *Graph, compared *[4]
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("oldest slice %d, host %v:\ngot  %+v\nwant %+v", g.oldest, v.Host(x), got, want)
 		}
-		for i, n := range []int{len(want.Links), len(want.Recurring), len(want.Sent), int(want.Counts.MailClients)} {
+		for i, n := range []int{len(want.Links), len(want.Visits), len(want.Recurring), len(want.Sent), int(want.Counts.MailClients)} {
 			compared[i] += n
 		}
 	}
@@ -176,7 +181,7 @@ func TestActivityAgainstHistory(t *testing.T) {
 		rng, h, cfg := rand.New(rand.NewPCG(seed, 8)), history{}, DefaultConfig()
 		whole, owned := New(cfg), thirds(0)
 		nodes := []*Graph{Of(owned[0], cfg), Of(owned[1], cfg), Of(owned[2], cfg), New(cfg)}
-		var compared [4]int
+		var compared [5]int
 		for s := flow.Slice(100); s < 116; s++ {
 			for range peer.Size(400, 100) {
 				c := edgeContact(rng, s)
@@ -203,7 +208,7 @@ func TestActivityAgainstHistory(t *testing.T) {
 			}
 		}
 		if slices.Min(compared[:]) == 0 {
-			t.Errorf("seed %d: compared %v links, chains, details and mail clients, want some of each", seed, compared)
+			t.Errorf("seed %d: compared %v links, visits, chains, details and mail clients, want some of each", seed, compared)
 		}
 	}
 }
@@ -227,6 +232,7 @@ func TestSettledInASmallerView(t *testing.T) {
 		was, _ := v.Find(less.Host(x))
 		want := doingsOf(a, v, v, was)
 		want.Links = append([]Outbound(nil), slices.DeleteFunc(want.Links, func(l Outbound) bool { return !stays(was, l.Peer) })...)
+		want.Visits = append([]Outbound(nil), slices.DeleteFunc(want.Visits, func(l Outbound) bool { return !stays(was, l.Peer) })...)
 		want.Sent = append([]Sent(nil), slices.DeleteFunc(want.Sent, func(s Sent) bool { return !stays(was, s.Peer) })...)
 		if got := doingsOf(settled, less, v, x); !reflect.DeepEqual(got, want) {
 			t.Fatalf("host %d:\ngot  %+v\nwant %+v", was, got, want)

@@ -1,5 +1,7 @@
 package graph
 
+import "github.com/flowhound/flowhound/internal/flow"
+
 // Balance says which of two hosts sent the data, as one of them sees it. The zero value shows nothing.
 type Balance struct {
 	// Percent is the host's payload less the peer's, as a share of all bytes: from -100 to 100.
@@ -33,6 +35,13 @@ func (b Balance) SentMost() bool {
 	return b.Percent >= clearPercent
 }
 
+// Surplus returns by how much one host's payload exceeds the other's on a link with so many bytes. It counts only the
+// packets that were sampled.
+func (b Balance) Surplus(bytes uint64, rate flow.Rate) uint64 {
+	percent := uint64(max(b.Percent, -b.Percent))
+	return bytes / rate.N() * percent / 100
+}
+
 // balance returns that of the pair at a place, for the host at which a direction starts.
 func (ps *pairs) balance(local uint32, dir int) Balance {
 	p := &ps.entries[local]
@@ -49,4 +58,26 @@ func (ps *pairs) balance(local uint32, dir int) Balance {
 	lacksPayload := b.Percent <= ackPercent && !isPartial
 	b.OnlyAcks = lacksPayload && !p.live(1-dir) && p.established()
 	return b
+}
+
+// leastUpload is the payload of one full packet, by [fullPercent].
+const leastUpload = 900
+
+// isUpload reports whether a host may upload on a link with so many bytes. Package finding asks for more as a proof.
+func isUpload(b Balance, bytes uint64, rate flow.Rate) bool {
+	return b.SentMost() && b.Surplus(bytes, rate) >= leastUpload
+}
+
+// uploads is [isUpload] for the host that calls in the pair at a place.
+func (ps *pairs) uploads(local uint32) bool {
+	p := &ps.entries[local]
+	surplus := ps.surplus(local)
+	if p.calling() == backward {
+		surplus = -surplus
+	}
+	if surplus < leastUpload { // spares nearly all pairs the divisions
+		return false
+	}
+	_, bytes := p.unpack()
+	return isUpload(ps.balance(local, p.calling()), bytes, p.sampling())
 }

@@ -73,6 +73,9 @@ func (f *rowFiller) deal(s flow.Shard) {
 		p := &ps.entries[local]
 		to := d.place(p.hi.shard())
 		p.setPeers(to, f.ends[i])
+		if to.peers[loEnd].Layer().IsForLookups() {
+			ps.markLookup(to, local)
+		}
 		if f.Screen != nil {
 			to.marks[loEnd] |= f.concern(ps, local, forward, f.graph.oldest).mark()
 			to.marks[hiEnd] |= f.concern(ps, local, backward, f.graph.oldest).mark()

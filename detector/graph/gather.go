@@ -124,7 +124,11 @@ func (in *gatherer) recordOf(x Vertex) record {
 	isFlagged := in.activity.IsFlagged(x)
 	in.lists = record{links: in.lists.links[:0], chains: in.lists.chains[:0], unsure: in.lists.unsure[:0], visits: in.lists.visits[:0]}
 	in.extra = extra{sent: in.extra.sent[:0], inbox: in.extra.inbox[:0], intakes: in.extra.intakes[:0]}
-	for f := range in.pairsOf(x, func(_ int, p Peer) bool { return isFlagged || !in.isVisit(p) || in.keepsVisit(p) }) {
+	marks := in.view.marks[in.view.Start[x]:]
+	isWanted := func(i int, p Peer) bool {
+		return isFlagged || !in.isVisit(p) || in.keepsVisit(p) || marks[i]&tunnelMark != 0
+	}
+	for f := range in.pairsOf(x, isWanted) {
 		in.addLink(x, f)
 		if isFlagged {
 			in.addExtra(f)
@@ -144,14 +148,14 @@ func (in *gatherer) recordOf(x Vertex) record {
 }
 
 func (in *gatherer) isVisit(p Peer) bool {
-	return IsVisit(p.Layer(), Popular, in.visited.Has(p.Vertex()))
+	return IsVisit(p.Layer(), Popular, in.visited.Has(p.Vertex())) && in.view.Offers(p.Vertex(), p.Layer())
 }
 
 // addLink adds a pair to the lists of its host x.
 func (in *gatherer) addLink(x Vertex, f *foundPair) {
 	p, dir, peer, oldest := f.pair(), f.dir, f.peer, in.graph.oldest
 	switch isCaller := p.calling() == dir; {
-	case isCaller && in.isVisit(peer):
+	case isCaller && in.isVisit(peer) && !f.isTunnel():
 		in.addVisit(f)
 	case isCaller && p.live(dir):
 		l := f.outbound(oldest)

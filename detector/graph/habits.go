@@ -18,6 +18,8 @@ const (
 	Serves
 	// ScansBySyn is [Scans] by TCP SYNs without an ACK, which one direction shows.
 	ScansBySyn
+	// TakesLookups is to be called for DNS or NTP over UDP, or for DNS over TLS. Plain TCP is only a resolver's fallback.
+	TakesLookups
 	habits
 )
 

@@ -115,10 +115,25 @@ func (p *pairHistory) outbound(x flow.Host, peer Vertex, l Link) (o Outbound, ac
 		o.Syn, ack = o.Syn || c.Proto == tcp && c.Flags&flow.TCPSyn != 0, ack || c.Proto == tcp && c.Flags&flow.TCPAck != 0
 	}
 	o.Ack = ack
+	o.Balance = p.balance(x, l, ack || l.Proto == tcp && l.Answered && !o.Syn)
 	o.Heard = l.Mutual
 	o.Span = uint16(o.Last - max(p.all[0].Slice, p.oldest))
 	o.Answered = l.Answered || ack || l.Mutual && l.Proto != tcp
 	return o, ack
+}
+
+// balance returns that of a host that has sent.
+func (p *pairHistory) balance(x flow.Host, l Link, established bool) Balance {
+	if l.Bytes == 0 {
+		return Balance{}
+	}
+	var surplus int64
+	for _, c := range from(x, p.all) {
+		surplus += max(0, int64(c.Out.Bytes)-80*int64(c.Out.Packets))
+		surplus -= max(0, int64(c.In.Bytes)-80*int64(c.In.Packets))
+	}
+	percent := int8(100 * surplus / int64(l.Bytes))
+	return Balance{Percent: percent, IsOneWay: !l.Mutual, OnlyAcks: !l.Mutual && established && percent <= 25}
 }
 
 // sent returns what a host sent on a link.
@@ -154,6 +169,7 @@ func (p *pairHistory) sent(x flow.Host, o Outbound, oldest flow.Slice) Sent {
 // doings are what an activity says of one host.
 type doings struct {
 	Links     []Outbound
+	Visits    []Outbound // on which the host has sent
 	Recurring []Recurring
 	Sent      []Sent
 	Inbox     []Inbound
@@ -191,7 +207,10 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 				d.Counts.Unheard++
 			}
 		}
-		visit := (l.Port == 443 || l.Port == 53) && v.Degree(y) >= 20 && v.Has(y, Serves) && v.Host(y) != watched
+		visit := (l.Port == 443 || l.Port == 53 && !o.IsTunnel()) && v.Degree(y) >= 20 && v.Has(y, Serves) && v.Host(y) != watched
+		if l.Called && sends && visit && l.Port == 443 {
+			d.Visits = append(d.Visits, o)
+		}
 		if l.Called && sends && !visit {
 			if d.Links = append(d.Links, o); l.Chain.Recurs() {
 				d.Recurring = append(d.Recurring, Recurring{o, l.Chain})

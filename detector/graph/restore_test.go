@@ -70,6 +70,8 @@ func TestRestorerRefuses(t *testing.T) {
 	f("out of range", func(s *state) { s.pairs[0].Live = 0 })
 	f("out of range", func(s *state) { s.pairs[0].Flows = maxSavedFlows + 1 })
 	f("out of range", func(s *state) { s.pairs[0].Bytes = maxBytes + 1 })
+	f("out of range", func(s *state) { s.pairs[0].Surplus = -int64(s.pairs[0].Bytes) - 1 })
+	f("out of range", func(s *state) { s.pairs[0].Longest = durationBits + 1 })
 	f("out of range", func(s *state) { s.pairs[0].Opened = 4 })
 	f("out of range", func(s *state) { s.pairs[0].Rate = flow.UnknownRate + 1 })
 	f("out of range", func(s *state) { s.pairs[0].Detail = &Detail{Newest: Burst{FirstMS: 2, LastMS: 1}} })

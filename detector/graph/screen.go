@@ -142,8 +142,10 @@ func (a *Activity) flag(s screener, all *[flow.Shards]sums, c Choice, visited bi
 		a.flagged.Add(x)
 	}
 	for _, server := range slices.Concat(c.Watched, c.Servers) {
-		for _, p := range a.view.Of(server) {
-			a.flagged.AddIf(p.Vertex(), !IsVisit(p.Layer(), Popular, visited.Has(server)))
+		marks := a.view.marks[a.view.Start[server]:]
+		for i, p := range a.view.Of(server) {
+			isVisit := IsVisit(p.Layer(), Popular, visited.Has(server)) && a.view.Offers(server, p.Layer())
+			a.flagged.AddIf(p.Vertex(), !isVisit || marks[i]&tunnelMark != 0)
 		}
 	}
 }

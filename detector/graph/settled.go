@@ -33,7 +33,7 @@ func (a *Activity) Settled(v *View, isVisit func(server Vertex, l Layer) bool) *
 		}
 		stays := func(l *Outbound) bool {
 			watched := a.watched.Has(l.Peer)
-			return a.renumber(l, x, v) && (watched || !isVisit(l.Peer, LayerOf(l.Proto, l.Port)))
+			return a.renumber(l, x, v) && (watched || l.IsTunnel() || !isVisit(l.Peer, LayerOf(l.Proto, l.Port)))
 		}
 		was, host := a.vertexOf(v, x), kept.hosts.of(uint32(x))
 		kept.counts[host] = a.Counts(was)

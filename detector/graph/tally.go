@@ -7,6 +7,8 @@ import "github.com/flowhound/flowhound/internal/flow"
 const (
 	bulkMark     mark = 1 << 4
 	customerMark mark = 1 << 5
+	lookupMark   mark = 1 << 14 // see TakesLookups
+	tunnelMark   mark = 1 << 15 // see Outbound.IsTunnel
 
 	outcomeShift, waysShift, concernShift = 6, 9, 12
 )
@@ -137,6 +139,7 @@ func (v *View) setHabits(x Vertex, t *tally) {
 	}
 	set(Bulk, t.marks&bulkMark != 0)
 	set(Customer, t.marks&customerMark != 0)
+	set(TakesLookups, t.marks&lookupMark != 0)
 	set(Serves, t.outcomes[served]+t.outcomes[tookMail] > 0)
 	set(Scans, t.outcomes[gotNoAnswer]+t.outcomes[gotNoSynAck] >= many)
 	set(ScansBySyn, t.outcomes[gotNoSynAck] >= many)

@@ -1,0 +1,33 @@
+package graph
+
+// Firewalls let DNS and NTP pass, so malware runs tunnels on their ports. Such a link is no visit. Either its server
+// takes no lookups at all, or the link uploads, which no lookup does.
+
+// IsForLookups reports whether it is the layer of DNS or of NTP.
+func (l Layer) IsForLookups() bool { return l == Names || l == Time }
+
+// Offers reports whether a server may be what the ports of a layer say. Only DNS and NTP have a test: [TakesLookups].
+func (v *View) Offers(server Vertex, l Layer) bool {
+	return !l.IsForLookups() || v.Has(server, TakesLookups)
+}
+
+// IsTunnel reports whether the host uploads on a port of DNS or NTP.
+func (l *Outbound) IsTunnel() bool {
+	return isUpload(l.Balance, uint64(l.Bytes), l.Rate) && LayerOf(l.Proto, l.Port).IsForLookups()
+}
+
+// isTunnel is [Outbound.IsTunnel] for the host that calls.
+func (f *foundPair) isTunnel() bool { return f.peer.Layer().IsForLookups() && f.pairs.uploads(f.local) }
+
+// markLookup adds the marks of the pair at a place, which is on a port of DNS or NTP.
+func (ps *pairs) markLookup(to *dealtPair, local uint32) {
+	const overTLS = 853 // RFC 7858
+	p := &ps.entries[local]
+	if p.proto != tcp || p.port == overTLS {
+		to.marks[1-p.calling()] |= lookupMark
+	}
+	if ps.uploads(local) {
+		to.marks[loEnd] |= tunnelMark
+		to.marks[hiEnd] |= tunnelMark
+	}
+}
