@@ -19,5 +19,5 @@ func withVerdicts(sources map[string][]wire.Seed, entries []wire.Seed) map[strin
 // confirmedServers returns [wire.Close.Confirmed]. If there are too many, the least urgent ones are left out.
 func (d *Detector) confirmedServers() []wire.Seed {
 	servers := d.state.Log.Renamed.ByAllNames(map[string][]wire.Seed{"": d.Cases().Asked()})[""]
-	return servers[:min(len(servers), wire.MaxConfirmed)]
+	return servers[:min(len(servers), wire.MaxServers)]
 }

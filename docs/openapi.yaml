@@ -2676,14 +2676,14 @@ components:
           description: With `botnet` on a case of the kind `shared-servers`, the pseudonyms of all servers to confirm. A confirmed server that is missing here loses its confirmation. By default, they are the proposed and the confirmed ones.
           type: array
           minItems: 1
-          maxItems: 4096
+          maxItems: 32768
           items:
             type: string
         vouched:
           description: The successors that you confirm in their own right. Any other loses its confirmation with its `parent`, even if it is in `servers`.
           type: array
           minItems: 1
-          maxItems: 4096
+          maxItems: 32768
           items:
             type: string
       additionalProperties: false
@@ -2842,6 +2842,9 @@ components:
           description: How its clients use it. Only `returns`, `stays` and `uploads` are a reason to propose it. Omitted if that was not judged.
           type: string
           enum: [returns, stays, uploads, once, downloads, unknown]
+        pool:
+          description: In a case with many servers, the name of those that are shown and chosen together, such as `proposed:uploads:6000/tcp`. Omitted if it stands alone.
+          type: string
         proposed:
           description: True if the verdict `botnet` confirms it, unless the verdict names other `servers`. Omitted otherwise.
           type: boolean

@@ -29,6 +29,8 @@ type CaseServer struct {
 	// Use says how they use it: returns, stays and uploads are evidence; once, downloads and unknown are none. It is ""
 	// if nothing has judged that.
 	Use string `json:"use,omitempty"`
+	// Pool names the servers with which it is shown and chosen, see [cases.Pools]. It is "" if it stands alone.
+	Pool string `json:"pool,omitempty"`
 	// Proposed says that the verdict botnet lists it, unless the person chooses otherwise. LeftOut says why not, to be
 	// read after "because". Warning says why a listing does not convict all its clients.
 	Proposed bool   `json:"proposed,omitempty"`
@@ -88,7 +90,7 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 	if found, isFound := x.Found(p.Endpoint); isFound {
 		s.Clients, s.KnownBots, s.Class = found.Clients, found.Bots, found.Class.String()
 		s.Use = found.Use.String()
-	} else if !p.IsListed() {
+	} else if !p.IsListed() || t.IsAlive(e.Slice) {
 		s.Clients, s.KnownBots = t.Clients, t.KnownBots
 	}
 	if parent := x.Track(t.Parent); s.Successor && parent.Host != (flow.Host{}) {
@@ -100,7 +102,7 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 	}
 	by, listed := x, p.Endpoint
 	if !p.IsListed() {
-		by, listed = known.ListedBy(p.Host.Pseudonym, p.Port)
+		by, listed = known.Listing(p.Endpoint)
 	}
 	if by != nil {
 		s.ListedBy = by.Number
@@ -112,8 +114,13 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 
 // caseServers returns the servers of a campaign: the proposed ones first, and then those with the most known bots.
 func caseServers(e *epoch.Epoch, known *cases.Cases, x *cases.Case) (servers []CaseServer) {
-	for _, p := range x.Proposals() {
+	proposals := x.Proposals()
+	pools := cases.Pools(proposals)
+	for _, p := range proposals {
 		s := newCaseServer(e, known, x, p)
+		if hasMove := s.Successor || s.Undecided; !hasMove { // each move is decided by itself
+			s.Pool = pools[p.Host]
+		}
 		if isOnlyRemembered := s.Clients == 0 && s.Class == "" && !p.IsListed() && p.Expired == 0; !isOnlyRemembered {
 			servers = append(servers, s)
 		}

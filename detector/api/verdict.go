@@ -89,6 +89,11 @@ func choose(known *cases.Cases, v *wire.Verdict) error {
 			return fmt.Errorf("vouched: %w", err)
 		}
 	}
+	if v.Servers != nil && v.Seen < known.At { // a fleet loses some gateways with each epoch
+		if rest := known.StillIn(x, *v.Servers); len(rest) > 0 {
+			v.Servers = &rest
+		}
+	}
 	if v.Servers != nil {
 		return known.CheckChoice(x, *v.Servers)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	hostgroup "github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -31,6 +32,8 @@ type Endpoint struct {
 
 // IsListed reports whether a verdict lists the endpoint as a C2 server.
 func (e Endpoint) IsListed() bool { return e.Until > 0 }
+
+func (e Endpoint) service() finding.Service { return finding.Service{Proto: e.Proto, Port: e.Port} }
 
 func compareEndpoints(a, b Endpoint) int {
 	return cmp.Or(a.Host.Compare(b.Host), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Proto, b.Proto))

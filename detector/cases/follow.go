@@ -20,6 +20,7 @@ type follower struct {
 	known  *Cases
 	day    flow.Slice
 	listed map[flow.Host]succession.Server
+	others census // without the track that is being followed
 }
 
 // follow takes what an epoch has observed of the confirmed botnets.
@@ -29,7 +30,7 @@ func (c *Cases) follow(r *result.Result) {
 		if x == nil || !x.IsFollowed() {
 			continue
 		}
-		f := follower{x, succession.Window{Oldest: r.OldestSlice, Now: r.At}, c, c.day, map[flow.Host]succession.Server{}}
+		f := follower{x, succession.Window{Oldest: r.OldestSlice, Now: r.At}, c, c.day, map[flow.Host]succession.Server{}, newCensus(x)}
 		listed := c.names.renameObserved(o.Listed)
 		for _, s := range listed {
 			f.listed[s.Host] = s
@@ -53,7 +54,9 @@ func (f follower) followListed() {
 	f.changeTracks(func(t *Track) {
 		t.Clients, t.KnownBots = 0, 0
 		if f.follows(t.Host) {
+			f.others.count(t, -1)
 			f.followBots(t, f.listed[t.Host], bots, isMoving)
+			f.others.count(t, 1)
 			t.Remaining = f.countRemaining(t)
 		}
 	})
@@ -66,21 +69,23 @@ func (f follower) followBots(t *Track, s succession.Server, botnet succession.Cl
 	if isFirstLook && len(s.Uses) == 0 { // its bots may come back
 		t.Alive = f.Now
 		t.Pace = s.Pace(f.Window)
-		t.Bots = Former(unique(withLast(f.customerBots(f.Members), f.Seen)))
+		if len(f.Endpoints) <= succession.FleetSize { // a gateway of a fleet had few of the members
+			t.Bots = Former(unique(withLast(f.customerBots(f.Members), f.Seen)))
+		}
 		return
 	}
 	if isFirstLook {
 		t.Bots = botsOf(s.Uses)
 		f.showClients(t)
 	}
-	if f.Now > t.lastBegin() && f.isEmptied(t) {
+	if !t.IsAlive(f.Now) && f.isEmptied(t) {
 		t.Bots = f.withNextBots(t, s.Uses)
 	}
 	own := t.clients()
 	alive := max(s.LastWith(own), s.LastWith(f.untreated(own)), s.LastWith(botnet))
 	isNews := alive > t.Alive
 	t.Alive = max(t.Alive, alive)
-	isAlive := isNews && f.Now <= t.lastBegin() // else the window has lost many of its bots
+	isAlive := isNews && t.IsAlive(f.Now) // else the window has lost many of its bots
 	s.Uses = slices.DeleteFunc(slices.Clone(s.Uses), func(u succession.Use) bool { return !t.admits(u) })
 	t.noteUses(&s, len(s.Uses))
 	switch {
@@ -99,11 +104,16 @@ func (f follower) followBots(t *Track, s succession.Server, botnet succession.Cl
 // showClients lets a new verdict cover the clients that a server had then, if the person has added the server. The case
 // showed their number, but only the clients of its main servers are members.
 func (f follower) showClients(t *Track) {
-	isMain := slices.ContainsFunc(f.mainEndpoints(), func(e Endpoint) bool { return e.Host == t.Host })
-	if isMain || t.Standing == succession.Successor {
+	if f.others.isMain[t.Host] || t.Standing == succession.Successor {
 		return
 	}
-	f.addShown(f.Now, slices.DeleteFunc(slices.Clone(t.Bots), func(m Member) bool { return m.Since > f.Reviewed }))
+	unshown := slices.DeleteFunc(slices.Clone(t.Bots), func(m Member) bool {
+		_, isShown := find(f.Shown, flow.Host{Pseudonym: m.Host.Pseudonym})
+		return isShown || m.Since > f.Reviewed
+	})
+	if len(unshown) > 0 {
+		f.addShown(f.Now, unshown)
+	}
 }
 
 // renewed returns the bots of a live server with some uses. Those of the window before stay: sampling may have missed
@@ -116,18 +126,11 @@ func (f follower) renewed(t *Track, uses []succession.Use) Former {
 		}
 	}
 	for i := range bots {
-		if m := &bots[i]; m.Since > 0 && f.isBotOfAnother(t, m.Host) {
+		if m := &bots[i]; m.Since > 0 && f.others.servers[m.Host] > 0 {
 			m.Since = 0
 		}
 	}
 	return Former(unique(bots))
-}
-
-func (f follower) isBotOfAnother(t *Track, client flow.Host) bool {
-	return slices.ContainsFunc(f.Tracks, func(other Track) bool {
-		_, isBot := find(other.Bots, client)
-		return isBot && other.Host != t.Host
-	})
 }
 
 // hasLivelier reports whether the botnet was at another server after it was at this one.
@@ -211,9 +214,11 @@ func (f follower) botnet() succession.Botnet {
 			b.Unseen = t.Pace.Unseen
 		}
 		for _, e := range f.endpointsOf(t.Host) {
-			b.Services = append(b.Services, finding.Service{Proto: e.Proto, Port: e.Port})
+			b.Services = append(b.Services, e.service())
 		}
 	}
+	slices.SortFunc(b.Services, finding.Service.Compare)
+	b.Services = slices.Compact(b.Services)
 	return b
 }
 

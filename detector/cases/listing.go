@@ -55,8 +55,8 @@ func (c *Cases) list(x *Case, v wire.Verdict) {
 	})
 	c.vouch(x, v.Vouched)
 	for _, t := range x.Tracks {
-		if wasListed[t.Host] && !isChosen[t.Host.Pseudonym] {
-			x.withdrawSuccessors(t.Host)
+		if wasListed[t.Parent] && !isChosen[t.Parent.Pseudonym] {
+			x.withdrawSuccessors(t.Parent)
 		}
 	}
 }
@@ -156,6 +156,18 @@ func (c *Cases) ListedBy(server flow.Pseudonym, port uint16) (*Case, Endpoint) {
 	for i := range c.Known {
 		for _, e := range c.Known[i].Endpoints {
 			if e.IsListed() && e.Host.Pseudonym == server && e.Port == port {
+				return &c.Known[i], e
+			}
+		}
+	}
+	return nil, Endpoint{}
+}
+
+// Listing is [Cases.ListedBy] for the endpoint of a case, which it finds without reading all others.
+func (c *Cases) Listing(of Endpoint) (*Case, Endpoint) {
+	for i := range c.Known {
+		for _, e := range c.Known[i].endpointsOf(of.Host) {
+			if e.IsListed() && e.Port == of.Port {
 				return &c.Known[i], e
 			}
 		}

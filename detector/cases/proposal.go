@@ -135,6 +135,9 @@ func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
 	if len(choice) == 0 {
 		return errors.New("servers: the verdict botnet confirms at least one; if none is a C2 server, the case is harmless")
 	}
+	if len(choice) > wire.MaxServers {
+		return fmt.Errorf("servers: got %d, want at most %d", len(choice), wire.MaxServers)
+	}
 	withPort := map[flow.Pseudonym]bool{}
 	for _, e := range x.Endpoints {
 		withPort[e.Host.Pseudonym] = withPort[e.Host.Pseudonym] || e.Port != 0
@@ -150,6 +153,15 @@ func (c *Cases) CheckChoice(x *Case, choice wire.Choice) error {
 		}
 	}
 	return nil
+}
+
+// StillIn returns those of some servers that a case has.
+func (c *Cases) StillIn(x *Case, choice wire.Choice) wire.Choice {
+	isServer := map[flow.Pseudonym]bool{}
+	for _, e := range x.Endpoints {
+		isServer[e.Host.Pseudonym] = true
+	}
+	return slices.DeleteFunc(slices.Clone(choice), func(name wire.Name) bool { return !isServer[c.names.newest(name).Pseudonym] })
 }
 
 // chosen returns the servers of a verdict by their newest names.

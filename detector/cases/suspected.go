@@ -78,10 +78,14 @@ func (c *Cases) keepSuspected(observed []succession.Server) {
 		if !x.isCampaign() || x.restsOnCleared(cleared) {
 			continue
 		}
+		var own []succession.Use
 		for _, s := range c.suspectedBy(x) {
 			if !c.isInOtherCase(x, s.Host) { // else the two cases merge
-				x.seeUses(c.At, uses[s.Host])
+				own = append(own, uses[s.Host]...)
 			}
+		}
+		if len(own) > 0 {
+			x.seeUses(c.At, own)
 		}
 	}
 }
@@ -97,7 +101,7 @@ func (x *Case) restsOnCleared(cleared map[flow.Pseudonym][]string) bool {
 	return 2*n > x.Campaign.Bots
 }
 
-// seeUses notes that a case is still there in a slice, if any use of its server is a member's.
+// seeUses notes that a case is still there in a slice, if any use of its servers is a member's.
 func (x *Case) seeUses(s flow.Slice, uses []succession.Use) {
 	members := slices.Clone(x.Members)
 	for _, u := range uses {

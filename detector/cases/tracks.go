@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -129,9 +130,10 @@ func (x *Case) reviewTracks(s, day flow.Slice) {
 }
 
 // Asked returns the servers that the collectors must know: they keep all connections to them, and tell which are
-// shared addresses. The listed ones come first, and of these the ones of the newest cases.
+// shared addresses. The listed ones come first, and of these the ones on web ports, where CDNs are, and then those
+// of the newest cases.
 func (c *Cases) Asked() []wire.Seed {
-	var listed, others []wire.Seed
+	var onWeb, listed, others []wire.Seed
 	for i := range slices.Backward(c.Known) {
 		x := &c.Known[i]
 		for _, t := range x.Tracks {
@@ -141,14 +143,17 @@ func (c *Cases) Asked() []wire.Seed {
 		}
 		for _, e := range x.Endpoints {
 			server := wire.Seed{Host: e.Host, Generation: e.Generation, Port: e.Port}
-			if e.IsListed() {
+			switch {
+			case e.IsListed() && e.service().Layer() == graph.Web:
+				onWeb = append(onWeb, server)
+			case e.IsListed():
 				listed = append(listed, server)
-			} else if x.Track(e.Host).Asked > 0 {
+			case x.Track(e.Host).Asked > 0:
 				others = append(others, server)
 			}
 		}
 	}
-	return append(listed, others...)
+	return slices.Concat(onWeb, listed, others)
 }
 
 // isAnswered reports whether the epoch of a slice has the answer to a question of an earlier one, which is 0 for none. The
@@ -191,6 +196,9 @@ func (t *Track) lastBegin() flow.Slice {
 	}
 	return t.Alive + max(leastPause, flow.Slice(math.Ceil(t.Pace.Pause)))
 }
+
+// IsAlive reports whether a listed server still has its bots in a slice.
+func (t *Track) IsAlive(s flow.Slice) bool { return s <= t.lastBegin() }
 
 // admission returns whom a listed server may convict in the epoch after a slice. namesOf gives all names of a host.
 func (x *Case) admission(t *Track, s flow.Slice, namesOf func(flow.Host) []flow.Host) finding.Admission {

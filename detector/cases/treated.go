@@ -110,7 +110,7 @@ func (f follower) remains(bot Member) bool {
 // countRemaining returns [Track.Remaining].
 func (f follower) countRemaining(t *Track) (n int) {
 	for _, m := range t.Bots {
-		hasMoved := m.Last < f.Oldest && f.isAtSuccessor(t.Host, m.Host)
+		hasMoved := m.Last < f.Oldest && f.others.moves[move{t.Host, m.Host}] > 0
 		if f.remains(m) && !hasMoved {
 			n++
 		}
@@ -121,9 +121,10 @@ func (f follower) countRemaining(t *Track) (n int) {
 // isEmptied reports whether notices have taken the bots from a server. Nothing then says that the botnet has given it up.
 func (f follower) isEmptied(t *Track) bool {
 	mayBeWalled := false
-	for _, next := range f.Tracks {
-		switch {
-		case next.Began <= t.Began || next.Began+t.Pace.Absence() < t.Alive: // the bots did not leave for it
+	absence := t.Pace.Absence()
+	for i := range f.Tracks {
+		switch next := &f.Tracks[i]; {
+		case next.Began <= t.Began || next.Began+absence < t.Alive: // the bots did not leave for it
 		case f.follows(next.Host) || next.Standing == succession.Unsure: // the botnet has moved
 			return false
 		case next.Standing == succession.UnsureAfterNotice: // not every garden tells whom it walls

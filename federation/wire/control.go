@@ -139,7 +139,7 @@ func (c Close) valid() bool {
 	if len(c.Without) > MaxWithout || c.Offset < -maxOffset || c.Offset > maxOffset || !alone && len(c.Owners) != flow.Shards {
 		return false
 	}
-	if c.Oldest > c.Slice || len(c.Confirmed) > MaxConfirmed || len(c.Questions) > MaxQuestions {
+	if c.Oldest > c.Slice || len(c.Confirmed) > MaxServers || len(c.Questions) > MaxQuestions {
 		return false
 	}
 	for i, m := range c.Members {

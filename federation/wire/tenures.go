@@ -73,10 +73,22 @@ func (qs *Questions) UnmarshalJSON(text []byte) error {
 type closeMessage struct {
 	Close
 	Sources packed.Rows[Name] `json:"sources,omitempty"`
+	// MoreConfirmed are those beyond [MaxConfirmed], for which release 0.7.0 would refuse the message.
+	MoreConfirmed packed.Rows[confirmedRow] `json:"more_confirmed,omitempty"`
+}
+
+type confirmedRow struct {
+	Host       flow.Host
+	Generation flow.Generation
+	Port       uint16
 }
 
 func newCloseMessage(c Close) closeMessage {
 	m := closeMessage{Close: c}
+	m.Confirmed = c.Confirmed[:min(len(c.Confirmed), MaxConfirmed)]
+	for _, s := range c.Confirmed[len(m.Confirmed):] {
+		m.MoreConfirmed = append(m.MoreConfirmed, confirmedRow{s.Host, s.Generation, s.Port})
+	}
 	for _, q := range c.Questions {
 		if q.Source != (Name{}) { // all have one, or none
 			m.Sources = append(m.Sources, q.Source)
@@ -85,13 +97,20 @@ func newCloseMessage(c Close) closeMessage {
 	return m
 }
 
+func (m *closeMessage) valid() bool {
+	return m.Close.valid() && len(m.Sources) <= len(m.Questions) && len(m.Confirmed)+len(m.MoreConfirmed) <= MaxServers
+}
+
 func readClose(m Message) (Control, error) {
 	var c closeMessage
-	if _, err := read(m, &c, func() bool { return c.valid() && len(c.Sources) <= len(c.Questions) }); err != nil {
+	if _, err := read(m, &c, c.valid); err != nil {
 		return nil, err
 	}
 	for i, source := range c.Sources {
 		c.Questions[i].Source = source
+	}
+	for _, s := range c.MoreConfirmed {
+		c.Confirmed = append(c.Confirmed, Seed{Host: s.Host, Generation: s.Generation, Port: s.Port})
 	}
 	return c.Close, nil
 }

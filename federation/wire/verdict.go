@@ -37,10 +37,10 @@ type Verdict struct {
 	Vouched *Choice `json:"vouched,omitempty"`
 }
 
-// Choice is the servers that a person has chosen, at most [MaxConfirmed].
+// Choice is the servers that a person has chosen, at most [MaxServers].
 type Choice []Name
 
-func (c *Choice) valid() bool { return c == nil || len(*c) <= MaxConfirmed }
+func (c *Choice) valid() bool { return c == nil || len(*c) <= MaxServers }
 
 // Message implements Control.
 func (v Verdict) Message() Message { return encode(VerdictKey(v.Case), v) }

@@ -40,7 +40,9 @@ const (
 	MaxWords = 64
 	// MaxWithout is the largest number of collectors in Close.Without.
 	MaxWithout = 1 << 12
-	// MaxConfirmed is the largest number of servers in Close.Confirmed.
+	// MaxServers is the largest number of servers in Close.Confirmed, and in a verdict.
+	MaxServers = 1 << 15
+	// MaxConfirmed is how many of Close.Confirmed a collector of release 0.7.0 reads.
 	MaxConfirmed = 1 << 12
 	// MaxShared is the largest number of servers in Rules.Shared, for which the largest Rules message has room.
 	MaxShared = 1 << 11

@@ -11,6 +11,7 @@ import (
 	"github.com/flowhound/flowhound/detector/api"
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/score"
 )
 
@@ -25,18 +26,27 @@ type detectedServer struct {
 	Use       string `json:"use,omitempty"`
 	Proposed  bool   `json:"proposed"`
 	LeftOut   string `json:"left_out,omitempty"`
+	Pool      string `json:"pool,omitempty"`
 }
 
-// String returns "203.0.113.9 on TCP 443: 120 clients, 36 known bots (candidate)".
+// String returns "203.0.113.9 on TCP 443: 120 clients, 36 known bots (candidate), proposed: uploads".
 func (s detectedServer) String() string {
-	return fmt.Sprintf("%v on %s: %s, %s (%s)", s.Host, finding.Service{Proto: s.Proto, Port: s.Port},
+	text := fmt.Sprintf("%v on %s: %s, %s (%s)", s.Host, finding.Service{Proto: s.Proto, Port: s.Port},
 		finding.Plural(s.Clients, "client"), finding.Plural(s.KnownBots, "known bot"), s.Class)
+	switch {
+	case !s.Proposed:
+		return text + ", left out, because " + s.LeftOut
+	case s.Use == "" || s.Class == group.Sinkhole.String(): // its use is not the reason
+		return text + ", proposed"
+	}
+	return text + ", proposed: " + s.Use
 }
 
 // describeCampaign sets the servers of a campaign, and what each member is there.
 func (x *detectedGroup) describeCampaign(g *loadedGraph, lists *score.Lists) {
 	campaign := x.kept.Campaign
 	proposals := cases.FirstProposals(campaign)
+	pools := cases.Pools(proposals)
 	slices.SortStableFunc(proposals, func(a, b cases.Proposal) int {
 		return cmp.Or(cmp.Compare(a.Found.Class, b.Found.Class), b.Found.Bots-a.Found.Bots)
 	})
@@ -45,7 +55,7 @@ func (x *detectedGroup) describeCampaign(g *loadedGraph, lists *score.Lists) {
 		if v, ok := g.view.Find(s.Host); ok {
 			x.Servers = append(x.Servers, detectedServer{
 				Host: g.name(v), Proto: s.Proto, Port: s.Port, Clients: s.Clients, KnownBots: s.Bots,
-				Class: s.Class.String(), Use: s.Use.String(), Proposed: p.IsProposed, LeftOut: p.LeftOut,
+				Class: s.Class.String(), Use: s.Use.String(), Proposed: p.IsProposed, LeftOut: p.LeftOut, Pool: pools[s.Host],
 			})
 		}
 	}
@@ -63,15 +73,37 @@ func (x *detectedGroup) describeCampaign(g *loadedGraph, lists *score.Lists) {
 	}
 }
 
-// sayCampaign writes the first servers of a campaign, and the first of its known bots and quiet clients.
-func (x *detectedGroup) sayCampaign(b *strings.Builder) {
-	shown := x.Servers[:min(len(x.Servers), shownMembers)]
+// sayServers writes the pools of a campaign, and the first of its other servers.
+func (x *detectedGroup) sayServers(b *strings.Builder) {
+	var alone []detectedServer
+	var pooled []api.CaseServer
+	for _, s := range x.Servers {
+		if s.Pool == "" {
+			alone = append(alone, s)
+			continue
+		}
+		pooled = append(pooled, api.CaseServer{
+			Pseudonym: fmt.Sprint(s.Host), Port: s.Port, Clients: s.Clients, KnownBots: s.KnownBots, LeftOut: s.LeftOut, Pool: s.Pool,
+		})
+	}
+	for _, line := range words.Pools(pooled) {
+		fmt.Fprintln(b, " ", line)
+	}
+	shown := alone[:min(len(alone), shownMembers)]
 	for _, s := range shown {
 		fmt.Fprintln(b, "  server", s)
 	}
-	if more := len(x.Servers) - len(shown); more > 0 {
+	if more := len(alone) - len(shown); more > 0 {
 		fmt.Fprintf(b, "  %s: see --output json\n", finding.Plural(more, "more server"))
 	}
+	if !slices.ContainsFunc(x.Servers, func(s detectedServer) bool { return s.Proposed }) {
+		fmt.Fprintln(b, "  no server is proposed")
+	}
+}
+
+// sayCampaign writes the servers of a campaign, and the first of its known bots and quiet clients.
+func (x *detectedGroup) sayCampaign(b *strings.Builder) {
+	x.sayServers(b)
 	names := captions(x.Members, x.Subscribers)
 	for _, role := range []string{api.AsKnownBot, api.AsQuietClient} {
 		var hosts []string

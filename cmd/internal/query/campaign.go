@@ -14,21 +14,36 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 )
 
-// sayServers writes all servers of a campaign: a verdict lists them, so a person must have seen each.
+// sayServers writes all servers of a campaign, alone or in their pools: a verdict lists them, so a person must see them.
 func sayServers(b *strings.Builder, c *api.CaseDetails) {
 	if len(c.Servers) == 0 {
 		return
 	}
 	b.WriteString("\nservers:\n")
+	alone := slices.DeleteFunc(slices.Clone(c.Servers), func(s api.CaseServer) bool { return s.Pool != "" })
+	if len(alone) > 0 {
+		sayEachServer(b, c, alone)
+	}
+	for _, line := range words.Pools(c.Servers) {
+		fmt.Fprintln(b, " ", line)
+	}
+	if len(alone) < len(c.Servers) {
+		b.WriteString("  --output json has each server. --list and --leave-out also take the name of a pool.\n")
+	}
+	b.WriteString(nextForServers(c.Case, c.Servers))
+}
+
+func sayEachServer(b *strings.Builder, c *api.CaseDetails, servers []api.CaseServer) {
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tCONFIRMED_C2\tCLASS")
+	fmt.Fprintln(table, "  PSEUDONYM\tPORT\tCLIENTS\tKNOWN_BOTS\tCONFIRMED_C2\tCLASS\tUSE")
 	var notes []string
-	for _, s := range c.Servers {
+	for _, s := range servers {
 		counts := finding.English.Sprintf("%d\t%d", s.Clients, s.KnownBots)
 		if s.Clients == 0 {
 			counts = "-\t-"
 		}
-		fmt.Fprintf(table, "  %s\t%s\t%s\t%s\t%s\n", s.Pseudonym, finding.Service{Proto: s.Proto, Port: s.Port}, counts, listing(c, s), cmp.Or(s.Class, "-"))
+		fmt.Fprintf(table, "  %s\t%s\t%s\t%s\t%s\t%s\n", s.Pseudonym, finding.Service{Proto: s.Proto, Port: s.Port}, counts, listing(c, s),
+			cmp.Or(s.Class, "-"), cmp.Or(s.Use, "-"))
 		for _, note := range notesOn(s) {
 			if line := fmt.Sprintf("  %s%s\n", shortName(s.Pseudonym), note); !slices.Contains(notes, line) {
 				notes = append(notes, line)
@@ -37,7 +52,6 @@ func sayServers(b *strings.Builder, c *api.CaseDetails) {
 	}
 	_ = table.Flush() // a Builder takes all
 	b.WriteString(strings.Join(notes, ""))
-	b.WriteString(nextForServers(c.Case, c.Servers))
 }
 
 // shortName returns the beginning of a pseudonym, which judge takes for the whole.
@@ -104,11 +118,18 @@ func nextForUnconfirmed(c api.Case, servers []api.CaseServer) string {
 		return fmt.Sprintf("  %s; check before you confirm more: flowhound case %d\n", news, c.Number)
 	case c.UnreviewedServers > 0:
 		return fmt.Sprintf("  %s. To confirm those that are not left out: %s%s", news, judgeAgain(c), choose)
+	case c.State == cases.Open && !c.Expired && proposesNothing(servers):
+		return fmt.Sprintf("  No server is proposed. If you know a C2 server among them: flowhound judge %d botnet --list SERVER\n", c.Number)
 	case c.State == cases.Open && !c.Expired:
 		return fmt.Sprintf("  To confirm %s as C2 servers for %d days, which convicts their clients: flowhound judge %d botnet%s",
 			proposed(servers), cases.ListingDays, c.Number, choose)
 	}
 	return ""
+}
+
+// proposesNothing reports whether there are servers, and all are left out.
+func proposesNothing(servers []api.CaseServer) bool {
+	return len(servers) > 0 && !slices.ContainsFunc(servers, func(s api.CaseServer) bool { return s.Proposed })
 }
 
 // proposed names the servers that a verdict lists.

@@ -14,7 +14,8 @@ import (
 	"github.com/flowhound/flowhound/internal/escape"
 )
 
-// serverChange is what a person changes in the servers that a case proposes. Each is a pseudonym or its beginning.
+// serverChange is what a person changes in the servers that a case proposes. Each is a pseudonym, its beginning, or
+// the name of a pool.
 type serverChange struct{ list, leaveOut []string }
 
 func (s serverChange) isEmpty() bool { return len(s.list) == 0 && len(s.leaveOut) == 0 }
@@ -45,16 +46,20 @@ func (s serverChange) apply(ctx context.Context, server *Client, number uint32, 
 		return fmt.Errorf("--leave-out: %w", err)
 	}
 	choice, vouched := wire.Choice{}, wire.Choice{}
+	isInChoice := map[wire.Name]bool{}
 	for _, own := range c.Servers {
 		if added[own.Pseudonym] && removed[own.Pseudonym] {
 			return fmt.Errorf("server %s has both --list and --leave-out", own.Pseudonym)
+		}
+		if added[own.Pool] && removed[own.Pool] {
+			return fmt.Errorf("pool %s has both --list and --leave-out", own.Pool)
 		}
 		var name wire.Name
 		if err := name.UnmarshalText([]byte(own.Pseudonym)); err != nil {
 			return err
 		}
-		isChosen := own.Proposed || own.ListedBy == c.Number || added[own.Pseudonym]
-		if isChosen && !removed[own.Pseudonym] && !slices.Contains(choice, name) {
+		if isChosen(&c, own, added, removed) && !isInChoice[name] {
+			isInChoice[name] = true
 			choice = append(choice, name)
 		}
 		if added[own.Pseudonym] && own.Parent != "" {
@@ -66,10 +71,27 @@ func (s serverChange) apply(ctx context.Context, server *Client, number uint32, 
 	return nil
 }
 
-// findServers returns the pseudonyms of a case's servers that begin with some texts. Each must match exactly one.
+// isChosen reports whether a port puts its server into the verdict. What is said of the server outranks its pool.
+func isChosen(c *api.CaseDetails, s api.CaseServer, added, removed map[string]bool) bool {
+	switch {
+	case added[s.Pseudonym]:
+		return true
+	case removed[s.Pseudonym], removed[s.Pool]:
+		return false
+	case added[s.Pool]:
+		return s.Port != 0
+	}
+	return s.Proposed || s.ListedBy == c.Number
+}
+
+// findServers returns the pools that some texts name, and the pseudonyms that they begin. Each must match exactly one.
 func findServers(c *api.CaseDetails, texts []string) (map[string]bool, error) {
 	found := map[string]bool{}
 	for _, text := range texts {
+		if text != "" && slices.ContainsFunc(c.Servers, func(s api.CaseServer) bool { return s.Pool == text }) {
+			found[text] = true
+			continue
+		}
 		matching := map[string]bool{}
 		for _, s := range c.Servers {
 			if text != "" && strings.HasPrefix(s.Pseudonym, text) {
@@ -85,13 +107,21 @@ func findServers(c *api.CaseDetails, texts []string) (map[string]bool, error) {
 	return found, nil
 }
 
-// warnOfServers says which of the servers that a verdict lists do not convict all their clients.
+// warnOfServers says which of the servers that a verdict lists do not convict all their clients, or that it lists none.
 func warnOfServers(w io.Writer, c *api.CaseDetails) {
+	if c.IsCampaign() && c.IsConfirmed() && c.ListedServers == 0 {
+		fmt.Fprintf(w, "warning: the verdict confirms no server, so case %d will reopen: name one with --list, or judge it harmless\n", c.Number)
+	}
 	isWarned := map[string]bool{}
 	for _, s := range c.Servers {
-		if s.ListedBy == c.Number && s.Warning != "" && !isWarned[s.Pseudonym] {
-			isWarned[s.Pseudonym] = true
-			fmt.Fprintln(w, escape.Line("warning: server "+shortName(s.Pseudonym)+": "+s.Warning))
+		name := "server " + shortName(s.Pseudonym)
+		if s.Pool != "" {
+			name = "a server of pool " + s.Pool
+		}
+		line := "warning: " + name + ": " + s.Warning
+		if s.ListedBy == c.Number && s.Warning != "" && !isWarned[line] {
+			isWarned[line] = true
+			fmt.Fprintln(w, escape.Line(line))
 		}
 	}
 }

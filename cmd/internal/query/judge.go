@@ -58,8 +58,8 @@ confirmation, or to change the servers. Any other verdict ends it, and retracts 
 	note := cmd.Flags().String("note", "", "one line of `text`, such as a ticket number; must not contain IP addresses or subscribers' names")
 	days := cmd.Flags().Int("days", 7, "with later: reopen the case after `N` days; with botnet: confirm its servers for N days, instead of "+strconv.Itoa(cases.ListingDays))
 	var change serverChange
-	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also confirm this `server`, given by its pseudonym or the beginning of it")
-	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not confirm this `server`, or end its confirmation and that of its successors")
+	cmd.Flags().StringSliceVar(&change.list, "list", nil, "with botnet: also confirm this `server`, given by its pseudonym or the beginning of it, or this pool")
+	cmd.Flags().StringSliceVar(&change.leaveOut, "leave-out", nil, "with botnet: do not confirm this `server` or pool, or end its confirmation and that of its successors")
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return []string{cases.Botnet, cases.Harmless, cases.Later, cases.Open}, cobra.ShellCompDirectiveNoFileComp

@@ -21,6 +21,7 @@ export function some({ count, named }) {
 
 // ports names the main port of a server, and counts the others.
 export function ports(s) {
+  if (s.ports_differ) return "various ports";
   const main = s.proto ? service(s.proto, s.port) : "port unknown";
   return s.more_ports ? `${main} and ${plural(s.more_ports, "more port")}` : main;
 }
@@ -32,6 +33,13 @@ const classes = {
   "shared": "Shared with other customers",
 };
 
+// evidence are the uses for which a server is proposed.
+const evidence = {
+  returns: "its clients keep returning",
+  stays: "its clients stay connected",
+  uploads: "its clients upload to it",
+};
+
 function reason(s) {
   const isSharedAndLeftOut = s.class === "shared" && s.left_out?.startsWith("the verdict");
   if (isSharedAndLeftOut) return "Also used by customers outside this case";
@@ -41,6 +49,7 @@ function reason(s) {
   if (s.standing === "replaced") return "Stays confirmed, as evidence rests on it";
   if (s.successor) return ["Took over the bots of ", s.parent ? nameOf(s.parent) : "a confirmed server"];
   if (s.standing === "confirmed") return "Confirmed by the verdict";
+  if (s.proposed && evidence[s.use]) return `${s.class === "bots-only" ? "Used only by bots" : classes[s.class]}: ${evidence[s.use]}`;
   return classes[s.class];
 }
 

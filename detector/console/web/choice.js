@@ -1,6 +1,6 @@
 // Lets a person choose, in the dialog for a verdict, which servers of a case it lists. It shows a page of them,
 // and keeps the ticks of all.
-import { ports, reasons } from "./campaign.js";
+import { capital, ports, reasons } from "./campaign.js";
 import { byId, el, show } from "./dom.js";
 import { nameOf, ownerOf, showNames } from "./names.js";
 import { explain, get } from "./server.js";
@@ -9,10 +9,10 @@ import { count, plural } from "./words.js";
 const place = byId("judge-servers");
 
 // choice is that of the open dialog, null if it has none. Of its servers, ticked are to be confirmed, and own have a
-// tick that the person has set or removed. parents are by successor.
+// tick that the person has set or removed. parents are by successor, and pools has the servers of each row.
 let choice = null;
 
-const read = (number, offset) => get(`case.json?number=${number}&part=choice&servers=${offset}`);
+const read = ({ number, showsEach }, offset) => get(`case.json?number=${number}&part=choice&servers=${offset}${showsEach ? "&each=1" : ""}`);
 
 // tick also gives the successors of a server its tick, unless the person has set theirs.
 function tick(server, isTicked) {
@@ -23,19 +23,34 @@ function tick(server, isTicked) {
   }
 }
 
-// option is one server with all its ports. One without a port cannot be listed.
+function describeServer(s) {
+  const use = s.clients ? plural(s.clients, "client") : "its bots have left";
+  return [el("strong", {}, nameOf(s.pseudonym)), " ", ownerOf(s.pseudonym), el("small", {}, `${ports(s)}, ${use}`)];
+}
+
+function describePool(s, ticks) {
+  const isPartial = ticks > 0 && ticks < s.count;
+  return [el("strong", {}, `A pool of ${plural(s.count, "server")}`), isPartial ? `, ${count(ticks)} ticked` : null,
+    el("small", {}, `${capital(ports(s))}, each with up to ${plural(s.clients, "client")}`),
+    el("small", {}, "Such as ", s.named.map((pseudonym, i) => [i ? " · " : null, nameOf(pseudonym), " ", ownerOf(pseudonym)]))];
+}
+
+// option is one server with all its ports, or a pool. One without a port cannot be listed.
 function option(s) {
+  const servers = choice.pools[s.pseudonym];
+  const ticks = servers.filter((server) => choice.ticked.has(server)).length;
   const box = el("input", { type: "checkbox", name: "server", value: s.pseudonym, id: `choose-${s.pseudonym}` });
-  box.checked = choice.ticked.has(s.pseudonym);
+  box.checked = ticks === servers.length;
+  box.indeterminate = ticks > 0 && !box.checked;
   box.disabled = !s.port && !s.more_ports;
   box.addEventListener("change", () => {
-    choice.own.add(s.pseudonym);
-    tick(s.pseudonym, box.checked);
+    for (const server of servers) {
+      choice.own.add(server);
+      tick(server, box.checked);
+    }
     draw();
   });
-  const use = s.clients ? plural(s.clients, "client") : "its bots have left";
-  return el("label", { class: "tick" }, box,
-    el("span", {}, el("strong", {}, nameOf(s.pseudonym)), " ", ownerOf(s.pseudonym), el("small", {}, `${ports(s)}, ${use}`), reasons(s)));
+  return el("label", { class: "tick" }, box, el("span", {}, s.count > 1 ? describePool(s, ticks) : describeServer(s), reasons(s)));
 }
 
 // tool is a button that changes the choice, which may take a request.
@@ -54,9 +69,24 @@ function tool(id, label, change) {
 }
 
 const turnTo = (offset) => async (changed) => {
-  const { servers } = await read(changed.number, offset);
-  changed.page = servers;
+  const { servers, pools } = await read(changed, offset);
+  Object.assign(changed, { page: servers, pools });
 };
+
+// poolSwitch changes between a row for each pool and one for each server. The ticks stay.
+function poolSwitch({ page, all, showsEach }) {
+  if (!showsEach && page.total >= all) return null;
+  return tool("choice-each", showsEach ? "Show a pool as one row" : "Show each server", (changed) => {
+    changed.showsEach = !showsEach;
+    return turnTo(0)(changed);
+  });
+}
+
+function caution({ proposes }) {
+  const nothing = proposes ? null : el("strong", {}, "This case proposes no server. ");
+  return el("p", { id: "choice-caution" }, nothing,
+    "A vendor's cloud can look like a C2 server. Check the owners: the clients of a confirmed server count as infected.");
+}
 
 function pages({ rows, offset, size, total }) {
   if (rows.length === total) return null;
@@ -68,8 +98,9 @@ function pages({ rows, offset, size, total }) {
 }
 
 function draw() {
-  const { page, ticked } = choice;
-  show(place, el("legend", {}, `Confirm as C2 servers: ${count(ticked.size)} of ${count(page.total)}`), page.rows.map(option), pages(page));
+  const { page, ticked, all } = choice;
+  show(place, el("legend", {}, `Confirm as C2 servers: ${count(ticked.size)} of ${count(all)}`),
+    caution(choice), page.rows.map(option), pages(page), poolSwitch(choice));
   showNames();
 }
 
@@ -77,8 +108,8 @@ function draw() {
 export async function offer(number) {
   const offered = { number, own: new Set() };
   choice = offered;
-  const { servers, ticked, parents } = await read(number, 0);
-  Object.assign(offered, { page: servers, ticked: new Set(ticked), parents });
+  const { servers, ticked, parents, pools, count: all } = await read(offered, 0);
+  Object.assign(offered, { page: servers, ticked: new Set(ticked), parents, pools, all, proposes: ticked?.length > 0 });
 }
 
 // withdrawOffer forgets them.

@@ -19,11 +19,14 @@ const repeatButton = (c, label) => judgeButton(c, label, { id: "decide", class: 
 // needsVerdict says that the card has the button for the first verdict.
 export const needsVerdict = (c) => c.state === "open" && !isConfirmed(c);
 
-function verdict({ case: c, review }) {
+function verdict({ case: c, review, proposes }) {
   const button = judgeButton(c, "Set verdict…", { id: `judge-${c.number}`, class: "main" });
   if (c.usage === "browses") {
     return card("The feed entry may be wrong",
       ["Most clients use the server like a web site. If it is legitimate, set the verdict ", el("strong", {}, "harmless: mistake"), "."], button);
+  }
+  if (isCampaign(c) && !proposes) {
+    return card("This case proposes no server", "Each is left out for the reason below. If you know a C2 server among them, tick it in the verdict.", button);
   }
   const sends = review.count ? " The verdict botnet sends the waiting notices of the case's present members." : null;
   const mayClearOne = mayAct && !isCampaign(c) && c.customers !== 0;

@@ -108,11 +108,12 @@ const effects = {
 };
 
 // listingEffect has the days of cases.ListingDays.
-const listingEffect = "The ticked servers are confirmed as C2 servers for 30 days, and so is any that takes over their bots. For several cases at once, the proposed ones are. From the next analysis, their clients count as infected, and those who are in the case now get notices.";
+const listingEffect = "The ticked servers are confirmed as C2 servers for 30 days, and so is any that takes over their bots. From the next analysis, their clients count as infected, and those who are in the case now get notices.";
+const unseenEffect = "For several cases at once, the proposed servers count as ticked. A vendor's cloud can look like a C2 server, so check their owners first.";
 const unlistingEffect = "Its servers are no longer confirmed, and their clients' notices are retracted. To leave out one server, choose botnet.";
 
 function effectOf(is) {
-  if (is === "botnet" && listsServers) return listingEffect;
+  if (is === "botnet" && listsServers) return judged.size > 1 ? `${listingEffect} ${unseenEffect}` : listingEffect;
   if (is && hasListing) return unlistingEffect;
   return effects[is] ?? "";
 }

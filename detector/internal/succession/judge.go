@@ -94,6 +94,9 @@ func (b *Botnet) handoverTo(s *Server) handover {
 		return fromAll
 	}
 	for i, old := range b.Listed {
+		if 2*len(old.Bots) < fromAll.clients { // as nearly every gateway of a fleet
+			continue
+		}
 		h := newHandover(old.Bots, s)
 		hasMostClients := 2*h.clients >= fromAll.clients
 		if hasMostClients && !h.isRefuted() && !b.hasSuccessor(i, h) {
@@ -281,6 +284,9 @@ func (c *candidate) isLarge() bool {
 }
 
 func (c *candidate) keepsRarePort() bool {
+	if len(c.Botnet.Services) > FleetSize {
+		return false
+	}
 	return c.uses(c.Botnet.Services) && c.mainService().Layer() == graph.Open
 }
 

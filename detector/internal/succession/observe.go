@@ -24,6 +24,10 @@ const (
 	fewClients = 8
 )
 
+// FleetSize is the number of endpoints above which a botnet's servers are a fleet. If it has as many different ports,
+// any server may have one of them by chance.
+const FleetSize = 256
+
 // listing has the listed ports of each server of a case.
 type listing map[flow.Host][]uint16
 
@@ -132,6 +136,9 @@ func (l listing) rarePorts() map[uint16]bool {
 		for _, port := range ports {
 			isRare[port] = graph.LayerOf(finding.TCP, port) == graph.Open
 		}
+	}
+	if len(isRare) > FleetSize {
+		return nil
 	}
 	return isRare
 }

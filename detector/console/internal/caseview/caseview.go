@@ -4,6 +4,7 @@ package caseview
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/detector/api"
@@ -40,6 +41,8 @@ type View struct {
 	Servers     Page[Pool] `json:"servers"`
 	ServerCount int        `json:"server_count"`
 	Moves       []Move     `json:"moves"`
+	// Proposes says that the verdict botnet would list a server, if the person changed nothing.
+	Proposes bool `json:"proposes"`
 	// Confirmed counts the servers that the verdict lists, and Expires is when that has to be renewed.
 	Confirmed int       `json:"confirmed"`
 	Expires   time.Time `json:"expires,omitzero"`
@@ -96,6 +99,7 @@ func Read(get Getter, s Selection) (*View, error) {
 		Unread:      max(0, c.Hosts-maxMembers),
 		Servers:     pageOf(pools, s.ServerOffset, serversPerPage),
 		ServerCount: len(servers),
+		Proposes:    slices.ContainsFunc(c.Servers, func(s api.CaseServer) bool { return s.Proposed }),
 		Moves:       movesOf(servers),
 		Customers:   pageOf(inView(customers, s.View), s.Offset, customersPerPage),
 		Joins:       joinsOf(c, customers),

@@ -12,6 +12,9 @@ type Choice struct {
 	Servers Page[Pool]        `json:"servers"`
 	Ticked  []string          `json:"ticked"`
 	Parents map[string]string `json:"parents"` // by successor
+	// Pools has the servers of each row of the page, by its first one. Count is that of all pages.
+	Pools map[string][]string `json:"pools"`
+	Count int                 `json:"count"`
 }
 
 // ReadChoice returns the servers that a verdict can confirm. The proposed and the confirmed ones are ticked.
@@ -20,7 +23,14 @@ func ReadChoice(get Getter, s Selection) (*Choice, error) {
 	if err := get(fmt.Sprintf("/api/v1/cases/%d?top=0", s.Case), &c); err != nil {
 		return nil, err
 	}
-	choice := &Choice{Servers: pageOf(serversOf(&c), s.ServerOffset, serversPerPage), Parents: map[string]string{}}
+	servers := serversOf(&c)
+	rows := unite(servers, func(p *Pool) bool { return p.Pool != "" && !s.EachServer })
+	choice := &Choice{
+		Servers: pageOf(rows, s.ServerOffset, serversPerPage), Parents: map[string]string{}, Pools: map[string][]string{}, Count: len(servers),
+	}
+	for _, row := range choice.Servers.Rows {
+		choice.Pools[row.Pseudonym] = row.hosts
+	}
 	isTicked := map[string]bool{}
 	for _, port := range c.Servers {
 		isChosen := port.Proposed || port.ListedBy == c.Number

@@ -30,9 +30,10 @@ var standingOrder = []string{waiting, confirmed, proposed, central, victim, repl
 type Pool struct {
 	api.CaseServer
 	Some
-	Standing  string `json:"standing"`
-	MorePorts int    `json:"more_ports,omitempty"`
-	InUse     bool   `json:"in_use"`
+	Standing    string `json:"standing"`
+	MorePorts   int    `json:"more_ports,omitempty"`
+	PortsDiffer bool   `json:"ports_differ,omitempty"` // from server to server
+	InUse       bool   `json:"in_use"`
 	// Notified counts the customers with an open ticket that are known to have used it. Cleaned counts those of its
 	// Clients that have cleaned up since, if the case remembers exactly these.
 	Notified int `json:"notified"`
@@ -160,33 +161,40 @@ func (p *Pool) handOver(heir Pool) {
 
 // likeness is all that a row says of a server, beside its figures.
 type likeness struct {
-	standing, class, leftOut, warning, parent string
-	service                                   finding.Service
-	morePorts                                 int
-	listedBy                                  uint32
-	inUse, successor, undecided               bool
+	standing, pool, class, use, leftOut, warning, parent string
+	service                                              finding.Service
+	morePorts                                            int
+	listedBy                                             uint32
+	inUse, successor, undecided                          bool
 }
 
 func (p *Pool) likeness() likeness {
+	if p.Pool != "" {
+		return likeness{standing: p.Standing, pool: p.Pool, leftOut: p.LeftOut, warning: p.Warning, listedBy: p.ListedBy}
+	}
 	return likeness{
-		standing: p.Standing, class: p.Class, leftOut: p.LeftOut, warning: p.Warning, parent: p.Parent,
+		standing: p.Standing, class: p.Class, use: p.Use, leftOut: p.LeftOut, warning: p.Warning, parent: p.Parent,
 		service: finding.Service{Proto: p.Proto, Port: p.Port}, morePorts: p.MorePorts, listedBy: p.ListedBy,
 		inUse: p.InUse, successor: p.Successor, undecided: p.Undecided,
 	}
 }
 
 // poolsOf unites servers that are alike. A few that may convict customers keep their rows, so that each owner is seen.
-func poolsOf(servers []Pool) (pools []Pool) {
+func poolsOf(servers []Pool) []Pool {
 	const few = 3
 	sizes := map[likeness]int{}
 	for i := range servers {
 		sizes[servers[i].likeness()]++
 	}
+	return unite(servers, func(s *Pool) bool { return s.Standing == leftOut || sizes[s.likeness()] > few })
+}
+
+// unite gives one row to the servers that are alike and may share one.
+func unite(servers []Pool, mayShare func(*Pool) bool) (pools []Pool) {
 	places := map[likeness]int{}
 	for _, s := range servers {
 		key := s.likeness()
-		isPooled := s.Standing == leftOut || sizes[key] > few
-		if place, hasRow := places[key]; hasRow && isPooled {
+		if place, hasRow := places[key]; hasRow && mayShare(&s) {
 			pools[place].takeIn(s)
 			continue
 		}
@@ -199,6 +207,8 @@ func poolsOf(servers []Pool) (pools []Pool) {
 func (p *Pool) takeIn(s Pool) {
 	p.add(s.Pseudonym)
 	p.hosts = append(p.hosts, s.Pseudonym)
+	p.PortsDiffer = p.PortsDiffer || s.Proto != p.Proto || s.Port != p.Port
+	p.InUse = p.InUse || s.InUse
 	p.Clients = max(p.Clients, s.Clients)
 	p.KnownBots = max(p.KnownBots, s.KnownBots)
 	p.LastUsed = later(p.LastUsed, s.LastUsed)
