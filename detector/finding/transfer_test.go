@@ -44,6 +44,8 @@ func sampled(c *flow.Contact) {
 
 func overUDP(c *flow.Contact) { c.Proto, c.Flags = UDP, 0 }
 
+func reset(c *flow.Contact) { c.Flags, c.Bits = flow.TCPRst, c.Bits&^flow.BitAnswered }
+
 func onPort(port uint16) func(*flow.Contact) { return func(c *flow.Contact) { c.Port = port } }
 
 func lasting(d time.Duration) func(*flow.Contact) {
@@ -106,6 +108,8 @@ func TestUploads(t *testing.T) {
 	f("no counters", unknown, unknown, call(packets(0, 0), packets(0, 0)))
 	f("a gateway that calls", yes, yes, call(data, acks, onPort(7000), func(c *flow.Contact) { c.Bits |= flow.BitServes }))
 
+	f("a reset, which shows no return path", unknown, unknown, call(packets(1000, 600), none), call(none, packets(1, 40), reset))
+	f("outbound, packets are counted in part", unknown, unknown, call(packets(9, 99), none), call(flow.Counters{Flows: 1, Bytes: 1e6}, none))
 	f("outbound, full packets", yes, yes, call(data, none))
 	f("outbound, requests and ACKs", unknown, unknown, call(packets(1000, 600), none))
 	f("outbound, ACKs", no, no, call(acks, none))
