@@ -176,6 +176,9 @@ func dateOf(text string) time.Time {
 	if t, err := time.Parse(time.DateTime, text); err == nil {
 		return t
 	}
+	if t, isMonth := monthOf(text); isMonth {
+		return t
+	}
 	if n, err := strconv.ParseFloat(text, 64); err == nil && !strings.Contains(text, "_") { // Go allows 2026_12_31 as a number
 		return numericDate(n, text)
 	}
@@ -193,6 +196,20 @@ func dateOf(text string) time.Time {
 	}
 	t, _ := time.Parse(time.DateOnly, dashes.Replace(text[:min(len(text), len(time.DateOnly))]))
 	return t
+}
+
+// monthOf reads a date without a day. The first of the month counts, because an older entry convicts for a shorter time.
+func monthOf(text string) (time.Time, bool) {
+	if len(text) > len("September 2026") { // spares most dates of a large feed the attempts
+		return time.Time{}, false
+	}
+	text = dashes.Replace(text)
+	for _, layout := range []string{"2006-1", "1-2006", "Jan-2006", "Jan 2006", "January 2006"} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t, true
+		}
+	}
+	return time.Time{}, false
 }
 
 func namedMonth(day, month, year string) time.Time {

@@ -98,6 +98,9 @@ func TestAgeWithoutSighting(t *testing.T) {
 	f("rule", `alert tcp any any -> 192.0.2.10 443 (msg:"x"; metadata:created_at 2012_05_04, updated_at 2026_03_14;)`, faded)
 	f("table", "ip,added,updated\n192.0.2.10,2020-01-01,2026-03-14\n", faded)
 	f("an edit is no sighting", "ip,last_seen,updated\n192.0.2.10,2026-03-14,2026-09-30\n", faded)
+	for _, month := range []string{"2026-03", "2026/3", "2026.03", "03/2026", "Mar-2026", "March 2026"} {
+		f("the month "+month, "ip,added\n192.0.2.10,"+month+"\n", faded.AddDate(0, 0, -13))
+	}
 	f("no date", "192.0.2.10\n", time.Time{})
 }
 
