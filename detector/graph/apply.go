@@ -180,7 +180,7 @@ func (g *Graph) notePort(p *pair, l *lookup) {
 	}
 	p.noteEnds(l, newest)
 	known := p.port|uint16(p.proto) != 0
-	if goesOn(c) && known {
+	if known && (goesOn(c) || p.isSampledReply(l)) {
 		if c.Slice > newest { // the service is of an older slice
 			p.bits |= staleBit
 		}
@@ -200,6 +200,18 @@ func (g *Graph) notePort(p *pair, l *lookup) {
 // a TCP connection, of which the lower port was taken for the service's.
 func goesOn(c *flow.Contact) bool {
 	return c.Proto == 1 || c.Proto == 58 || c.Proto == 6 && c.Flags != 0 && c.Flags&flow.TCPSyn == 0
+}
+
+// isSampledReply reports whether a contact has only taken a pair's server for the caller. Without TCP flags, whoever
+// sent a lone sampled packet passes for that.
+func (p *pair) isSampledReply(l *lookup) bool {
+	c := l.contact
+	if isGuess := c.Rate != 0 && !c.Opened; !isGuess {
+		return false
+	}
+	knowsClient := p.ends>>openedShift>>p.calling()&1 != 0
+	goesToClient := l.loServes != p.bits&loServesBit && c.Proto == p.proto && c.Port > p.port
+	return knowsClient && goesToClient
 }
 
 // satAdd adds without wrapping.
