@@ -54,6 +54,17 @@ func (v *visit) isSmall() bool {
 	return v.isTwoWay() && isSmall(&v.Out) && isSmall(&v.In)
 }
 
+// isUpload reports whether the customer sent content, and clearly more than it got. A sampled packet does not tell.
+func (v *visit) isUpload() bool {
+	const leastBytes, leastFactor = 14_600, 3 // TCP's initial window may be one request
+	own, reply := &v.Out, &v.In
+	if v.Bits&flow.BitServes != 0 {
+		own, reply = reply, own
+	}
+	hasContent := own.Bytes > leastBytes && own.Bytes >= contentBytes*own.Packets
+	return !v.isSampled() && hasContent && own.Bytes > leastFactor*reply.Bytes
+}
+
 // isBurst reports whether the contact may be a part of a flood or of a thinned scan. The victim's side of an
 // HTTP flood may be exported first. Folded, it would pass for an earlier visit, which excuses the flood.
 func (v *visit) isBurst() bool {

@@ -69,6 +69,14 @@ func (s *server) isRare(customers int) bool {
 	return int(s.known()) <= min(max(fewClients, customers/customersPerClient), mostClients)
 }
 
+// mayBeGateway reports whether a server may be that of proxies, which upload to it and load no content.
+func (s *server) mayBeGateway(customers int) bool {
+	if isUndecided := s.contentLead == 0; isUndecided { // as it stays if replies are not exported
+		return s.isRare(customers)
+	}
+	return s.contentLead < 0 && s.known() <= mostClients
+}
+
 // isTerse reports whether few of all customers use the server, and hardly any of them loads content. Such a C2 server
 // may have each bot only once, if the botnet changes its servers through the day.
 func (s *server) isTerse(customers int) bool {

@@ -214,6 +214,9 @@ func (g *Gate) mustKeep(v *visit, srv *server, p *pair, before marks) bool {
 	if isTerse || srv.mayBeC2(g.customers.used) {
 		return true
 	}
+	if v.isUpload() && srv.mayBeGateway(g.customers.used) {
+		return true
+	}
 	return v.isSampled() && needsLink(v, p, before, srv.isOrdinary(g.customers.used))
 }
 
@@ -228,7 +231,7 @@ func count(v *visit, client *customer, srv *server, p *pair, before marks) {
 			p.mark(kept)
 		}
 		if !v.isSampled() && v.isTwoWay() {
-			srv.noteContent(!v.isSmall())
+			srv.noteContent(!v.isSmall() && !v.isUpload())
 		}
 	case !isAnswered && before == 0:
 		client.failures++

@@ -386,3 +386,27 @@ func BenchmarkFold(b *testing.B) {
 	}
 	b.ReportMetric(float64(b.N*cap(flush))/b.Elapsed().Seconds(), "contacts/s")
 }
+
+// The uploads to a gateway pass, however many of the customers are its bots. Those to a web site do not.
+func TestUploads(t *testing.T) {
+	const uploaders = 500
+	f := func(name string, uploadersOneIn, want int) {
+		t.Helper()
+		l, got := newLog(Config{}), 0
+		for customer := range uploadersOneIn * uploaders {
+			l.links(page(customer, 0, 0)) // the first visit of a customer always passes
+			c := page(customer, 1, minute)
+			if (customer+1)%uploadersOneIn == 0 {
+				c.Out, c.In = c.In, c.Out
+			}
+			if l.links(c.Flip()) {
+				got++
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %d links, want %d", name, got, want)
+		}
+	}
+	f("a gateway", 1, uploaders)
+	f("a site with photos", 3, 0)
+}
