@@ -86,6 +86,8 @@ type Facts struct {
 	Discovery bool `json:",omitzero"`
 	// Transfers says that [Facts.HasTransfers] is yes.
 	Transfers bool `json:",omitzero"`
+	// Uploads says that the group is one of clients and servers, and that its bulk links are uploads to its Service.
+	Uploads bool `json:",omitzero"`
 	// KnownServers are the known bots among the hosts that are called, and call nobody.
 	KnownServers int `json:",omitzero"`
 	// Talks are contacts of some hosts that are on no ordinary service, with
@@ -191,6 +193,8 @@ func (f *Facts) Add(hosts map[uint32]Host, pairs []Pair) {
 	known := slices.DeleteFunc(slices.Clone(pairs), func(p Pair) bool { return p.Flows == 0 })
 	f.Discovery = isDiscovery(known, f.Links)
 	f.Transfers = f.Most(f.Main) && f.Most(pairsOfMovers(known, f.Service))
+	isBeacon := f.Period > 0 // uploads on a timer are a backup's
+	f.Uploads = f.ClientServer && !isBeacon && uploadToOneService(known, f.Service)
 	f.addHosts(hosts, calls)
 }
 

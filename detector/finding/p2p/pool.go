@@ -97,7 +97,8 @@ func hasPoolSize(f *finding.Facts) bool {
 func hasPoolTraffic(f *finding.Facts) bool {
 	hasSessions := f.FlowVolume().IsKnown() && !little(f)
 	isKnownProgram := f.Most(f.Main) && f.Service.IsProgram() && !f.Most(f.Sharing)
-	return hasSessions || TestsServers(f) || isKnownProgram
+	mostUpload := f.Uploads && f.Shares()
+	return hasSessions || mostUpload || TestsServers(f) || isKnownProgram
 }
 
 // isMostlyElsewhere reports whether most hosts of a group are seen only by the other operators of a league.
@@ -113,6 +114,16 @@ func watches(f *finding.Facts) bool {
 func unlessPool(i finding.Indicator) finding.Indicator {
 	holds := i.Holds
 	i.Holds = func(f *finding.Facts) bool { return !IsPool(f) && holds(f) }
+	return i
+}
+
+// isUploadPool reports whether a group is a pool whose clients upload to one service. That is no file sharing.
+func isUploadPool(f *finding.Facts) bool { return f.Uploads && IsPool(f) }
+
+// unlessUploadPool returns an indicator that does not hold for such a pool.
+func unlessUploadPool(i finding.Indicator) finding.Indicator {
+	holds := i.Holds
+	i.Holds = func(f *finding.Facts) bool { return !isUploadPool(f) && holds(f) }
 	return i
 }
 

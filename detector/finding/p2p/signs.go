@@ -51,7 +51,8 @@ var indicators = []finding.Indicator{
 		},
 	},
 	unlessPool(sharedList), inPool(sharedList),
-	finding.MostShareFiles, finding.SomeShareFiles, finding.SharingPorts, finding.Chance, CommonUse,
+	unlessUploadPool(finding.MostShareFiles), unlessUploadPool(finding.SomeShareFiles),
+	finding.SharingPorts, finding.Chance, CommonUse,
 	localDiscovery, ServerPool, fullMesh,
 	{
 		ID: "ordinary-use", Topic: finding.AboutService, Points: -1, Always: "most links use common services",

@@ -44,7 +44,7 @@ var indicators = []finding.Indicator{
 	},
 	{
 		ID: "bulk-transfers", Topic: finding.AboutContent, Points: -1, Looks: finding.Sharing, Always: "the customers transfer a lot of data",
-		Holds: func(f *finding.Facts) bool { return movesData(of(f)) },
+		Holds: mayShareFiles,
 		Text: func(f *finding.Facts) string {
 			return finding.English.Sprintf("bulk transfers suggest file sharing, games or VoIP: of %d customers, %d exchange mostly bulk data with the group's peers, and %d make several bulk transfers a day",
 				of(f).Customers, of(f).Bulk, of(f).Movers)
@@ -63,7 +63,7 @@ var indicators = []finding.Indicator{
 	p2p.CommonUse,
 	{
 		ID: p2p.ServerPool.ID, Topic: p2p.ServerPool.Topic, Always: p2p.ServerPool.Always,
-		Holds: func(f *finding.Facts) bool { return p2p.IsPool(f) && !movesData(of(f)) },
+		Holds: func(f *finding.Facts) bool { return p2p.IsPool(f) && !mayShareFiles(f) },
 	},
 }
 
@@ -84,6 +84,10 @@ func movesData(s *group.Shared) bool {
 	all := float64(s.Customers)
 	return s.Bulk > 0 && moversOneIn*s.Bulk >= s.Customers || s.Movers > 0 && float64(s.Movers) >= all*(s.UsualMovers+(1-s.UsualMovers)/moversOneIn)
 }
+
+// mayShareFiles reports whether a group moves data in another way than by uploads to one service. Those may be a
+// proxy's or a camera's, so they speak neither for the group nor against it.
+func mayShareFiles(f *finding.Facts) bool { return movesData(of(f)) && !f.Uploads }
 
 // knownProgram reports whether the ports tell the program. A quarter of BitTorrent's nodes keep a default port.
 func knownProgram(f *finding.Facts) bool {
