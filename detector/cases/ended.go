@@ -71,6 +71,26 @@ func (c *Cases) convictions(former map[flow.Pseudonym][]flow.Pseudonym) map[find
 	return all
 }
 
+// c2Clients returns [finding.Verdicts.C2Clients], under the hosts' newest and former names.
+func (c *Cases) c2Clients(former map[flow.Pseudonym][]flow.Pseudonym) map[finding.Conviction]bool {
+	all := map[finding.Conviction]bool{}
+	for i := range c.Known {
+		x := &c.Known[i]
+		if x.Kind != c2.Rule.Name || x.Seen != c.At {
+			continue
+		}
+		for _, m := range x.Members {
+			all[finding.Conviction{Host: m.Host.Pseudonym, Listed: x.Centre}] = true
+			for _, client := range former[m.Host.Pseudonym] {
+				for _, server := range former[x.Centre] {
+					all[finding.Conviction{Host: client, Listed: server}] = true
+				}
+			}
+		}
+	}
+	return all
+}
+
 // maxListedHosts bounds [Group.ListedHosts].
 const maxListedHosts = 1 << 8
 

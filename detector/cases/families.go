@@ -47,6 +47,7 @@ func (c *Cases) Verdicts() finding.Verdicts {
 	v.Walled = c.walled(former)
 	v.Targets = c.targets(former)
 	v.Convictions = c.convictions(former)
+	v.C2Clients = c.c2Clients(former)
 	c.addTracks(&v, former)
 	v.Confirmed = c.confirmedBy((*Case).botnetName)
 	for _, botnet := range v.Confirmed {

@@ -40,6 +40,8 @@ type Verdicts struct {
 	Targets map[string][]flow.Pseudonym
 	// Convictions has the members of the cases that rest on feed entries, each with its evidence flow.
 	Convictions map[Conviction]flow.OwnFlow
+	// C2Clients are those of them that had the finding c2 in the last epoch, and not just a hint.
+	C2Clients map[Conviction]bool
 
 	// Botnets has the clients of the servers that verdicts list, by the number of the case.
 	Botnets map[uint32][]flow.Host

@@ -1,6 +1,7 @@
 package all
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -96,7 +97,7 @@ func (n *network) seeReplies() {
 }
 
 func (n *network) list(x int, entry wire.Seed) {
-	entry.Host, entry.Feed = host(x), "feodo"
+	entry.Host, entry.Feed = host(x), cmp.Or(entry.Feed, "feodo")
 	n.feeds[entry.Host.Pseudonym] = append(n.feeds[entry.Host.Pseudonym], entry)
 }
 

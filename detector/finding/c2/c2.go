@@ -153,12 +153,13 @@ func (c connection) lacksEvidence() bool {
 }
 
 // match returns the entries of a server that convict a host which uses one of its services, or else those that
-// give a hint. isClient says that the host is known to be the client.
-func match(entries []wire.Seed, s finding.Service, isClient bool) (matching []wire.Seed, convicts bool) {
+// give a hint. isClient says that the host is known to be the client, and isIncidental that it may not have chosen
+// the server.
+func match(entries []wire.Seed, s finding.Service, isClient, isIncidental bool) (matching []wire.Seed, convicts bool) {
 	var convicting, hinting []wire.Seed
 	for _, e := range entries {
 		otherPort := e.Port != 0 && e.Port != s.Port
-		unchosen := e.Port == 0 && incidental(s)
+		unchosen := e.Port == 0 && isIncidental
 		switch {
 		case e.Role == wire.Infected || otherPort:
 		case e.Role == wire.C2 && e.Doubt == "" && isClient && !unchosen:
@@ -176,7 +177,7 @@ func match(entries []wire.Seed, s finding.Service, isClient bool) (matching []wi
 // ListingOf returns what those entries of a server say that convict the clients of one of its services,
 // nil if none does.
 func ListingOf(entries []wire.Seed, s finding.Service) *finding.Listing {
-	matching, convicts := match(entries, s, true)
+	matching, convicts := match(entries, s, true, incidental(s))
 	if !convicts {
 		return nil
 	}
@@ -205,6 +206,9 @@ func (c connection) hit(w *finding.Window) finding.Hit {
 	entry, listing := describe(c.entries)
 	listing.Server = wire.Name{Pseudonym: w.View.Host(c.Peer()).Pseudonym, Generation: w.View.Generation(c.Peer())}
 	listing.Usage = c.pattern(w).usage()
+	if listing.Usage == finding.Browses && c.mayRelay(w) { // an upload is no visit
+		listing.Usage = ""
+	}
 	hit := finding.Hit{
 		Target: c.Peer(), Text: say(c.Link, entry, flows), Count: flows, Last: c.Last(), Flow: c.evidence, Listing: listing,
 	}
@@ -260,6 +264,13 @@ func failed(l finding.Link) bool {
 func incidental(s finding.Service) bool {
 	layer := graph.LayerOf(s.Proto, s.Port)
 	return layer == graph.Names || layer == graph.Time || s.Port == 25 || s.Swarm()
+}
+
+// isIncidental reports whether the client may not have chosen the server. A lookup is no upload.
+func (c connection) isIncidental() bool {
+	isDNSOverTCP := c.Service() == finding.Service{Proto: finding.TCP, Port: flow.DNSPort}
+	isTunnel := isDNSOverTCP && c.Uploads() == finding.AnswerYes
+	return incidental(c.Service()) && !isTunnel
 }
 
 func say(l finding.Link, entry wire.Seed, flows uint64) string {

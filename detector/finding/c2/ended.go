@@ -16,13 +16,13 @@ import (
 // judged returns the connection with the entries that match it. isClient is as in [match].
 func (c connection) judged(w *finding.Window, entries []wire.Seed, isClient bool) connection {
 	c.evidence = c.flow
-	c.entries, c.convicts = match(asOf(entries, timeOf(w, c.flow, c.Last())), c.Service(), isClient)
+	c.entries, c.convicts = match(asOf(entries, timeOf(w, c.flow, c.Last())), c.Service(), isClient, c.isIncidental())
 	mayHaveEnded := slices.ContainsFunc(entries, func(e wire.Seed) bool { return e.Until != 0 })
 	if c.convicts || !mayHaveEnded {
 		return c
 	}
 	for _, earlier := range []flow.OwnFlow{c.remembered(w), {}} {
-		if matching, convicts := match(asOf(entries, timeOf(w, earlier, c.First())), c.Service(), isClient); convicts {
+		if matching, convicts := match(asOf(entries, timeOf(w, earlier, c.First())), c.Service(), isClient, c.isIncidental()); convicts {
 			c.entries = matching
 			c.convicts = true
 			c.evidence = earlier

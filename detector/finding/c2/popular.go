@@ -49,12 +49,15 @@ func (p popularServers) review(w *finding.Window, x graph.Vertex) (hit finding.H
 }
 
 // explains reports whether a connection would convict, and is one to a popular server. Where most
-// clients beacon, these stay convicted.
+// clients beacon or relay, these stay convicted.
 func (p popularServers) explains(w *finding.Window, c connection) bool {
 	if !c.convicts || len(p) == 0 {
 		return false
 	}
 	s, popular := p[c.socket(w)]
+	if s.isGateway && c.relays(w) {
+		return false
+	}
 	return popular && (s.legitimate || c.pattern(w) != beacons)
 }
 

@@ -31,6 +31,7 @@ type usage struct {
 	Unclear  int // use it on a web port, but too briefly, too sparsely sampled or without counters
 	Vouched  int // are among the Unclear, and a verdict says that they are bots
 	Earlier  int // used it before it was listed, and do not beacon
+	Relays   int // may be proxies that upload to it, whatever else they count as
 	// Folded counts the customers whose visits to the host have no link: they came before it was listed. The
 	// host's owner tells them, with port 0.
 	Folded int
@@ -46,6 +47,7 @@ func (u *usage) add(o usage) {
 	u.Unclear += o.Unclear
 	u.Vouched += o.Vouched
 	u.Earlier += o.Earlier
+	u.Relays += o.Relays
 	u.Folded += o.Folded
 	u.Reviewed = u.Reviewed || o.Reviewed
 }
@@ -74,6 +76,8 @@ type popularServer struct {
 	usage
 	// legitimate says that the clients that beacon are no bots either.
 	legitimate bool
+	// isGateway says that it is popular with proxies. That excuses only its other clients.
+	isGateway bool
 }
 
 // judge reports whether a socket is popular among so many customers.
@@ -92,7 +96,8 @@ func (u usage) judge(customers int) (s popularServer, popular bool) {
 	// Earlier use leaves the window within a day, and visitors come and go. That is no reason to
 	// convict those who come next.
 	staysInReview := u.Reviewed && !mostBeacon
-	return popularServer{u, isCrowded || !mostBeacon}, isCrowded || isWebSite || wasInUse || staysInReview
+	isGateway := u.mostRelay() && !isCrowded // telemetry is uploaded too
+	return popularServer{u, isCrowded || !mostBeacon, isGateway}, isCrowded || isWebSite || wasInUse || staysInReview
 }
 
 // popularServers are the same on all nodes.
@@ -102,17 +107,19 @@ type popularServers map[socket]popularServer
 func (p popularServers) legitimate() map[flow.Host]bool {
 	hosts := map[flow.Host]bool{}
 	for _, s := range p {
-		if s.legitimate {
+		if s.legitimate && !s.isGateway {
 			hosts[s.Socket.Host] = true
 		}
 	}
 	return hosts
 }
 
-// hosts returns them in canonical order.
+// hosts returns those that are no gateways, in canonical order.
 func (p popularServers) hosts() (hosts []flow.Host) {
-	for s := range p {
-		hosts = append(hosts, s.Host)
+	for _, s := range p {
+		if !s.isGateway {
+			hosts = append(hosts, s.Socket.Host)
+		}
 	}
 	slices.SortFunc(hosts, flow.Host.Compare)
 	return slices.Compact(hosts)
@@ -127,7 +134,7 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 	sums := usages{}
 	for node, told := range all {
 		for _, u := range told {
-			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Vouched, u.Earlier, u.Folded) < 0 {
+			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Vouched, u.Earlier, u.Relays, u.Folded) < 0 {
 				return nil, fmt.Errorf("member %d: a negative number of clients", node)
 			}
 			sums.add(u)
@@ -246,6 +253,9 @@ func (c connection) usage(w *finding.Window) usage {
 	}
 	if (p == visits || p == brief) && c.precedesListing(w) {
 		u.Earlier = 1
+	}
+	if c.mayRelay(w) {
+		u.Relays = 1
 	}
 	return u
 }
