@@ -84,12 +84,11 @@ func newCaseServer(e *epoch.Epoch, known *cases.Cases, x *cases.Case, p cases.Pr
 	t := x.Track(p.Host)
 	s := CaseServer{
 		Pseudonym: p.Host.Pseudonym.Text(p.Generation), Proto: p.Proto, Port: p.Port, Since: e.End(p.Joined),
-		Proposed: p.IsProposed, LeftOut: p.LeftOut, Warning: p.Warning,
+		Use: p.Use.String(), Proposed: p.IsProposed, LeftOut: p.LeftOut, Warning: p.Warning,
 		Successor: t.Standing == succession.Successor, Undecided: t.Standing.NeedsDecision(),
 	}
 	if found, isFound := x.Found(p.Endpoint); isFound {
 		s.Clients, s.KnownBots, s.Class = found.Clients, found.Bots, found.Class.String()
-		s.Use = found.Use.String()
 	} else if !p.IsListed() || t.IsAlive(e.Slice) {
 		s.Clients, s.KnownBots = t.Clients, t.KnownBots
 	}

@@ -241,12 +241,12 @@ func (f follower) followOthers(servers []succession.Server) {
 		}
 	})
 	for i, standing := range b.Judge() {
-		f.take(&b.Others[i], standing, b.Others[i].Count(b.Bots))
+		f.take(&b.Others[i], standing, b.Bots)
 	}
 }
 
-// take notes the standing of a server with so many bots.
-func (f follower) take(s *succession.Server, standing succession.Standing, bots int) {
+// take notes the standing of a server of a botnet.
+func (f follower) take(s *succession.Server, standing succession.Standing, botnet succession.Clients) {
 	place, isKnown := slices.BinarySearchFunc(f.Tracks, Track{Host: s.Host}, compareTracks)
 	if !isKnown && standing != succession.Successor && len(f.Tracks) >= len(f.Endpoints)+maxTracks {
 		return
@@ -258,6 +258,8 @@ func (f follower) take(s *succession.Server, standing succession.Standing, bots 
 	wasUndecided := t.Standing.NeedsDecision()
 	standing = f.checked(t, standing)
 	t.Standing = standing
+	t.Use = s.UseBy(botnet)
+	bots := s.Count(botnet)
 	t.noteUses(s, bots)
 	if standing != succession.Unrelated {
 		f.addEndpoints(s, standing)

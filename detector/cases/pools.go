@@ -72,7 +72,7 @@ func (p Proposal) waits() bool { return p.IsProposed && !p.IsListed() }
 
 // kind returns the name of a server's pool, without the port.
 func (p Proposal) kind() string {
-	use := cmp.Or(p.Found.Use.String(), "unknown")
+	use := cmp.Or(p.Use.String(), "unknown")
 	switch {
 	case p.IsListed():
 		return "confirmed"

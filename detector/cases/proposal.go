@@ -17,6 +17,8 @@ type Proposal struct {
 	Endpoint
 	// Found is what the search has found of it, zero if it is not in the newest group.
 	Found hostgroup.Server
+	// Use is that of Found, or else of the server's track.
+	Use hostgroup.Use
 	// IsProposed says that a verdict lists it, unless the person chooses otherwise. Else LeftOut says why not. It is ""
 	// for an endpoint that is only there because it is listed.
 	IsProposed bool
@@ -31,6 +33,7 @@ var (
 		succession.Pending:           "it is new, and the flows do not tell yet whether it takes over from another server",
 		succession.UnsureWithOthers:  "the bots have left for it, but it has clients of its own",
 		succession.UnsureAfterNotice: "the bots have left for it, but an update or a walled garden may have led them there",
+		succession.UnsureOfUse:       "the bots have left for it, but nothing shows that it controls them or that they work for it",
 		succession.AfterNotice:       "its bots came to it with their cleanup, or in the walled garden",
 		succession.Declined:          "the verdict left it out",
 		succession.UsedBefore:        "the bots used it before the verdict, and other customers use it too",
@@ -68,7 +71,7 @@ func (x *Case) Proposals() []Proposal {
 	for i, e := range x.Endpoints {
 		t := x.Track(e.Host)
 		found, isFound := x.Found(e)
-		p := Proposal{Endpoint: e, Found: found, Warning: t.warning()}
+		p := Proposal{Endpoint: e, Found: found, Use: cmp.Or(found.Use, t.Use), Warning: t.warning()}
 		switch {
 		case e.IsListed():
 			p.IsProposed = isFound

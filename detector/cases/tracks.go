@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
+	hostgroup "github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -21,6 +22,8 @@ type Track struct {
 	// and the botnet's KnownBots among them. All are 0 before the verdict.
 	Began, Used        flow.Slice `json:",omitzero"`
 	Clients, KnownBots int        `json:",omitempty"`
+	// Use is how the clients used it when it was last observed without a listing.
+	Use hostgroup.Use `json:",omitempty"`
 
 	// Asked is the slice since which the collectors are asked about it, 0 if they are not. IsShared is their answer.
 	Asked    flow.Slice `json:",omitzero"`

@@ -24,6 +24,7 @@ const (
 	Unsure            Standing = "unsure"
 	UnsureWithOthers  Standing = "unsure-with-others"  // it has clients of its own
 	UnsureAfterNotice Standing = "unsure-after-notice" // an update or a walled garden may have led them there
+	UnsureOfUse       Standing = "unsure-of-use"       // nothing shows that it controls them, or that they work for it
 
 	// These are final.
 	Declined   Standing = "declined"    // a person saw it, and did not list it
@@ -39,7 +40,7 @@ func (s Standing) IsFinal() bool {
 
 // NeedsDecision reports whether a person must look at the server.
 func (s Standing) NeedsDecision() bool {
-	return s == Unsure || s == UnsureWithOthers || s == UnsureAfterNotice
+	return s == Unsure || s == UnsureWithOthers || s == UnsureAfterNotice || s == UnsureOfUse
 }
 
 // IsRuledOut reports whether the use of the server is no sign of a bot.
@@ -131,7 +132,7 @@ func (b *Botnet) Judge() []Standing {
 		}
 		c := b.newCandidate(s)
 		c.findRivals(clients)
-		standings[i] = standings[i].then(c.judge())
+		standings[i] = c.byEvidence(standings[i].then(c.judge()))
 	}
 	return standings
 }

@@ -85,6 +85,11 @@ func TestJudge(t *testing.T) {
 	f("beside the C2 server", Unrelated, botnet(now, live), next(c2Port))
 	f("used once, as a loader is", Unrelated, botnet(now, left), server(901, uses(0, 20, 80, moved, moved), uses(20, 30, 80, now, now)))
 	f("a few friends", Unrelated, botnet(now, left), server(901, uses(0, 4, 27015, moved, now)))
+	fleet := botnet(now, left)
+	for port := range uint16(FleetSize) {
+		fleet.Services = append(fleet.Services, finding.Service{Proto: finding.TCP, Port: 27000 + port})
+	}
+	f("a few friends, on one of a fleet's ports", Unrelated, fleet, server(901, uses(0, 4, 27015, moved, now)))
 	f("used before", Unsure, botnet(now, left), server(901, uses(0, 30, otherPort, moved-20, now)))
 	f("used before, by others too", UsedBefore, botnet(now, left), server(901, uses(0, 38, otherPort, oldest, now)))
 	f("as old as the window", Unsure, botnet(now, server(900, uses(0, 30, c2Port, oldest-5, oldest))), server(901, uses(0, 30, otherPort, oldest, now)))

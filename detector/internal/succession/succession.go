@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -42,6 +43,7 @@ type Use struct {
 	Connections uint32 // or sampled flows
 	Service     finding.Service
 	IsSampled   bool
+	Trace       serveruse.Trace // zero at a server whose ports are listed
 }
 
 func compareServers(a, b Server) int { return a.Host.Compare(b.Host) }

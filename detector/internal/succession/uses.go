@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -16,11 +17,12 @@ type reader struct {
 	ports    listing
 	isWanted bitset.Set[graph.Vertex]
 	servers  map[graph.Vertex]*Server
+	mayRelay map[graph.Vertex]bool // of the clients that have a trace
 }
 
 // ownUses returns some servers with the uses by this node's customers, in any order.
 func ownUses(w *finding.Window, hosts listing) (servers []Server) {
-	r := reader{w, hosts, bitset.New[graph.Vertex](w.View.Len()), map[graph.Vertex]*Server{}}
+	r := reader{w, hosts, bitset.New[graph.Vertex](w.View.Len()), map[graph.Vertex]*Server{}, map[graph.Vertex]bool{}}
 	clients := bitset.New[graph.Vertex](w.View.Len())
 	for h := range hosts {
 		y, isInView := w.View.Find(h)
@@ -64,10 +66,25 @@ func (r *reader) add(x graph.Vertex, l finding.Link) {
 	if !r.isUse(x, l, r.ports[s.Host]) {
 		return
 	}
-	s.Uses = append(s.Uses, Use{
+	u := Use{
 		Client: r.View.Host(x), Generation: r.View.Generation(x), First: min(l.First(), r.Slice), Last: min(l.Last(), r.Slice),
 		Answered: r.answered(x, l), Connections: uint32(l.Connections()), Service: l.Service(), IsSampled: l.Rate() > 0,
-	})
+	}
+	if r.ports[s.Host] == nil {
+		u.Trace = r.trace(x, l)
+	}
+	s.Uses = append(s.Uses, u)
+}
+
+func (r *reader) trace(x graph.Vertex, l finding.Link) serveruse.Trace {
+	if _, isKnown := r.mayRelay[x]; !isKnown {
+		r.mayRelay[x] = serveruse.MayRelay(r.Window, x)
+	}
+	t := serveruse.TraceOf(l)
+	if r.mayRelay[x] {
+		t.Facts |= serveruse.ByRelay
+	}
+	return t
 }
 
 // answered returns [Use.Answered]. Sampling may have missed the newest answers.
