@@ -49,3 +49,29 @@ func TestNoVerdictWithoutItsServers(t *testing.T) {
 		t.Errorf("got the requests %s, want no verdict", asked)
 	}
 }
+
+func TestPoolHasOneTick(t *testing.T) {
+	r := caseReader{peer.Browse(t), t}
+	c := newBotnetCase(500)
+	for i := 1; i < len(c.Servers); i++ {
+		c.Servers[i].Pool = "confirmed:other-ports"
+		c.Servers[i].Port = uint16(1000 + i)
+	}
+	r.open(c, "")
+	r.click("#choose-servers")
+	f := func(server int, want string) {
+		t.Helper()
+		r.click("#judge-servers [value='" + nthServer(server) + "']")
+		const state = `import("./console/choice.js").then((c) => c.chosen().length + " in " + document.getElementsByName("server").length)`
+		if got := r.Eval(state); got != want {
+			t.Errorf("after a click on server %d: got %s rows, want %s", server, got, want)
+		}
+	}
+	f(1, "1 in 2")
+	f(1, "500 in 2")
+	r.click("#choice-each")
+	f(2, "499 in 10")
+	if text := r.Eval("document.getElementById('judge').innerText").(string); !strings.Contains(text, "A vendor's cloud can look like a C2 server") {
+		t.Errorf("the dialog does not warn of a vendor's cloud: %s", text)
+	}
+}

@@ -92,3 +92,12 @@ func TestCampaignDismissal(t *testing.T) {
 		w.want(3, "96 c2 shared-servers")
 	}
 }
+
+func TestVisitorsOfUnproposedServersAreOnNoList(t *testing.T) {
+	w := newCampaign(t)
+	g := &w.Groups[0]
+	g.Campaign.Servers = append(g.Campaign.Servers, group.Server{Host: host(11), Port: 443, Class: group.BotsOnly, Use: group.UseUnknown})
+	g.Members[1].UsesProposed = true
+	w.want(2, "20 shared-servers")
+	w.want(3, "0")
+}
