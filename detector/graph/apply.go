@@ -136,6 +136,7 @@ func (g *Graph) note(r ref, l *lookup) {
 	}
 	p.noteDuration(c)
 	g.noteCustomers(p)
+	g.pairs[r.shard()].noteFlows(r.local(), l)
 	if l.count {
 		if counts {
 			g.pairs[r.shard()].count(r.local(), l)
@@ -145,7 +146,6 @@ func (g *Graph) note(r ref, l *lookup) {
 			g.noteDetail(r, l)
 		}
 	}
-	g.pairs[r.shard()].noteFlows(r.local(), l)
 }
 
 // preferCounted lets records with counters decide whether a pair was answered, and how many flows it had. A

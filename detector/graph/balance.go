@@ -59,25 +59,3 @@ func (ps *pairs) balance(local uint32, dir int) Balance {
 	b.OnlyAcks = lacksPayload && !p.live(1-dir) && p.established()
 	return b
 }
-
-// leastUpload is the payload of one full packet, by [fullPercent].
-const leastUpload = 900
-
-// isUpload reports whether a host may upload on a link with so many bytes. Package finding asks for more as a proof.
-func isUpload(b Balance, bytes uint64, rate flow.Rate) bool {
-	return b.SentMost() && b.Surplus(bytes, rate) >= leastUpload
-}
-
-// uploads is [isUpload] for the host that calls in the pair at a place.
-func (ps *pairs) uploads(local uint32) bool {
-	p := &ps.entries[local]
-	surplus := ps.surplus(local)
-	if p.calling() == backward {
-		surplus = -surplus
-	}
-	if surplus < leastUpload { // spares nearly all pairs the divisions
-		return false
-	}
-	_, bytes := p.unpack()
-	return isUpload(ps.balance(local, p.calling()), bytes, p.sampling())
-}

@@ -39,13 +39,8 @@ func (p *pair) mayBeacon() bool {
 	return p.slices() == recurring || p.slices() == irregular && p.sampling() > 0
 }
 
-// mayBeListedLater reports whether the pair at a place is used as a C2 server or a proxy's gateway is. A verdict may list
-// its server after the bot's last call.
-func (ps *pairs) mayBeListedLater(local uint32) bool {
-	return ps.entries[local].returnsForLittle() || ps.uploads(local)
-}
-
-// returnsForLittle reports whether a pair is a web link that called in an earlier slice, and that loads no content.
+// returnsForLittle reports whether a pair is a web link that called in an earlier slice, and that loads no content. A
+// verdict may list its server after the bot's last call.
 func (p *pair) returnsForLittle() bool {
 	const mostFlowBytes, mostPacketBytes = 4 << 10, 600
 	if p.slices() == 0 || LayerOf(p.proto, p.port) != Web {
@@ -72,17 +67,17 @@ func (ps *pairs) checkBeacon(local uint32) {
 	p := &ps.entries[local]
 	was := p.mayBeacon()
 	ps.setRegularity(p)
-	if was && !p.mayBeacon() && !ps.mayBeListedLater(local) && IsVisit(LayerOf(p.proto, p.port), Popular, p.answered()) {
+	if was && !p.mayBeacon() && !p.returnsForLittle() && IsVisit(LayerOf(p.proto, p.port), Popular, p.answered()) {
 		ps.flows.remove(linkAt(local, p.calling()))
 	}
 }
 
-// takePending keeps the waiting flows to listed servers, and those of pairs that may beacon or be listed later.
+// takePending keeps the waiting flows to listed servers, and those of pairs that may beacon or return for little.
 func (ps *pairs) takePending() {
 	for _, f := range ps.flows.pending {
 		p := &ps.entries[f.link>>1]
 		mayBeacon := p.mayBeacon() && ps.chains.state(p.chain()).Recurs()
-		if p.live(int(f.link&1)) && (f.listed || mayBeacon || ps.mayBeListedLater(f.link>>1)) {
+		if p.live(int(f.link&1)) && (f.listed || mayBeacon || p.returnsForLittle()) {
 			ps.flows.add(f.link, f.OwnFlow)
 		}
 	}

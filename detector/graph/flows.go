@@ -90,7 +90,7 @@ func (ps *pairs) noteFlows(local uint32, l *lookup) {
 	}
 	if mayBeVisit(c) {
 		dir := int(l.loServes / loServesBit)
-		if (c.Listed || p.mayBeacon() || ps.mayBeListedLater(local)) && sent[dir].Second != 0 {
+		if (c.Listed || p.mayBeacon() || p.returnsForLittle()) && sent[dir].Second != 0 {
 			ps.flows.await(linkAt(local, dir), c, sent[dir], l.gen)
 		}
 		return

@@ -90,6 +90,6 @@ func TestFlowsOfWebLinks(t *testing.T) {
 	f("one call for little", beacon[:1], 0, little)
 	f("two calls for little", beacon[:2], 1, little)
 	f("many, without a clock", browsing, 1, little)
-	f("an upload", beacon[:1], 1, func(c *flow.Contact) { c.Out = flow.Counters{Flows: 1, Packets: 400, Bytes: 500_000} })
+	f("an upload, whose flow would say that the server was listed then", beacon[:1], 0, func(c *flow.Contact) { c.Out = flow.Counters{Flows: 1, Packets: 400, Bytes: 500_000} })
 	f("no answer", beacon[:1], 1, func(c *flow.Contact) { c.Bits, c.InFlow = flow.BitOut, flow.LastFlow{} })
 }
