@@ -1578,6 +1578,9 @@ components:
         feed_family:
           description: The malware family that a threat feed names.
           type: string
+        campaign_source:
+          description: In a confirmed case of shared servers, what the known bots that led to it have in common, such as `listed by shadowserver for android-vo1d`.
+          type: string
         server:
           description: The pseudonym of the known C2 server that the host connected to.
           type: string

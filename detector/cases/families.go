@@ -37,6 +37,15 @@ func (c *Cases) confirmedBy(nameOf func(*Case) string) (families []finding.Famil
 // botnetName returns the family of a confirmed case, or "case 12" if its verdict names none.
 func (x *Case) botnetName() string { return cmp.Or(x.Verdict.Family, wire.VerdictFeed(x.Number)) }
 
+// CampaignSource returns what the known bots that led to a campaign have in common, "" for any other case. A verdict
+// keeps it, because the notices go on when the reports of those bots have expired.
+func (x *Case) CampaignSource() string {
+	if !x.isCampaign() {
+		return ""
+	}
+	return cmp.Or(x.Verdict.Source, x.Campaign.Source)
+}
+
 // Verdicts returns the bots of the cases that are [Cases.Confirmed], and the hosts whose findings are
 // dismissed, or harmless by a verdict or a rule.
 func (c *Cases) Verdicts() finding.Verdicts {

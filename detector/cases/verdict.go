@@ -55,6 +55,8 @@ type Verdict struct {
 	Place uint64 `json:",omitempty"`
 	// FutureMembers says that botnet is the review of all members, not only of [Case.Shown].
 	FutureMembers bool `json:",omitempty"`
+	// Source is [Case.CampaignSource] at the verdict botnet.
+	Source string `json:",omitempty"`
 }
 
 // Judge takes a person's verdict, which has a place in the log. One that was taken
@@ -78,9 +80,11 @@ func (c *Cases) Judge(at uint64, v wire.Verdict) error {
 	if x.Verdict.Is != Botnet || v.Is != Botnet {
 		x.Shown = nil
 	}
+	source := x.CampaignSource()
 	x.Verdict = Verdict{Is: v.Is, Reason: v.Reason, Family: v.Family, Since: c.At, Hosts: x.Hosts, Seeds: x.Seeds, By: v.By, Note: v.Note, Place: at}
 	if v.Is == Botnet {
 		x.Verdict.FutureMembers = v.FutureMembers
+		x.Verdict.Source = source
 		x.addShown(c.At, x.membersAt(cmp.Or(v.Seen, c.At)))
 	}
 	if v.Is == Later {

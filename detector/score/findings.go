@@ -116,5 +116,6 @@ func (p *Part) setCase(known *cases.Cases, x *cases.Case, host flow.Pseudonym) {
 	if x.Verdict.Is == cases.Botnet {
 		p.Confirmed, p.Family, p.Weight = true, x.Verdict.Family, max(confirmedWeight, (100+p.Weight)/2)
 		p.Reviewed = known.IsReviewed(x, host)
+		p.CampaignSource = x.CampaignSource()
 	}
 }

@@ -37,6 +37,8 @@ type Part struct {
 	// Confirmed says that a person judged the case a botnet, of Family if they named one.
 	Confirmed bool   `json:"confirmed,omitempty"`
 	Family    string `json:"family,omitempty"`
+	// CampaignSource says what the bots that led to a confirmed campaign have in common, to be read after "are".
+	CampaignSource string `json:"campaign_source,omitempty"`
 	// Feeds are the threat feeds that it rests on, and FeedFamily is the malware that they name. Server
 	// is the pseudonym of the listed server that the host connected to.
 	Feeds      []string `json:"feeds,omitempty"`

@@ -24,11 +24,19 @@ type Infection struct {
 	Reported reportfile.Details
 	// Attack is set if a report says only that, so that the device may not be infected at all.
 	Attack attack.Type
+	// IsProxy says that the malware relays traffic for strangers. It may be an app that the user has installed.
+	IsProxy bool
+
+	hasProxyFinding bool // one of those that were merged into this one
 }
 
 // InfectionOf returns what a finding says. It lacks the details of a report.
 func InfectionOf(p score.Part) Infection {
 	in := Infection{Kind: p.Kind, Family: p.Malware(), Attack: attack.Of(p.Text)}
+	if name := proxyName(p); name != "" && in.Attack == attack.None {
+		in.IsProxy = true
+		in.Family = cmp.Or(in.Family, name)
+	}
 	if p.Flow != nil {
 		in.Time = p.Flow.Time
 		in.Port = p.Flow.DstPort
@@ -53,6 +61,9 @@ func (t *Texts) Render(findings ...Infection) string {
 		return t.renderSeveral(devices)
 	}
 	opening := t.frame.opening
+	if devices[0].IsProxy {
+		opening = cmp.Or(t.file.Proxy.Opening, opening)
+	}
 	if devices[0].Attack != attack.None {
 		opening = t.file.Attack.Opening
 	}
@@ -98,6 +109,10 @@ func (t *Texts) describe(in Infection) string {
 func (t *Texts) advise(in Infection) api.DeviceAdvice {
 	activity := t.file.activityOf(in.Kind)
 	d, isGuessed := t.file.deviceOf(in)
+	if in.relays() {
+		activity = t.file.proxyActivityOf(in)
+		d.Steps = cmp.Or(t.file.Proxy.Steps[d.Steps], d.Steps)
+	}
 	if in.Attack != attack.None { // the guesses and their steps presume malware
 		activity = t.file.attackOf(in.Attack)
 		d = t.file.attacker()
@@ -133,12 +148,17 @@ func (f *file) attackOf(t attack.Type) string {
 }
 
 func (f *file) activityOf(kind string) string {
-	for _, a := range f.Activities {
+	return cmp.Or(textOfKind(f.Activities, kind), f.OtherActivity)
+}
+
+// textOfKind returns "" if no activity is of the kind.
+func textOfKind(activities []activity, kind string) string {
+	for _, a := range activities {
 		if slices.Contains(a.Kinds, kind) {
 			return a.Text
 		}
 	}
-	return f.OtherActivity
+	return ""
 }
 
 func (f *file) listSteps(steps []string) string {

@@ -102,14 +102,14 @@ func TestEnglishIsCompleteAndPlain(t *testing.T) {
 	}
 	var infections []Infection
 	for _, kind := range score.Kinds() {
-		infections = append(infections, Infection{Kind: kind})
+		infections = append(infections, Infection{Kind: kind}, Infection{Kind: kind, IsProxy: true})
 	}
 	for _, d := range texts.file.Devices {
 		if !strings.Contains(d.Guess, "probably") {
 			t.Errorf("%q is not worded as a guess", d.Guess)
 		}
 		for _, family := range d.Families {
-			infections = append(infections, Infection{Family: family})
+			infections = append(infections, InfectionOf(score.Part{Family: family}))
 		}
 	}
 	for _, reported := range attack.Types {

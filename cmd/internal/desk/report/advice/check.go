@@ -33,10 +33,8 @@ func (f *file) check() error {
 		checkOptional("returned.cleanup_failed", f.Returned.CleanupFailed, "{time}"),
 		checkOptional("returned.after_cleanup", f.Returned.AfterCleanup, "{time}"),
 		checkOptional("returned.no_cleanup", f.Returned.NoCleanup),
-	}
-	for i, a := range f.Activities {
-		key := fmt.Sprintf("activities[%d]", i)
-		errs = append(errs, checkKinds(key, a.Kinds), checkText(key+".text", a.Text, "{time}"))
+		checkActivities("activities", f.Activities),
+		f.checkProxy(),
 	}
 	for i, d := range f.Devices {
 		errs = append(errs, f.checkDevice(fmt.Sprintf("devices[%d]", i), d))
@@ -76,6 +74,31 @@ func (f *file) checkAttack() error {
 			continue
 		}
 		errs = append(errs, checkText("attack.activities."+name, f.Attack.Activities[name], "{time}"))
+	}
+	return errors.Join(errs...)
+}
+
+func (f *file) checkProxy() error {
+	errs := []error{
+		checkOptional("proxy.opening", f.Proxy.Opening),
+		checkActivities("proxy.activities", f.Proxy.Activities),
+		checkOptional("proxy.explanation", f.Proxy.Explanation),
+	}
+	for _, replaced := range slices.Sorted(maps.Keys(f.Proxy.Steps)) {
+		for _, name := range []string{replaced, f.Proxy.Steps[replaced]} {
+			if len(f.Steps[name]) == 0 {
+				errs = append(errs, fmt.Errorf("proxy.steps %q: want the name of a list under steps", name))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func checkActivities(list string, activities []activity) error {
+	var errs []error
+	for i, a := range activities {
+		key := fmt.Sprintf("%s[%d]", list, i)
+		errs = append(errs, checkKinds(key, a.Kinds), checkText(key+".text", a.Text, "{time}"))
 	}
 	return errors.Join(errs...)
 }

@@ -38,6 +38,7 @@ type file struct {
 		Activities map[string]string `yaml:"activities"` // by the type of attack
 		Steps      string            `yaml:"steps"`
 	} `yaml:"attack"`
+	Proxy   proxyTexts `yaml:"proxy"`
 	Several struct {
 		Opening string `yaml:"opening"`
 		Heading string `yaml:"heading"`

@@ -29,6 +29,9 @@ func platformOf(in Infection) platform {
 	if d, ok := builtInFile().deviceOf(Infection{Family: in.Family, Reported: in.Reported}); ok {
 		return platform{steps: d.Steps, isNamed: true}
 	}
+	if in.IsProxy { // most are on Android, and a camera's steps would remove no app
+		return platform{steps: "android", isNamed: true}
+	}
 	kind := cmp.Or(string(in.Attack), in.Kind)
 	d, ok := builtInFile().deviceOf(Infection{Kind: kind, Port: in.Port})
 	if !ok || kind == flood.Rule.Name { // bots flood from every platform
@@ -93,6 +96,7 @@ func merge(newer, older Infection) Infection {
 	}
 	merged.Family = cmp.Or(newer.Family, older.Family)
 	merged.Reported = cmp.Or(newer.Reported, older.Reported)
+	merged.hasProxyFinding = newer.relays() || older.relays()
 	return merged
 }
 

@@ -57,6 +57,20 @@ attack:
     other: We have received a report that on {time}, a device on your connection attacked somebody else's computer.
   steps: attack
 
+# For proxy malware, which FlowHound knows by its name.
+proxy:
+  opening: Your internet connection appears to relay traffic for strangers.
+  # Other kinds keep their text.
+  activities:
+    - kinds: [c2, popular-server, star, fan, shared-servers, overlay, seeded, shared-peers, league]
+      text: On {time}, a device on your connection contacted a network that rents out other people's internet connections.
+    - kinds: [listed]
+      text: An organisation that tracks harmful software has told us that on {time}, a device on your connection contacted a network that rents out other people's internet connections.
+  # Follows the activity.
+  explanation: The device has software that relays traffic for strangers, so what they do online seems to come from you. Either the device is infected, or somebody has installed an app that shares your connection, such as a free VPN.
+  # The list on the right replaces that on the left.
+  steps: {android: proxy-android, computer: proxy-computer, any: proxy-any}
+
 # For findings that one device does not explain.
 several_devices:
   opening: There appear to be problems with more than one device on your internet connection. Please follow the steps for each of them.
@@ -82,7 +96,7 @@ devices:
   - guess: We cannot be sure, but it is probably your router, the box that connects you to the internet.
     steps: reset
     reported: [router, modem, mikrotik]
-    families: [vpnfilter, themoon, meris, avrecon]
+    families: [vpnfilter, themoon, meris, avrecon, ngioweb, nsocks, 5socks, anyproxy, socksescort]
   - guess: We cannot be sure, but it is probably a network drive, a box that stores your files or backups.
     steps: storage
     reported: [nas, qnap, synology]
@@ -90,7 +104,7 @@ devices:
   - guess: We cannot be sure, but it is probably an Android TV box or streaming stick, or else an Android phone or tablet.
     steps: android
     reported: [android, dalvik, tv box]
-    families: [android, badbox, badbox2, vo1d, triada, kimwolf, flubot, hummer]
+    families: [android, badbox, badbox2, vo1d, vo1d2, popa, ipidea, proxylib, triada, kimwolf, flubot, hummer]
     behaviours:
       - {kinds: [scan, brute-force, listed], ports: [5555]} # ADB
   - guess: We cannot be sure, but it is probably a Windows computer or laptop.
@@ -99,7 +113,7 @@ devices:
     families: [andromeda, gamarue, amadey, asyncrat, bumblebee, conficker, downadup, cutwail, danabot, dridex,
       emotet, heodo, gozi, icedid, lumma, necurs, njrat, nymaim, phorpiex, pikabot, pykspa, qakbot, qbot, ramnit,
       redline, remcos, sality, smokeloader, socks5systemz, tinba, tofsee, trickbot, ursnif, virut, wannacry,
-      zeroaccess, zeus]
+      zeroaccess, zeus, bunitu, ghostsocks, proxyback, socks5 systemz]
     behaviours:
       - {kinds: [scan, brute-force, listed], ports: [135, 139, 445, 1433, 3389]} # RPC, SMB, SQL Server, RDP
       - {kinds: [spam]}
@@ -153,6 +167,21 @@ steps:
     - Install all updates on your computers, phones and tablets, and remove apps that you do not know.
     - Restart your other connected devices, such as cameras, TV boxes and your router. Update each one and give it a new password, as its manual explains.
     - Change your important passwords, starting with email and banking. Use a device that you have already checked.
+  proxy-android:
+    - If you have a TV box, streaming stick or projector from a little-known brand, unplug it and stop using it. Many are sold already infected and cannot be cleaned, not even by a factory reset. Replace it with one from a well-known brand.
+    - On your phones, tablets, TVs and computers, remove apps that offer a free VPN, free films or sport, or money for sharing your connection. Everybody who uses your connection should do the same.
+    - On your other Android devices, remove all apps that did not come from the Play Store. Then open the Play Store, tap your profile picture, choose Play Protect and start a scan.
+    - Change the passwords that you have used on the affected device. Use a different device for this.
+  proxy-computer:
+    - On each of these computers, remove apps and browser extensions that offer a free VPN or money for sharing your connection, and any pirated programs.
+    - Run a full virus scan, and remove what it finds. On Windows, open Windows Security from the Start menu, and choose Virus & threat protection, Scan options, Full scan. Then install all updates.
+    - Change your important passwords, starting with email and banking. Use a different device for this, such as your phone.
+    - If you also have a TV box or streaming stick from a little-known brand, unplug it and stop using it. Many are sold with such software, and cannot be cleaned.
+  proxy-any:
+    - If you have a TV box, streaming stick or projector from a little-known brand, unplug it and stop using it. Many are sold already infected and cannot be cleaned, not even by a factory reset. Replace it with one from a well-known brand.
+    - On your phones, tablets, TVs and computers, remove apps that offer a free VPN, free films or sport, or money for sharing your connection. Everybody who uses your connection should do the same.
+    - Run a full virus scan on each of your computers, and remove what it finds.
+    - If you have found nothing, it may be your router. Contact us, and we will check it with you.
   attack:
     - Ask everybody who uses your connection whether they, or a program that they run, could have done this at that time. If so, stop it or correct the program's settings.
     - Remove apps that share your connection with strangers, such as free VPN apps. If people you do not know could be using your Wi-Fi, change its password.

@@ -55,5 +55,8 @@ func (in *Incident) othersOf(e *Event, claims []*Claim) (others []score.Part) {
 
 func withoutPseudonyms(p score.Part) score.Part {
 	sent := &flow.Evidence{Time: p.Flow.Time, Proto: p.Flow.Proto, DstPort: p.Flow.DstPort}
-	return score.Part{Kind: p.Kind, Text: p.Text, Time: sent.Time, Family: p.Family, FeedFamily: p.FeedFamily, Flow: sent}
+	return score.Part{
+		Kind: p.Kind, Text: p.Text, Time: sent.Time, Flow: sent,
+		Family: p.Family, FeedFamily: p.FeedFamily, Feeds: p.Feeds, CampaignSource: p.CampaignSource,
+	}
 }

@@ -109,6 +109,7 @@ func (e *Event) writeFinding(l *letter, p score.Part) {
 	l.line("- This host " + p.Text + ".")
 	l.field("  Seen", e.sighting(p))
 	l.field("  Malware", p.Malware())
+	l.field("  Known bots of the same botnet", p.CampaignSource)
 	l.field("  C2 server (controls the malware)", nameOf(e.Servers[p.Server]))
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
+	"github.com/flowhound/flowhound/cmd/internal/desk/report/advice"
 	"github.com/flowhound/flowhound/cmd/internal/desk/report/notice"
 	"github.com/flowhound/flowhound/detector/finding"
 )
@@ -75,6 +76,8 @@ func (e *Event) news() string {
 		return "The problem is back, after a time without a sign of it."
 	case e.Type == notice.StillInfected:
 		return "The problem is not solved: there is new evidence."
+	case advice.InfectionOf(e.Findings[0]).IsProxy:
+		return "A customer's line appears to relay traffic for strangers, by an infected device or by an app that its user has installed."
 	case e.Findings[0].Report != nil:
 		return "An outside organisation has reported a customer's traffic."
 	}
