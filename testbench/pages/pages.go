@@ -36,6 +36,7 @@ type Table struct {
 // Tables lists all tables, in the order of their pages.
 var Tables = []Table{
 	{Name: "campaigns", Page: Accuracy, measure: measureCampaigns},
+	{Name: "proxies", Page: Accuracy, measure: measureProxies},
 	{Name: "week", Page: Accuracy, hasHeadline: true, measure: measureWeek},
 	{Name: "moves", Page: Accuracy, measure: measureMoves},
 	{Name: "hosts", Page: Accuracy, hasHeadline: true, measure: measureHosts},

@@ -37,6 +37,9 @@ func (n *Network) export(v subscriber.View, length time.Duration, emit func(*flo
 	for _, l := range n.links {
 		n.play(l, length, router)
 	}
+	for _, a := range n.acts {
+		a.kind.Act(router, a.customer, begin, begin.Add(length), n.rng.Uint64())
+	}
 	// A bot scans thousands of addresses a minute. Each view gets as many of its probes as convict it.
 	const probes = 300
 	for _, l := range n.scanners {

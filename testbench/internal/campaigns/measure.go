@@ -46,11 +46,6 @@ type Result struct {
 
 // Measure runs the traffic of some time through collector and detector.
 func (n *Network) Measure(v subscriber.View, length time.Duration) (Result, error) {
-	var sinkhole []seeds.Entry
-	for a, family := range n.reported {
-		sinkhole = append(sinkhole, seeds.Entry{Prefix: netip.PrefixFrom(a, a.BitLen()), Role: wire.Infected, Family: family})
-	}
-	slices.SortFunc(sinkhole, func(a, b seeds.Entry) int { return a.Prefix.Addr().Compare(b.Prefix.Addr()) })
 	clients := map[netip.Addr][]netip.Addr{} // of the C2 servers, as the flows show them
 	for _, b := range n.botnets {
 		for _, server := range b.servers {
@@ -65,16 +60,26 @@ func (n *Network) Measure(v subscriber.View, length time.Duration) (Result, erro
 			emit(r)
 		})
 	}
-	cfg := replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: seeds.Lists{"sinkhole": sinkhole}}
-	replayed, err := replay.Run(cfg, replay.Emitted(traffic))
-	if err != nil {
-		return Result{}, err
-	}
-	said, err := truth.Analyse(replayed.Window, truth.Replayed)
+	said, err := n.analyse(traffic)
 	if err != nil {
 		return Result{}, err
 	}
 	return n.judge(said, clients), nil
+}
+
+// analyse returns what FlowHound says of some traffic, given the sinkhole's report.
+func (n *Network) analyse(traffic func(emit func(*flow.Record))) (*truth.Report, error) {
+	var sinkhole []seeds.Entry
+	for a, family := range n.reported {
+		sinkhole = append(sinkhole, seeds.Entry{Prefix: netip.PrefixFrom(a, a.BitLen()), Role: wire.Infected, Family: family})
+	}
+	slices.SortFunc(sinkhole, func(a, b seeds.Entry) int { return a.Prefix.Addr().Compare(b.Prefix.Addr()) })
+	cfg := replay.Config{Customers: []netip.Prefix{subscriber.Network}, Feeds: seeds.Lists{"sinkhole": sinkhole}}
+	replayed, err := replay.Run(cfg, replay.Emitted(traffic))
+	if err != nil {
+		return nil, err
+	}
+	return truth.Analyse(replayed.Window, truth.Replayed)
 }
 
 func (n *Network) judge(said *truth.Report, clients map[netip.Addr][]netip.Addr) (r Result) {
@@ -93,17 +98,23 @@ func (n *Network) judge(said *truth.Report, clients map[netip.Addr][]netip.Addr)
 	for _, b := range n.botnets {
 		r.Found = append(r.Found, n.isFound(b, trueCases, clients))
 	}
+	r.Convicted, r.Watched = n.countListed(said)
+	return r
+}
+
+// countListed returns [Result.Convicted] and [Result.Watched].
+func (n *Network) countListed(said *truth.Report) (convicted, watched int) {
 	for a, entry := range said.Entries {
 		isBot := slices.ContainsFunc(n.botnets, func(b botnet) bool { return slices.Contains(b.bots, a) })
 		switch {
 		case n.isKnown(a):
 		case entry.List() == score.Infected:
-			r.Convicted++
+			convicted++
 		case !isBot:
-			r.Watched++
+			watched++
 		}
 	}
-	return r
+	return convicted, watched
 }
 
 // hasMainlyC2 reports whether most outside hosts of a case are C2 servers. Of a campaign, the candidates count.

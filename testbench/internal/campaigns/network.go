@@ -51,8 +51,10 @@ type botnet struct {
 type Network struct {
 	rng       *rand.Rand
 	customers int
-	outside   uint32 // hosts until now
+	outside   uint32           // hosts until now
+	sites     []netip.AddrPort // of the web, the most popular first
 	links     []link
+	acts      []act
 	botnets   []botnet
 	scanners  []link                // each with the port that it scans
 	reported  map[netip.Addr]string // by a sinkhole, with the family
@@ -127,11 +129,11 @@ func (n *Network) highPort() uint16 { return uint16(1024 + n.rng.IntN(29_000)) }
 // browse gives each customer 20 web sites, by Zipf's law.
 func (n *Network) browse() {
 	const favourites = 20
-	sites := n.newServers(20_000, 443)
+	n.sites = n.newServers(20_000, 443)
 	for i := range n.customers {
 		for range favourites {
-			rank := int(math.Pow(float64(len(sites)), n.rng.Float64()))
-			n.links = append(n.links, link{subscriber.Address(i), sites[rank-1], browsing})
+			rank := int(math.Pow(float64(len(n.sites)), n.rng.Float64()))
+			n.links = append(n.links, link{subscriber.Address(i), n.sites[rank-1], browsing})
 		}
 	}
 }

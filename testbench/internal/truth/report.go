@@ -31,8 +31,9 @@ type Case struct {
 	Summary finding.Summary
 	Hosts   []netip.Addr
 	// Servers has the class of each server of a campaign.
-	Servers map[netip.Addr]group.Class
-	Beacon  bool // the case is a shared beacon or a fan-out beacon
+	Servers  map[netip.Addr]group.Class
+	Proposed []netip.Addr // the servers that a default verdict would confirm, once for each port
+	Beacon   bool         // the case is a shared beacon or a fan-out beacon
 }
 
 // Alerts reports whether the case raises an alert.
@@ -80,6 +81,9 @@ func FromEpoch(e *epoch.Epoch, lists *score.Lists, addressOf func(flow.Host) net
 			c.Servers = map[netip.Addr]group.Class{}
 			for _, s := range g.Campaign.Servers {
 				c.Servers[addressOf(s.Host)] = s.Class
+			}
+			for _, s := range g.Campaign.Proposed() {
+				c.Proposed = append(c.Proposed, addressOf(s.Host))
 			}
 		}
 		r.Cases = append(r.Cases, c)
