@@ -8,6 +8,16 @@ import (
 	"github.com/flowhound/flowhound/detector/group"
 )
 
+// Seeders on one port exchange short messages with most of their many peers, as the clients of no pool do.
+func TestSeedersOnOnePort(t *testing.T) {
+	f := finding.Facts{Pairs: 1000, Main: 1000, Flow: 3000, Service: finding.Service{Proto: tcp, Port: 6000}, Uploads: true}
+	f.Kind = "shared-peers"
+	f.Shared = &group.Shared{Customers: 40, Peers: 1000, Partners: 30, Bulk: 40}
+	if got := Judge(f).Level; got != finding.Harmless {
+		t.Errorf("got %q, want %q", got, finding.Harmless)
+	}
+}
+
 // Uploads to one service are no file sharing, and no reason for an alert either.
 func TestUploadsAreNoFileSharing(t *testing.T) {
 	const clients, servers, each = 40, 400, 30

@@ -117,13 +117,13 @@ func unlessPool(i finding.Indicator) finding.Indicator {
 	return i
 }
 
-// isUploadPool reports whether a group is a pool whose clients upload to one service. That is no file sharing.
-func isUploadPool(f *finding.Facts) bool { return f.Uploads && IsPool(f) }
+// IsUploadPool reports whether a group is a pool whose clients upload to one service. That is no file sharing.
+func IsUploadPool(f *finding.Facts) bool { return f.Uploads && IsPool(f) }
 
 // unlessUploadPool returns an indicator that does not hold for such a pool.
 func unlessUploadPool(i finding.Indicator) finding.Indicator {
 	holds := i.Holds
-	i.Holds = func(f *finding.Facts) bool { return !isUploadPool(f) && holds(f) }
+	i.Holds = func(f *finding.Facts) bool { return !IsUploadPool(f) && holds(f) }
 	return i
 }
 

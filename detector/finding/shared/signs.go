@@ -85,9 +85,9 @@ func movesData(s *group.Shared) bool {
 	return s.Bulk > 0 && moversOneIn*s.Bulk >= s.Customers || s.Movers > 0 && float64(s.Movers) >= all*(s.UsualMovers+(1-s.UsualMovers)/moversOneIn)
 }
 
-// mayShareFiles reports whether a group moves data in another way than by uploads to one service. Those may be a
+// mayShareFiles reports whether a group moves data in another way than by uploads to a pool. Those may be a
 // proxy's or a camera's, so they speak neither for the group nor against it.
-func mayShareFiles(f *finding.Facts) bool { return movesData(of(f)) && !f.Uploads }
+func mayShareFiles(f *finding.Facts) bool { return movesData(of(f)) && !p2p.IsUploadPool(f) }
 
 // knownProgram reports whether the ports tell the program. A quarter of BitTorrent's nodes keep a default port.
 func knownProgram(f *finding.Facts) bool {
