@@ -8,13 +8,45 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 )
 
+// campaignGroup is the group of a campaign.
+type campaignGroup struct {
+	group.Group
+	isFleet bool // see [neighbourhood.isFleet]
+}
+
+// isFleet reports whether the servers of a campaign are the gateways of proxies: most clients upload to them, and
+// hardly any data come back.
+func (h *neighbourhood) isFleet(c *campaign.Campaign) bool {
+	uploads := func(client int32) bool {
+		var traces serveruse.Traces
+		for _, l := range h.linksIn(c, client) {
+			traces = append(traces, l.Trace)
+		}
+		return traces.AreOneWayUp()
+	}
+	return most(c.Clients, uploads)
+}
+
+// dropVisitors takes the clients out of a campaign that are no proxies, and only use the sites that proxies scrape.
+func (h *neighbourhood) dropVisitors(in *campaign.Graph, c *campaign.Campaign) {
+	leadsToNoSite := func(l userLink) bool { return !in.Server(l.Server).MayBeScraped }
+	isVisitor := func(client int32) bool {
+		if h.users[client].MayRelay || has(c.Bots, client) {
+			return false
+		}
+		return !slices.ContainsFunc(h.linksIn(c, client), leadsToNoSite)
+	}
+	c.Clients = slices.DeleteFunc(c.Clients, isVisitor)
+}
+
 // group returns a campaign as a group of its servers and their clients, without its Hosts.
-func (h *neighbourhood) group(c *campaign.Campaign, o origin) group.Group {
+func (h *neighbourhood) group(in *campaign.Graph, c *campaign.Campaign, o origin) group.Group {
 	g := group.Group{Kind: Servers, Gain: c.Gain}
 	g.Campaign = &group.Campaign{
-		Servers: h.serversOf(c), Source: o.Text,
+		Servers: h.serversOf(in, c), Source: o.Text,
 		Clients: len(c.Clients), Bots: len(c.Bots), Expected: c.Expected, AllBots: c.AllBots,
 		Along: h.countWithAttack(c), Flooding: h.countFlooding(c), IsLead: c.IsLead(),
 	}
@@ -58,7 +90,7 @@ func (h *neighbourhood) linksIn(c *campaign.Campaign, client int32) []userLink {
 }
 
 // serversOf returns the ports on which the servers that a campaign names have clients.
-func (h *neighbourhood) serversOf(c *campaign.Campaign) []group.Server {
+func (h *neighbourhood) serversOf(in *campaign.Graph, c *campaign.Campaign) []group.Server {
 	type port struct {
 		server  int32
 		service finding.Service
@@ -76,6 +108,7 @@ func (h *neighbourhood) serversOf(c *campaign.Campaign) []group.Server {
 			s.Proto = l.Service.Proto
 			s.Port = l.Service.Port
 			s.Class = class
+			s.Use = in.Server(l.Server).Use
 			s.Clients++
 			if has(c.Bots, int32(client)) {
 				s.Bots++

@@ -5,6 +5,8 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 )
 
 // graph returns the graph of the users and of the servers, ports and twins, which it numbers in this order. With
@@ -19,19 +21,19 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 			twinsOf[host] = int32(firstTwins + i)
 		}
 	}
-	links := make([]paces, len(all))
+	links := make([]serveruse.Traces, len(all))
 	of := make([][]int32, len(h.users))
 	for c, u := range h.users {
 		tie := func(number int32, l userLink) {
 			if !slices.Contains(of[c], number) {
 				of[c] = append(of[c], number)
-				links[number][l.Pace]++
+				links[number] = append(links[number], u.traceOf(l))
 			}
 		}
 		of[c] = make([]int32, 0, len(u.Links))
 		for _, l := range u.Links {
 			of[c] = append(of[c], l.Server)
-			links[l.Server][l.Pace]++
+			links[l.Server] = append(links[l.Server], u.traceOf(l))
 			if place, isPort := slices.BinarySearchFunc(h.ports, l.Service, finding.Service.Compare); isPort {
 				port := int32(len(h.servers) + place)
 				all[port].Hosts = append(all[port].Hosts, l.Server)
@@ -46,17 +48,22 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 		s := &all[i]
 		switch {
 		case i < len(h.servers):
-			h.describeHost(s, int32(i), links[i].sum())
+			h.describeHost(s, int32(i), len(links[i]))
 		case i < firstTwins:
 			slices.Sort(s.Hosts)
 			s.Hosts = slices.Compact(s.Hosts)
-			s.Hidden = max(0, h.OnPort[h.ports[i-len(h.servers)]]-links[i].sum())
+			s.Hidden = max(0, h.OnPort[h.ports[i-len(h.servers)]]-len(links[i]))
 		default:
 			for _, host := range s.Hosts {
 				s.Hidden += all[host].Hidden
 			}
 		}
-		s.Pace = links[i].median()
+		s.Use = links[i].Use()
+		s.IsSteady = links[i].AreSteady()
+		s.MayBeScraped = links[i].MayBeScraped()
+		if s.IsConfirmed && !s.Use.IsEvidence() { // a person knows more
+			s.Use, s.MayBeScraped = group.UseNotJudged, false
+		}
 		s.IsBarred = s.IsBarred || onlyAsked && !h.isAsked(int32(i))
 	}
 	return campaign.New(of, all, h.census())

@@ -91,6 +91,7 @@ func (u user) with(other user) user {
 	u.Origins = slices.Concat(u.Origins, other.Origins)
 	u.Links = distinctLinks(slices.Concat(u.Links, other.Links))
 	u.Flood = cmp.Or(u.Flood, other.Flood)
+	u.MayRelay = u.MayRelay || other.MayRelay
 	return u
 }
 
@@ -102,8 +103,7 @@ func (u user) eachHost() []user {
 	return u.hosts
 }
 
-// distinctLinks orders links by their server, and keeps the first to each. A link to a listed web server
-// comes twice: from the activity, and from the view.
+// distinctLinks orders links by their server, and keeps the first to each.
 func distinctLinks(links []userLink) []userLink {
 	slices.SortStableFunc(links, func(a, b userLink) int { return cmp.Compare(a.Server, b.Server) })
 	return slices.CompactFunc(links, func(a, b userLink) bool { return a.Server == b.Server })

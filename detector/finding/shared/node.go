@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -53,7 +54,7 @@ func (n *node) usage() usage {
 		if !n.View.Has(x, graph.Customer) {
 			continue
 		}
-		uses = n.usesOf(x, uses)
+		uses = n.usesOf(x, uses, false)
 		u.Links += len(uses)
 		ports = ports[:0]
 		for _, use := range uses {
@@ -116,9 +117,10 @@ func (n *node) sight(r request) (s sight) {
 		u := user{Member: n.Member(x), Origins: n.originsOf(x), Flood: n.bots[x].raid()}
 		u.Seed = n.IsSeed(x)
 		u.Customer = true
+		u.MayRelay = serveruse.MayRelay(n.Window, x)
 		history := n.historyOf(x)
 		treatment, isTreated := n.treatmentOf(x)
-		uses = n.usesOf(x, uses)
+		uses = n.usesOf(x, uses, true)
 		for _, use := range uses {
 			index, isKnown := indexes[use.host]
 			if !isKnown {
@@ -127,7 +129,7 @@ func (n *node) sight(r request) (s sight) {
 				s.Servers = append(s.Servers, n.server(use.host))
 				isAsked = append(isAsked, r.hasHost(n.View.Host(use.host)))
 			}
-			l := userLink{Server: index, Service: use.service, Pace: use.pace, OwnPort: use.ownPort}
+			l := userLink{Server: index, Service: use.service, Trace: use.trace, OwnPort: use.ownPort}
 			l.IsWithAttack = n.beganWithAttack(history, use)
 			l.MayFollowNotice = isTreated && n.mayFollowNotice(x, use, treatment, history)
 			if use.service == anyWeb && isAsked[index] {

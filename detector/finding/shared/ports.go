@@ -94,6 +94,7 @@ func (h *neighbourhood) hostsOfManyPorts() map[finding.Service][]int32 {
 			hosts[port] = append(hosts[port], int32(host))
 		}
 	}
-	maps.DeleteFunc(hosts, func(_ finding.Service, on []int32) bool { return len(on) > campaign.MostServers })
+	const mostTwins = 200 // each two of them are compared
+	maps.DeleteFunc(hosts, func(_ finding.Service, on []int32) bool { return len(on) > mostTwins })
 	return hosts
 }

@@ -13,11 +13,12 @@ import (
 // withCampaigns returns some groups with those of campaigns, so that one botnet is one group. A campaign
 // that is no lead replaces a group that is no more than its servers and their clients. It gives way to a P2P network, whose
 // known bots share their peers too. confirmed are the bots of confirmed cases.
-func withCampaigns(groups, campaigns []group.Group, confirmed []flow.Host) []group.Group {
+func withCampaigns(groups []group.Group, campaigns []campaignGroup, confirmed []flow.Host) []group.Group {
 	var kept []group.Group
 	for i := range campaigns {
-		c := &campaigns[i]
-		if slices.ContainsFunc(groups, func(g group.Group) bool { return isPartOfP2P(c, &g, confirmed) }) {
+		c := &campaigns[i].Group
+		isItsNetwork := func(g group.Group) bool { return isPartOfP2P(&campaigns[i], &g, confirmed) }
+		if campaigns[i].isSwarm() || slices.ContainsFunc(groups, isItsNetwork) {
 			continue
 		}
 		isWithinCase := func(g group.Group) bool { return covered(&g, c) > 0.5 && !standsFor(c, &g) }
@@ -40,9 +41,9 @@ func standsFor(c, g *group.Group) bool {
 	return share > 0.5 && !hasOtherLinks
 }
 
-// isPartOfP2P reports whether most servers and clients of a campaign are in a group that is no pool of servers, or that a
+// isPartOfP2P reports whether most servers and clients of a campaign are in a group that is no pool of servers or gateways, or that a
 // person has confirmed as a P2P botnet.
-func isPartOfP2P(c, g *group.Group, confirmed []flow.Host) bool {
+func isPartOfP2P(c *campaignGroup, g *group.Group, confirmed []flow.Host) bool {
 	isInGroup := func(h flow.Host) bool {
 		_, found := placeOf(g.Members, h)
 		return found
@@ -57,17 +58,28 @@ func isPartOfP2P(c, g *group.Group, confirmed []flow.Host) bool {
 	if !most(clients, func(m group.Member) bool { return isInGroup(m.Host) }) {
 		return false
 	}
-	peers, sides := peersIn(g, c)
+	peers, sides := peersIn(g, &c.Group)
 	isConfirmedPeer := func(h flow.Host) bool { return peers[h] }
 	if slices.ContainsFunc(confirmed, isConfirmedPeer) {
 		return true
 	}
+	f := finding.Facts{Shared: cmp.Or(g.Shared, sides), FixedPorts: haveFixedPorts(servers)}
+	return !c.isFleet && !p2p.IsPool(&f)
+}
+
+// isSwarm reports whether the servers of a campaign are peers: very many, and each on a port of its own.
+func (c *campaignGroup) isSwarm() bool {
+	const leastPeers = 200
+	servers := c.Campaign.Main()
+	return countHosts(servers) > leastPeers && !haveFixedPorts(servers) && !c.isFleet
+}
+
+func haveFixedPorts(servers []group.Server) bool {
 	ports := map[uint16]bool{}
 	for _, s := range servers {
 		ports[s.Port] = true
 	}
-	f := finding.Facts{Shared: cmp.Or(g.Shared, sides), FixedPorts: 2*len(ports) <= len(servers)}
-	return !p2p.IsPool(&f)
+	return 2*len(ports) <= len(servers)
 }
 
 // peersIn returns the hosts that the clients of a campaign are linked with in a group, and their numbers. A

@@ -30,7 +30,7 @@ const (
 type Search struct {
 	// Both are the leader's, from Read until Find.
 	*network
-	campaigns []group.Group
+	campaigns []campaignGroup
 }
 
 // Kinds implements [finding.Search].

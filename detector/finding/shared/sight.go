@@ -8,6 +8,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -54,8 +55,21 @@ type user struct {
 	Origins []origin
 	Links   []userLink
 	Flood   raid // zero if it has no such finding
+	// MayRelay is [serveruse.MayRelay].
+	MayRelay bool
 
 	hosts []user // those of which the leader has made it, if they are several
+}
+
+// traceOf returns that of one of its links, with what is known of the user.
+func (u *user) traceOf(l userLink) serveruse.Trace {
+	if len(u.Origins) > 0 {
+		l.Trace.Facts |= serveruse.ByKnownBot
+	}
+	if u.MayRelay {
+		l.Trace.Facts |= serveruse.ByRelay
+	}
+	return l.Trace
 }
 
 // raid is a flood of one victim in one slice.
@@ -68,7 +82,7 @@ type userLink struct {
 	Server int32 // its index
 	// Service is [anyWeb] for any web port, unless the host was asked for.
 	Service      finding.Service
-	Pace         campaign.Pace
+	Trace        serveruse.Trace
 	OwnPort      uint16 // the user's, if it may be the server
 	IsWithAttack bool   // see [node.beganWithAttack]
 
@@ -103,7 +117,7 @@ func (s sight) check() error {
 	}
 	for _, u := range s.Users {
 		for _, l := range u.Links {
-			if l.Server < 0 || int(l.Server) >= len(s.Servers) || l.Pace >= campaign.Paces {
+			if l.Server < 0 || int(l.Server) >= len(s.Servers) {
 				return errBounds
 			}
 		}

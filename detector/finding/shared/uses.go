@@ -4,70 +4,99 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
-	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/graph"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// anyWeb stands for all web ports of a server. The view does not keep the port of a link to a popular one.
+// anyWeb stands for all web ports of a server.
 var anyWeb = finding.Service{Proto: finding.TCP, Port: 443}
 
 // serverUse is a customer's link to a host that may be its C2 server.
 type serverUse struct {
 	host    graph.Vertex
 	service finding.Service // anyWeb for a web port
-	first   flow.Slice      // see [finding.Link.First]; 0 for a visit
+	first   flow.Slice      // see [finding.Link.First]; 0 for a popular web server
 	// began is the slice in which the link began, 0 if the flows do not tell.
 	began   flow.Slice
-	pace    campaign.Pace
+	trace   serveruse.Trace
 	ownPort uint16 // the customer's, if it may be the server
 }
 
-// mostLoneHosts bounds the hosts that only one customer uses, and that count for their ports. A customer with more
-// runs a P2P program.
-const mostLoneHosts = 16
+// mostLoneHosts and mostLonePorts bound the hosts that only one customer uses, and that count for their ports. A
+// customer with more runs a P2P program.
+const mostLoneHosts, mostLonePorts = 128, 16
 
-// usesOf returns the links of a customer that may lead to its C2 server, in the memory of room.
-func (n *node) usesOf(x graph.Vertex, room []serverUse) []serverUse {
-	uses, bot := room[:0], n.bots[x]
-	lone := 0
+// loneHosts counts those of one customer.
+type loneHosts struct {
+	hosts int
+	ports []finding.Service
+}
+
+func (lone *loneHosts) add(port finding.Service) {
+	lone.hosts++
+	if !slices.Contains(lone.ports, port) {
+		lone.ports = append(lone.ports, port)
+	}
+}
+
+func (lone *loneHosts) areTooMany() bool {
+	return lone.hosts > mostLoneHosts || len(lone.ports) > mostLonePorts
+}
+
+// usesOf returns the links of a customer that may lead to its C2 server, in the memory of room. A count of
+// all customers' links does without their traces.
+func (n *node) usesOf(x graph.Vertex, room []serverUse, withTraces bool) []serverUse {
+	uses, bot, sends := room[:0], n.bots[x], n.Sends(x)
+	add := func(l finding.Link, use serverUse) {
+		if withTraces {
+			use.trace = serveruse.TraceOf(l)
+		}
+		uses = append(uses, use)
+	}
+	takeVisit := func(l finding.Link) {
+		if sends && !n.hasFeedCase(l.Peer(), anyWeb) {
+			add(l, serverUse{host: l.Peer(), service: anyWeb})
+		}
+	}
+	var lone loneHosts
 	take := func(l finding.Link, ownPort uint16) {
+		// A case has its web servers watched, which must not change what the next search finds.
+		if n.peers.popularWeb.Has(l.Peer()) && l.Service().Layer() == graph.Web {
+			takeVisit(l)
+			return
+		}
 		isShared := n.peers.shared.Has(l.Peer())
-		mayTie := isShared || lone <= mostLoneHosts && n.countsByPort(bot, l)
+		mayTie := isShared || !lone.areTooMany() && n.countsByPort(bot, l)
 		if !mayTie || !n.mayBeControl(x, bot, l) {
 			return
 		}
 		if !isShared {
-			lone++
+			lone.add(l.Service())
 		}
-		uses = append(uses, useOf(l, ownPort))
+		add(l, useOf(l, ownPort))
 	}
 	for l := range n.Links(x).All() {
-		// A case has its web servers watched, which must not change what the next search finds.
-		isOnlyWatched := n.peers.popularWeb.Has(l.Peer()) && l.Service().Layer() == graph.Web && !n.IsListed(l.Peer())
-		if !isOnlyWatched {
-			take(l, 0)
-		}
+		take(l, 0)
 	}
-	sends := n.Sends(x)
 	for l, ownPort := range n.UnsureLinks(x, n.peers.shared.Has) {
 		// The victim of a flood sends its SYN-ACKs to unused addresses too.
 		if sends || l.Handshake() == finding.AnswerNo {
 			take(l, ownPort)
 		}
 	}
-	if lone > mostLoneHosts {
+	for l := range n.VisitLinks(x, n.peers.popularWeb.Has) {
+		takeVisit(l)
+	}
+	if lone.areTooMany() {
 		uses = slices.DeleteFunc(uses, func(use serverUse) bool { return !n.peers.shared.Has(use.host) })
 	}
-	if !sends {
-		return uses
-	}
-	return n.appendPopularWeb(x, uses)
+	return uses
 }
 
 func useOf(l finding.Link, ownPort uint16) serverUse {
-	use := serverUse{host: l.Peer(), service: l.Service(), first: l.First(), pace: paceOf(l), ownPort: ownPort}
+	use := serverUse{host: l.Peer(), service: l.Service(), first: l.First(), ownPort: ownPort}
 	if l.Service().Layer() == graph.Web {
 		use.service = anyWeb
 	}
@@ -84,19 +113,8 @@ func (n *node) countsByPort(bot *knownBot, l finding.Link) bool {
 	return hasTraffic && n.Peers(l.Peer()) == 1 && isTelling(l.Service()) && !bot.scans(l.Service())
 }
 
-// appendPopularWeb appends the web links of a customer that the activity leaves out as visits.
-func (n *node) appendPopularWeb(x graph.Vertex, uses []serverUse) []serverUse {
-	for _, p := range n.View.Of(x) {
-		y := p.Vertex()
-		if p.Layer() == graph.Web && n.peers.popularWeb.Has(y) && !n.hasFeedCase(y, anyWeb) {
-			uses = append(uses, serverUse{host: y, service: anyWeb, pace: campaign.UnknownPace})
-		}
-	}
-	return uses
-}
-
 // lasts reports whether a link was used in more than one slice.
-func lasts(l finding.Link) bool { return l.Last() > l.First() }
+func lasts(l finding.Link) bool { return l.Last() > l.First() || l.Held() > 0 }
 
 // mayBeControl reports whether a link of a customer may lead to a C2 server that no feed lists. Clients of DNS and
 // NTP go where they are sent. A single failed attempt is a probe, while a bot keeps trying a dead server. The bot
@@ -113,7 +131,7 @@ func (n *node) mayBeControl(x graph.Vertex, bot *knownBot, l finding.Link) bool 
 	if isProbe || n.hasFeedCase(l.Peer(), l.Service()) {
 		return false
 	}
-	return bot == nil || !n.isAttack(x, l) && !bot.isRole(l.Service())
+	return bot == nil || !n.isAttack(x, l) && !bot.isRole(l)
 }
 
 // hasFeedCase reports whether a feed lists a service of a host as C2, so that its clients have their case.
@@ -130,6 +148,13 @@ func (n *node) hasFeedCase(server graph.Vertex, s finding.Service) bool {
 }
 
 // isRole reports whether a known bot may be listed for using a service, as mail servers and Tor relays are.
-func (bot *knownBot) isRole(s finding.Service) bool {
-	return bot.sources == 1<<listed && (s.IsRelayed() || s.Swarm())
+func (bot *knownBot) isRole(l finding.Link) bool {
+	s := l.Service()
+	if bot.sources != 1<<listed {
+		return false
+	}
+	if s.Layer() == graph.Names { // a resolver asks briefly, and for more than it sends
+		return !serveruse.TraceOf(l).IsTunnel()
+	}
+	return s.IsRelayed() || s.Swarm()
 }

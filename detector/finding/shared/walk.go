@@ -6,7 +6,6 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
-	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/round"
 )
 
@@ -27,7 +26,7 @@ const (
 )
 
 // walk returns a group for each campaign to the leader.
-func (n *node) walk() ([]group.Group, error) {
+func (n *node) walk() ([]campaignGroup, error) {
 	if n.Customers() == 0 { // nobody can tell servers from clients
 		return nil, nil
 	}
@@ -42,7 +41,7 @@ func (n *node) walk() ([]group.Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	var campaigns []group.Group
+	var campaigns []campaignGroup
 	next := seen.propose()
 	for requests := 1; requests <= mostRequests; requests++ {
 		asked, err := round.Announce(n.Ring, n.Ring.Leader, next, func(request) error { return nil })
@@ -108,9 +107,10 @@ func (h *neighbourhood) propose() request {
 
 // search returns a group for each campaign. If these have servers that were not asked for, it returns the
 // next request instead. The last search leaves such servers out.
-func (h *neighbourhood) search(isLast bool) (groups []group.Group, next request) {
+func (h *neighbourhood) search(isLast bool) (groups []campaignGroup, next request) {
 	origins, sources := h.sources()
-	found := h.graph(isLast).Find(sources)
+	g := h.graph(isLast)
+	found := g.Find(sources)
 	var missing []int32
 	for _, c := range found {
 		missing = slices.AppendSeq(append(missing, c.Ports...), maps.Keys(c.Classes))
@@ -119,7 +119,9 @@ func (h *neighbourhood) search(isLast bool) (groups []group.Group, next request)
 		return nil, h.asked.with(h.requestFor(missing))
 	}
 	for i := range found {
-		groups = append(groups, h.group(&found[i], origins[found[i].Source]))
+		c := &found[i]
+		h.dropVisitors(g, c)
+		groups = append(groups, campaignGroup{h.group(g, c, origins[c.Source]), h.isFleet(c)})
 	}
 	return groups, request{}
 }

@@ -8,32 +8,47 @@ import (
 	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
-// mostShared bounds the shared servers that a campaign names.
-const mostShared = 3
+// Beside its own servers, a campaign names up to mostShared shared ones, and mostOthers that only bots use.
+const mostShared, mostOthers = 3, 100
 
 // classOf returns the class of a server, unless it is shared: that takes a campaign to compare with.
 func (f *finder) classOf(server int32) group.Class {
 	s := &f.Graph.servers[server]
-	// All bots of a botnet may scan. But a server that only listed hosts poll is as likely what listed them.
-	controlsAll := s.Pace == Steady && !f.source.IsList
 	switch {
 	case s.IsSinkhole:
 		return group.Sinkhole
-	case !s.IsConfirmed && !controlsAll && f.hasOnlyKnownBots(server):
+	case s.IsConfirmed:
+		return group.Candidate
+	case !s.Use.IsEvidence():
+		return group.BotsOnly
+	case f.hasOnlyKnownBots(server) && !f.mayControlAll(s):
 		return group.BotsOnly
 	}
 	return group.Candidate
 }
 
-// hasOnlyKnownBots reports whether nearly all clients of a server are known bots. A victim has some visitors too.
-func (f *finder) hasOnlyKnownBots(server int32) bool {
-	const visitorsOneIn = 5
-	known := f.countKnown(server)
-	return known >= LeastBots && visitorsOneIn*(f.clients(server)-known) <= f.clients(server)
+// mayControlAll reports whether a server without quiet clients is a candidate. All bots of a botnet may scan. But a
+// server that only listed hosts poll is as likely what listed them, unless they work for it.
+func (f *finder) mayControlAll(s *Server) bool {
+	if f.source.IsList {
+		return s.IsSteady && s.Use == group.UseUploads
+	}
+	return s.IsSteady
 }
 
-func (f *finder) countKnown(server int32) (known int) {
-	for _, c := range f.with[server] {
+// hasOnlyKnownBots reports whether nearly all clients of a server are known bots.
+func (f *finder) hasOnlyKnownBots(server int32) bool {
+	return tally{f.clients(server), f.countKnown(f.with[server])}.hasOnlyBots()
+}
+
+// hasOnlyBots reports whether nearly all clients are known bots. A victim has some visitors too.
+func (t tally) hasOnlyBots() bool {
+	const visitorsOneIn = 5
+	return t.bots >= LeastBots && visitorsOneIn*(t.clients-t.bots) <= t.clients
+}
+
+func (f *finder) countKnown(clients []int32) (known int) {
+	for _, c := range clients {
 		if f.isKnown[c] || f.isBot[c] {
 			known++
 		}
@@ -46,68 +61,79 @@ func (f *finder) countKnown(server int32) (known int) {
 func (f *finder) hasUsableClass(server int32) bool {
 	switch f.classOf(server) {
 	case group.Candidate:
-		return true
+		return !f.repeatsCase(server)
 	case group.Sinkhole:
-		return f.takesAll && f.countKnown(server) < len(f.with[server])
+		return f.takesAll && f.countKnown(f.with[server]) < len(f.with[server])
+	}
+	// The sites that proxies scrape are the last way to the others. With a known gateway they are no news.
+	if f.Graph.servers[server].MayBeScraped && f.source.IsByServer {
+		return false
 	}
 	return f.takesAll
+}
+
+// repeatsCase reports whether a server leads to no quiet client, and most of its known bots have a campaign.
+func (f *finder) repeatsCase(server int32) bool {
+	inCase := 0
+	for _, c := range f.with[server] {
+		if f.hasCase[c] && f.isBot[c] {
+			inCase++
+		}
+	}
+	return 2*inCase > f.clients(server) && f.hasOnlyKnownBots(server)
 }
 
 // classify sets the classes of a campaign. A sinkhole of its bots joins it.
 func (f *finder) classify(c *Campaign) {
 	f.begin(&f.sources[c.Source], c.Bots)
 	f.become(c.Servers)
+	f.keepOneClass()
 	c.Classes = map[int32]group.Class{}
 	for _, server := range c.Servers {
-		c.Classes[server] = f.classOf(server)
-	}
-	f.markPassing(c)
-	shared := 0
-	for _, server := range f.tiedHosts() {
-		class := f.classOf(server)
-		// A report may name a CDN that the C2 server hides behind.
-		hasOtherUsers := class == group.Sinkhole && f.tieOf(server).dilutes
-		switch {
-		case len(c.Classes) >= MostServers:
-		case class != group.Candidate && !hasOtherUsers:
-			c.Classes[server] = class
-			f.isTaken[server] = true
-		case shared < mostShared:
-			c.Classes[server] = group.SharedServer
-			shared++
+		f.isTaken[server] = f.has[server]
+		if f.has[server] {
+			c.Classes[server] = f.classOf(server)
 		}
+	}
+	room := map[group.Class]int{group.SharedServer: mostShared, group.BotsOnly: mostOthers, group.Sinkhole: mostOthers}
+	for _, server := range f.tiedHosts() {
+		class := f.classBeside(server)
+		if room[class] == 0 || len(c.Classes) >= MostServers {
+			continue
+		}
+		room[class]--
+		c.Classes[server] = class
+		f.isTaken[server] = class != group.SharedServer
 	}
 	f.addSinkholes(c)
 	f.describe(c)
 }
 
-// markPassing takes the candidates out of the set that the bots use once, while they come back to others. A loader,
-// a service that tells a bot its address and the sites that a proxy visits look like that.
-func (f *finder) markPassing(c *Campaign) {
-	var lasting, passing []int32
-	hasReturns := false
-	for _, server := range f.servers {
-		s := &f.Graph.servers[server]
-		if s.Pace == Once && !s.IsConfirmed && c.Classes[server] == group.Candidate {
-			passing = append(passing, server)
-			continue
-		}
-		lasting = append(lasting, server)
-		hasReturns = hasReturns || s.Pace >= Repeated && c.Classes[server] == group.Candidate
+// keepOneClass leaves the set its candidates if these have most of its clients, and else its other servers. A case
+// is about the one or the other, see [group.Campaign.IsMain].
+func (f *finder) keepOneClass() {
+	all, clients := slices.Clone(f.servers), f.size()
+	without := func(class group.Class) []int32 {
+		return slices.DeleteFunc(slices.Clone(all), func(server int32) bool { return f.classOf(server) == class })
 	}
-	if !hasReturns {
-		return
+	f.become(without(group.BotsOnly))
+	if 2*f.size() <= clients {
+		f.become(without(group.Candidate))
 	}
-	f.become(lasting)
-	var needed []int32
-	for _, server := range passing {
-		if bringsClients := 10*f.own(server).clients > f.clients(server); bringsClients {
-			needed = append(needed, server)
-		} else {
-			c.Classes[server] = group.BotsOnly
-		}
+}
+
+// classBeside returns the class of a server that shares the clients of the set, and is not in it.
+func (f *finder) classBeside(server int32) group.Class {
+	class, t := f.classOf(server), f.tieOf(server)
+	switch {
+	case class == group.Candidate:
+		return group.SharedServer
+	case class == group.Sinkhole && t.dilutes: // a report may name a CDN that the C2 server hides behind
+		return group.SharedServer
+	case class == group.BotsOnly && t.share < tight && !f.hasOnlyKnownBots(server):
+		return group.SharedServer
 	}
-	f.become(append(lasting, needed...))
+	return class
 }
 
 // addSinkholes adds the sinkholes among the classes of a campaign to the set. The known bots that they bring count.

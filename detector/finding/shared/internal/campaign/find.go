@@ -43,11 +43,12 @@ const (
 // bot counts for one too: once its C2 server is found, it says nothing of its vendor's cloud.
 //
 // Victims, loaders and sinkholes have more known bots than any C2 server. So they come last, for the known bots
-// that no candidate explains.
+// that no candidate explains. A candidate that only known bots use may be their loader, and explains none away.
 func (g *Graph) Find(sources []Source) []Campaign {
 	f := newFinder(g, sources)
 	found, leads := f.findAll()
-	isExplained := slices.Clone(f.isExplained)
+	isExplained := slices.Clone(f.hasCase)
+	copy(f.isExplained, f.hasCase)
 	f.takesAll = true
 	others, _ := f.findAll()
 	f.isExplained = isExplained
@@ -64,7 +65,8 @@ type finder struct {
 	sources     []Source
 	isKnown     []bool // by client: it is a known bot of any source, and not by its server
 	isTaken     []bool // by server
-	isExplained []bool // by client
+	hasCase     []bool // by client: a campaign has it
+	isExplained []bool // by client: it leads to no further campaign
 	takesAll    bool   // servers need not be candidates
 
 	// Of the search for one campaign:
@@ -78,6 +80,7 @@ func newFinder(g *Graph, sources []Source) *finder {
 	f := &finder{set: newSet(g), sources: sources}
 	f.isKnown = make([]bool, len(g.of))
 	f.isTaken = make([]bool, len(g.servers))
+	f.hasCase = make([]bool, len(g.of))
 	f.isExplained = make([]bool, len(g.of))
 	for _, source := range sources {
 		for _, c := range source.Bots {
@@ -130,8 +133,12 @@ func (f *finder) take(c *Campaign) {
 	for _, server := range c.Servers {
 		f.isTaken[server] = true
 	}
+	hasQuietBots := !tally{c.Size, f.countKnown(c.Clients)}.hasOnlyBots()
 	for _, client := range c.Clients {
-		f.isExplained[client] = true
+		f.hasCase[client] = true
+		if hasQuietBots || f.takesAll {
+			f.isExplained[client] = true
+		}
 	}
 }
 

@@ -15,6 +15,9 @@ package campaign
 import (
 	"math"
 	"math/bits"
+
+	"github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
 )
 
 // Census counts the whole network, of which a [Graph] has a part.
@@ -57,20 +60,10 @@ type Server struct {
 	IsBarred bool
 	// IsSinkhole says that a reporter saw bots there, and IsConfirmed that a verdict lists it.
 	IsSinkhole, IsConfirmed bool
-	Pace                    Pace // the median of its links
+	// Use, IsSteady and MayBeScraped are what its [serveruse.Traces] say.
+	Use                    group.Use
+	IsSteady, MayBeScraped bool
 }
-
-// Pace says how a client uses a server.
-type Pace uint8
-
-// The paces, in the order of their evidence for a C2 server.
-const (
-	Once Pace = iota
-	UnknownPace
-	Repeated
-	Steady // the client holds a connection, or beacons
-	Paces  // the number of paces
-)
 
 // Source is a set of customers that are known to be bots for the same reason.
 type Source struct {
@@ -125,11 +118,11 @@ func New(of [][]int32, servers []Server, all Census) *Graph {
 	return g
 }
 
+// Server returns the server with a number.
+func (g *Graph) Server(number int32) Server { return g.servers[number] }
+
 // clients returns the number of all clients of a server.
 func (g *Graph) clients(s int32) int { return len(g.with[s]) + g.servers[s].Hidden }
 
 // mostClients returns the number of clients beyond which servers are in ordinary use.
-func (g *Graph) mostClients() int {
-	const smallCampaign, customersPerClient = 200, 5
-	return max(smallCampaign, g.Customers/customersPerClient)
-}
+func (g *Graph) mostClients() int { return serveruse.MostClients(g.Customers) }

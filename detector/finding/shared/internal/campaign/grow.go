@@ -1,15 +1,15 @@
 package campaign
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
-// MostServers bounds those of a campaign. Customers who share more hosts than that are the peers of a P2P
-// network, or the users of a CDN.
-const MostServers = 200
+// MostServers bounds those of a campaign. The largest known fleet of gateways has 7,400.
+const MostServers = 10_000
 
 // tie says how a server belongs with the other servers of a set.
 type tie struct {
@@ -78,27 +78,46 @@ func (s *set) fill(leastShare float64, isUsable func(server int32) bool) bool {
 	}
 }
 
-// peel removes the servers that do not belong with the others, the weakest first.
+// peel removes the servers that do not belong with the others, the weakest first. Each removal changes the ties of
+// the rest, but in a large set only a little, so there it removes many at a time.
 func (s *set) peel(leastShare float64) {
+	const largeSet, removedOneIn = 200, 10
 	for len(s.servers) > 1 {
-		weakest, least := int32(-1), math.Inf(1)
-		for _, server := range s.servers {
-			t := s.tieOf(server)
-			isMain := 3*s.clients(server) > 2*s.size() // few of its clients may need a fallback
-			hasShare := t.share >= leastShare || isMain
-			belongs := hasShare && s.isBeyondChance(t) && !t.dilutes
-			if t.dilutes {
-				t.surprise = -1
-			}
-			if !belongs && t.surprise < least {
-				weakest, least = server, t.surprise
-			}
-		}
-		if weakest < 0 {
+		weak := s.weakServers(leastShare)
+		if len(weak) == 0 {
 			return
 		}
-		s.remove(weakest)
+		atOnce := 1
+		if len(s.servers) > largeSet {
+			atOnce = min(len(weak), len(s.servers)/removedOneIn)
+		}
+		for _, p := range weak[:atOnce] {
+			s.remove(p.server)
+		}
 	}
+}
+
+// weakServer is a server of a set, with the surprise of its tie.
+type weakServer struct {
+	server   int32
+	surprise float64
+}
+
+// weakServers returns those that do not belong with the others, the weakest first.
+func (s *set) weakServers(leastShare float64) (weak []weakServer) {
+	for _, server := range s.servers {
+		t := s.tieOf(server)
+		isMain := 3*s.clients(server) > 2*s.size() // few of its clients may need a fallback
+		hasShare := t.share >= leastShare || isMain
+		switch {
+		case t.dilutes:
+			weak = append(weak, weakServer{server, -1})
+		case !hasShare || !s.isBeyondChance(t):
+			weak = append(weak, weakServer{server, t.surprise})
+		}
+	}
+	slices.SortStableFunc(weak, func(a, b weakServer) int { return cmp.Compare(a.surprise, b.surprise) })
+	return weak
 }
 
 // guess returns the server outside the set that most likely belongs with it. If each bot uses two of forty

@@ -6,9 +6,10 @@ func (g *Graph) isPort(server int32) bool { return g.servers[server].Hosts != ni
 
 // strangersTo returns those of some hosts that are neither among others, nor on a rare port of these.
 func (g *Graph) strangersTo(others, hosts []int32) []int32 {
+	others = slices.Sorted(slices.Values(others))
 	kin := slices.Clone(others)
 	for _, port := range g.ports {
-		if on := g.servers[port].Hosts; common(others, on) > 0 {
+		if on := g.servers[port].Hosts; common(on, others) > 0 {
 			kin = append(kin, on...)
 		}
 	}
@@ -26,7 +27,7 @@ func (f *finder) isPortOfOneHost(server int32) bool {
 		return false
 	}
 	bots := slices.DeleteFunc(slices.Clone(f.with[server]), func(c int32) bool { return !f.isBot[c] })
-	hasAllBots := func(host int32) bool { return common(bots, f.with[host]) == len(bots) }
+	hasAllBots := func(host int32) bool { return common(f.with[host], bots) == len(bots) }
 	return slices.ContainsFunc(f.Graph.servers[server].Hosts, hasAllBots)
 }
 

@@ -51,6 +51,11 @@ func (s *set) add(server int32) {
 func (s *set) remove(server int32) {
 	at := slices.Index(s.servers, server)
 	s.servers = slices.Delete(s.servers, at, at+1)
+	s.leave(server)
+}
+
+// leave takes a server out of the counts. The caller takes it out of the list.
+func (s *set) leave(server int32) {
 	s.has[server] = false
 	s.hidden -= s.Graph.servers[server].Hidden
 	s.otherLinks += len(s.with[server])
@@ -80,11 +85,13 @@ func (s *set) count(c int32, sign int) {
 
 // become makes the set one of some servers, in their order.
 func (s *set) become(servers []int32) {
-	for _, server := range slices.Clone(s.servers) {
-		if !slices.Contains(servers, server) {
-			s.remove(server)
+	staying := slices.Sorted(slices.Values(servers))
+	for _, server := range s.servers {
+		if _, stays := slices.BinarySearch(staying, server); !stays {
+			s.leave(server)
 		}
 	}
+	s.servers = slices.DeleteFunc(s.servers, func(server int32) bool { return !s.has[server] })
 	for _, server := range servers {
 		if !s.has[server] {
 			s.add(server)

@@ -5,6 +5,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/flowhound/flowhound/detector/group"
 )
 
 // world is a generated network with web sites, rare services and the clouds of vendors.
@@ -38,7 +40,7 @@ func newWorld(seed uint64, customers int) *world {
 func (w *world) newServers(n, port int) (servers []int32) {
 	for range n {
 		servers = append(servers, int32(len(w.servers)))
-		w.servers = append(w.servers, Server{Pace: Steady})
+		w.servers = append(w.servers, Server{Use: group.UseStays, IsSteady: true})
 	}
 	if port == 0 {
 		return servers
@@ -67,7 +69,7 @@ func (w *world) link(c, server int32) {
 // visit lets some customers use a new server once, and returns it.
 func (w *world) visit(clients []int32) int32 {
 	server := w.infect(clients, 1, 1, 0)[0]
-	w.servers[server].Pace = Once
+	w.servers[server] = Server{Use: group.UseOnce}
 	return server
 }
 
