@@ -166,9 +166,9 @@ func (in *gatherer) addLink(x Vertex, f *foundPair) {
 		if in.activity.watched.Has(l.Peer) {
 			in.noteReply(p, x, &l)
 		}
-	case p.isUnsureOf(dir):
+	case p.isUnsureOf(dir) || f.mayServeGateway():
 		u := f.unsure(oldest)
-		if u.IsReversed && p.live(dir) {
+		if u.IsReversed && p.live(dir) && !u.Syn {
 			u.PeerPort = f.pairs.flows.last[linkAt(f.local, dir)].DstPort
 		}
 		in.lists.unsure = append(in.lists.unsure, u)

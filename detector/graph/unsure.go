@@ -4,6 +4,7 @@ import "github.com/flowhound/flowhound/internal/flow"
 
 // Unsure is a pair of a customer and an outside host that is no [Outbound] link, although the customer may be the
 // client. Either only the server's packets were sampled, or no flow shows who began and the guess may be wrong.
+// Or the customer is known to listen, and sends the data, as a proxy does that its gateway calls.
 type Unsure struct {
 	// Outbound is of the direction that has flows, that of the customer if both have. Its balance is the customer's.
 	Outbound
@@ -21,10 +22,12 @@ func (p *pair) isConversation() bool {
 	return p.established() || p.proto == udp && p.sampling() > 0
 }
 
+// firstUserPort is the first one that is not well known.
+const firstUserPort = 1024
+
 // mayBeReversed reports whether the host that is taken for the server may be the client. Without a SYN, the lower
 // port decides, or who sent a sampled datagram. Clients have no well-known ports.
 func (p *pair) mayBeReversed() bool {
-	const firstUserPort = 1024
 	return p.rate&synBit == 0 && p.port >= firstUserPort && p.isConversation() && LayerOf(p.proto, p.port) == Open
 }
 
@@ -37,6 +40,16 @@ func (p *pair) isUnsureOf(end int) bool {
 		return p.isConversation()
 	}
 	return p.mayBeReversed()
+}
+
+// mayServeGateway reports whether an outside host fetches data from a high port of the pair's host, a customer.
+func (f *foundPair) mayServeGateway() bool {
+	p := f.pair()
+	isCalled := isOutside(p.ends, 1-f.dir) && p.calling() != f.dir
+	if !isCalled || p.port < firstUserPort || !p.established() {
+		return false
+	}
+	return f.pairs.balance(f.local, f.dir).Percent >= clearPercent
 }
 
 // unsure returns the pair as its host sees it, which is a customer.

@@ -8,38 +8,12 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
 	"github.com/flowhound/flowhound/detector/group"
-	"github.com/flowhound/flowhound/detector/internal/serveruse"
 )
 
 // campaignGroup is the group of a campaign.
 type campaignGroup struct {
 	group.Group
 	isFleet bool // see [neighbourhood.isFleet]
-}
-
-// isFleet reports whether the servers of a campaign are the gateways of proxies: most clients upload to them, and
-// hardly any data come back.
-func (h *neighbourhood) isFleet(c *campaign.Campaign) bool {
-	uploads := func(client int32) bool {
-		var traces serveruse.Traces
-		for _, l := range h.linksIn(c, client) {
-			traces = append(traces, l.Trace)
-		}
-		return traces.AreOneWayUp()
-	}
-	return most(c.Clients, uploads)
-}
-
-// dropVisitors takes the clients out of a campaign that are no proxies, and only use the sites that proxies scrape.
-func (h *neighbourhood) dropVisitors(in *campaign.Graph, c *campaign.Campaign) {
-	leadsToNoSite := func(l userLink) bool { return !in.Server(l.Server).MayBeScraped }
-	isVisitor := func(client int32) bool {
-		if h.users[client].MayRelay || has(c.Bots, client) {
-			return false
-		}
-		return !slices.ContainsFunc(h.linksIn(c, client), leadsToNoSite)
-	}
-	c.Clients = slices.DeleteFunc(c.Clients, isVisitor)
 }
 
 // group returns a campaign as a group of its servers and their clients, without its Hosts.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/internal/serveruse"
 )
@@ -33,6 +34,7 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 		of[c] = make([]int32, 0, len(u.Links))
 		for _, l := range u.Links {
 			of[c] = append(of[c], l.Server)
+			all[l.Server].Port = commonPort(l.Service)
 			links[l.Server] = append(links[l.Server], u.traceOf(l))
 			if place, isPort := slices.BinarySearchFunc(h.ports, l.Service, finding.Service.Compare); isPort {
 				port := int32(len(h.servers) + place)
@@ -67,6 +69,17 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 		s.IsBarred = s.IsBarred || onlyAsked && !h.isAsked(int32(i))
 	}
 	return campaign.New(of, all, h.census())
+}
+
+// commonPort returns [campaign.Server.Port].
+func commonPort(s finding.Service) uint16 {
+	if s.Layer() == graph.Web {
+		return anyWeb.Port
+	}
+	if isTelling(s) {
+		return 0
+	}
+	return s.Port
 }
 
 // describeHost completes the server with a number, of whose clients so many are users.

@@ -67,11 +67,14 @@ func isPartOfP2P(c *campaignGroup, g *group.Group, confirmed []flow.Host) bool {
 	return !c.isFleet && !p2p.IsPool(&f)
 }
 
-// isSwarm reports whether the servers of a campaign are peers: very many, and each on a port of its own.
+// isSwarm reports whether the servers of a campaign are peers: very many, and on UDP or each on a port of its own.
 func (c *campaignGroup) isSwarm() bool {
 	const leastPeers = 200
 	servers := c.Campaign.Main()
-	return countHosts(servers) > leastPeers && !haveFixedPorts(servers) && !c.isFleet
+	if c.isFleet || countHosts(servers) <= leastPeers {
+		return false
+	}
+	return !haveFixedPorts(servers) || most(servers, func(s group.Server) bool { return s.Proto == finding.UDP })
 }
 
 func haveFixedPorts(servers []group.Server) bool {

@@ -121,7 +121,7 @@ func lasts(l finding.Link) bool { return l.Last() > l.First() || l.Held() > 0 }
 // may be nil.
 func (n *node) mayBeControl(x graph.Vertex, bot *knownBot, l finding.Link) bool {
 	layer := l.Service().Layer()
-	isLookup := l.Service().Proto == finding.UDP && (layer == graph.Names || layer == graph.Time)
+	isLookup := l.Service().Proto == finding.UDP && layer.IsForLookups() && l.Uploads() != finding.AnswerYes
 	isVisit := layer == graph.Web && n.peers.webSites.Has(l.Peer())
 	if layer == graph.Ping || isLookup || isVisit {
 		return false
@@ -153,8 +153,8 @@ func (bot *knownBot) isRole(l finding.Link) bool {
 	if bot.sources != 1<<listed {
 		return false
 	}
-	if s.Layer() == graph.Names { // a resolver asks briefly, and for more than it sends
-		return !serveruse.TraceOf(l).IsTunnel()
+	if s.Layer() == graph.Names {
+		return l.IsLookup()
 	}
 	return s.IsRelayed() || s.Swarm()
 }

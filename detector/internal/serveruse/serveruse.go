@@ -24,7 +24,7 @@ func (all Traces) Use() group.Use {
 	switch {
 	case all.upload():
 		return group.UseUploads
-	case all.download():
+	case all.download() && !all.fetchOrders():
 		return group.UseDownloads
 	case all.areBrief():
 		return group.UseOnce
@@ -86,6 +86,11 @@ func (all Traces) upload() bool {
 func (all Traces) download() bool {
 	const downloadShare = 0.4
 	return len(all) > 0 && float64(all.count(gotData)) >= downloadShare*float64(len(all))
+}
+
+// fetchOrders reports whether the downloads are the large replies of a server that all its clients poll alike.
+func (all Traces) fetchOrders() bool {
+	return !all.areRelays() && all.mostOfSeveral(polled) && all.haveOnePace()
 }
 
 // lastingOneIn of the clients must come back or stay. The others may be new, or have gone on to the next server.

@@ -12,7 +12,7 @@ import (
 // Trace is what one link shows of the use of its server. Nodes send it to their leader.
 type Trace struct {
 	Facts Fact
-	Pause uint16 // seconds from one flow record to the next, on average; 0 if it is short or sampled
+	Pause uint16 // seconds from one flow record to the next, on average; 0 if the link is short
 }
 
 // Fact is a set of things that are true of a link.
@@ -31,6 +31,7 @@ const (
 	brief          // it was used at one time; a lone sample does not show that
 	lasting        // it was used for longer than a visit takes
 	steady         // it was in use all the time
+	polled         // it has many connections, none of them large
 	held           // it is one connection
 	mayUpload      // see [finding.Link.MayUpload]
 	sentData       // mostly the client's data, be it one sampled packet
@@ -52,7 +53,10 @@ func TraceOf(l finding.Link) Trace {
 	if isPublic(l.Service()) {
 		t.Facts |= public
 	}
-	if l.Lasted() >= steadyTime && !t.has(sampled) {
+	if l.Lasted() >= steadyTime {
+		if isPolled(l) {
+			t.Facts |= polled
+		}
 		pause := l.Lasted().Seconds() / float64(max(1, l.Flows()))
 		t.Pause = uint16(min(math.Ceil(pause), math.MaxUint16))
 	}
@@ -60,9 +64,6 @@ func TraceOf(l finding.Link) Trace {
 }
 
 func (t Trace) has(all Fact) bool { return t.Facts&all == all }
-
-// IsTunnel reports whether a link carries the client's data, or is a connection that stays open.
-func (t Trace) IsTunnel() bool { return t.has(mayUpload) || t.has(held) }
 
 func isPublic(s finding.Service) bool {
 	if flow.IsHTTPPort(s.Port) || s.Login() {
@@ -81,7 +82,7 @@ func paceOf(l finding.Link) Fact {
 		return brief
 	}
 	facts := lasting
-	if l.Held() >= longVisit || l.Handshake() == finding.AnswerNo {
+	if isHeld(l) {
 		facts |= held
 	}
 	pauses := uint64(lasted / steadyPause)
@@ -92,6 +93,26 @@ func paceOf(l finding.Link) Fact {
 		facts |= steady
 	}
 	return facts
+}
+
+// isHeld reports whether an unsampled link that lasts is one connection, or as good as one.
+func isHeld(l finding.Link) bool {
+	if l.Held() >= longVisit || l.Handshake() == finding.AnswerNo {
+		return true
+	}
+	const leastConnection = 4 * 60 // bytes with which one side opens, uses and closes it
+	hasOnlyKeepalives := l.Volume().Per(uint64(l.Flows())).AtMost(leastConnection) == finding.AnswerYes
+	const activeTimeout = 90 * time.Second // the usual minute, with a margin
+	isNeverIdle := time.Duration(l.Connections())*activeTimeout >= l.Lasted()
+	return l.Reply() != finding.AnswerNo && (hasOnlyKeepalives || isNeverIdle)
+}
+
+// isPolled reports whether a link has many connections, each too small for a stream or an update.
+func isPolled(l finding.Link) bool {
+	const leastPolls, largestPoll, fullPacket = 8, 128 << 10, 1500
+	largest := max(largestPoll, fullPacket*l.Rate().N())
+	isSmall := l.Volume().Per(uint64(l.Flows())).AtMost(largest) == finding.AnswerYes
+	return isSmall && l.Connections() >= leastPolls
 }
 
 // sampledPace is paceOf for a sampled link. Several samples at once are a transfer or an attack. Else, sampling shows

@@ -87,13 +87,9 @@ func (f *finder) repeatsCase(server int32) bool {
 func (f *finder) classify(c *Campaign) {
 	f.begin(&f.sources[c.Source], c.Bots)
 	f.become(c.Servers)
-	f.keepOneClass()
 	c.Classes = map[int32]group.Class{}
 	for _, server := range c.Servers {
-		f.isTaken[server] = f.has[server]
-		if f.has[server] {
-			c.Classes[server] = f.classOf(server)
-		}
+		c.Classes[server] = f.classOf(server)
 	}
 	room := map[group.Class]int{group.SharedServer: mostShared, group.BotsOnly: mostOthers, group.Sinkhole: mostOthers}
 	for _, server := range f.tiedHosts() {
@@ -109,15 +105,15 @@ func (f *finder) classify(c *Campaign) {
 	f.describe(c)
 }
 
-// keepOneClass leaves the set its candidates if these have most of its clients, and else its other servers. A case
+// keepOneClass leaves the set its candidates if these have most of its known bots, and else its other servers. A case
 // is about the one or the other, see [group.Campaign.IsMain].
 func (f *finder) keepOneClass() {
-	all, clients := slices.Clone(f.servers), f.size()
+	all, bots := slices.Clone(f.servers), f.bots
 	without := func(class group.Class) []int32 {
 		return slices.DeleteFunc(slices.Clone(all), func(server int32) bool { return f.classOf(server) == class })
 	}
 	f.become(without(group.BotsOnly))
-	if 2*f.size() <= clients {
+	if 2*f.bots <= bots {
 		f.become(without(group.Candidate))
 	}
 }

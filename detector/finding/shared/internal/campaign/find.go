@@ -103,6 +103,10 @@ func (f *finder) findAll() (found, leads []Campaign) {
 				leads = append(leads, c)
 				break
 			}
+			if f.isCloudOf(&c, found) {
+				f.explain(c.Bots)
+				continue
+			}
 			found = append(found, c)
 			f.take(&c)
 		}
@@ -133,13 +137,33 @@ func (f *finder) take(c *Campaign) {
 	for _, server := range c.Servers {
 		f.isTaken[server] = true
 	}
-	hasQuietBots := !tally{c.Size, f.countKnown(c.Clients)}.hasOnlyBots()
 	for _, client := range c.Clients {
 		f.hasCase[client] = true
-		if hasQuietBots || f.takesAll {
-			f.isExplained[client] = true
+	}
+	hasQuietBots := !tally{c.Size, f.countKnown(c.Clients)}.hasOnlyBots()
+	if hasQuietBots || f.takesAll {
+		f.explain(c.Clients)
+	}
+}
+
+func (f *finder) explain(clients []int32) {
+	for _, client := range clients {
+		f.isExplained[client] = true
+	}
+}
+
+// isCloudOf reports whether a campaign is the vendor's cloud of earlier ones: most of its known bots stay connected
+// to their servers, as nobody does to a loader, and it is far larger than each.
+func (f *finder) isCloudOf(c *Campaign, earlier []Campaign) bool {
+	const devicesPerBot = 5
+	isHeld := func(server int32) bool { return f.Server(server).Use == group.UseStays }
+	controlled := 0
+	for _, botnet := range earlier {
+		if c.Size > devicesPerBot*botnet.Size && slices.ContainsFunc(botnet.Servers, isHeld) {
+			controlled += common(c.Bots, botnet.Bots)
 		}
 	}
+	return 2*controlled > len(c.Bots)
 }
 
 // begin empties the set for a search from some bots of a source.
@@ -181,11 +205,23 @@ func (f *finder) next(source *Source) (Campaign, bool) {
 		return Campaign{}, false
 	}
 	f.begin(source, bots)
-	candidates := f.grown(f.starts())
+	starts := f.starts()
+	candidates := f.grown(starts)
+	if gateways, ok := f.joinGateways(starts); ok {
+		candidates = append(candidates, gateways)
+	}
 	if len(candidates) == 0 {
 		return Campaign{}, false
 	}
-	return f.best(candidates), true
+	c := f.best(candidates)
+	f.become(c.Servers)
+	f.widenScraped()
+	f.keepOneClass()
+	if !c.IsLead() {
+		f.addGateways()
+	}
+	f.describe(&c)
+	return c, true
 }
 
 // starts returns the proposed servers that no earlier search has started from, the best first.

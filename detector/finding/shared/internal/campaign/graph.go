@@ -56,6 +56,8 @@ type Server struct {
 	Hidden int
 	// Hosts are the servers on a port, or on the same several ports. They are nil for a host.
 	Hosts []int32
+	// Port is that of a host if many programs use it, and else 0.
+	Port uint16
 	// IsBarred says that it cannot be a part of a campaign.
 	IsBarred bool
 	// IsSinkhole says that a reporter saw bots there, and IsConfirmed that a verdict lists it.

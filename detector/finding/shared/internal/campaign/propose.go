@@ -31,10 +31,13 @@ func (g *Graph) proposals(bots []int32) (all []proposal) {
 			all = append(all, proposal{s, chance.Bound(found, len(bots), share)})
 		}
 	}
-	slices.SortFunc(all, func(a, b proposal) int {
-		return cmp.Or(cmp.Compare(b.surprise, a.surprise), cmp.Compare(a.server, b.server))
-	})
+	slices.SortFunc(all, bySurprise)
 	return all
+}
+
+// bySurprise puts the highest surprise first.
+func bySurprise(a, b proposal) int {
+	return cmp.Or(cmp.Compare(b.surprise, a.surprise), cmp.Compare(a.server, b.server))
 }
 
 // Propose returns the best servers of each source, ascending. Their hidden clients

@@ -1,0 +1,48 @@
+package shared
+
+import (
+	"slices"
+
+	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
+)
+
+// isFleet reports whether the servers of a campaign are the gateways of proxies: most clients upload to them, and
+// hardly any data come back.
+func (h *neighbourhood) isFleet(c *campaign.Campaign) bool {
+	uploads := func(client int32) bool {
+		var traces serveruse.Traces
+		for _, l := range h.linksIn(c, client) {
+			traces = append(traces, l.Trace)
+		}
+		return traces.AreOneWayUp()
+	}
+	return most(c.Clients, uploads)
+}
+
+// dropVisitors takes the clients out of a campaign that only visit the sites that proxies scrape. A proxy uploads,
+// and uses a site that has mostly such clients, or several that have fewer.
+func (h *neighbourhood) dropVisitors(in *campaign.Graph, c *campaign.Campaign) {
+	const leastWeight = 0.7
+	relays := map[int32]int{} // by server
+	for _, client := range c.Clients {
+		if !h.users[client].MayRelay {
+			continue
+		}
+		for _, l := range h.linksIn(c, client) {
+			relays[l.Server]++
+		}
+	}
+	isVisitor := func(client int32) bool {
+		weight := 0.
+		for _, l := range h.linksIn(c, client) {
+			if !in.Server(l.Server).MayBeScraped {
+				return false
+			}
+			weight += float64(relays[l.Server]) / float64(h.servers[l.Server].Peers)
+		}
+		isProxy := h.users[client].MayRelay && weight >= leastWeight
+		return !isProxy && !has(c.Bots, client)
+	}
+	c.Clients = slices.DeleteFunc(c.Clients, isVisitor)
+}
