@@ -171,7 +171,7 @@ func countBots(v *graph.View, bots []flow.Host, hasSize func(graph.Vertex) bool)
 		}
 		own++
 		for _, p := range v.Of(x) {
-			if y := p.Vertex(); hasSize(y) && mayBeControl(p.Layer()) && !v.Has(y, graph.Customer) {
+			if y := p.Vertex(); hasSize(y) && mayBeControl(v, y, p.Layer()) && !v.Has(y, graph.Customer) {
 				byServer[y]++
 			}
 		}
@@ -206,8 +206,13 @@ func ownsAllShards(v *graph.View) bool {
 	return true
 }
 
-// mayBeControl reports whether the clients of a layer choose their servers. Those of DNS and NTP go where they are sent.
-func mayBeControl(l graph.Layer) bool { return l == graph.Web || !l.Everyday() }
+// mayBeControl reports whether its clients in a layer have chosen a server. Those of DNS and NTP go where they are sent.
+func mayBeControl(v *graph.View, server graph.Vertex, l graph.Layer) bool {
+	if l.IsForLookups() { // a gateway may only have the port
+		return !v.Offers(server, l)
+	}
+	return l == graph.Web || !l.Everyday()
+}
 
 // sumOf adds up what all nodes told of one botnet.
 func sumOf(told [][]tally, botnet int) (sum tally) {

@@ -99,7 +99,7 @@ func (r *reader) answered(x graph.Vertex, l finding.Link) flow.Slice {
 func (r *reader) isUse(x graph.Vertex, l finding.Link, listed []uint16) bool {
 	if listed == nil {
 		isFlood := func(s graph.Sent) bool { return s.Peer == l.Peer() && len(s.Bursts) > 0 }
-		return mayBeControl(l.Service().Layer()) && l.Reply() != finding.AnswerNo && !slices.ContainsFunc(r.Activity.Sent(x), isFlood)
+		return mayBeControl(r.View, l.Peer(), l.Service().Layer()) && l.Reply() != finding.AnswerNo && !slices.ContainsFunc(r.Activity.Sent(x), isFlood)
 	}
 	for earlier := range l.Uses() {
 		if slices.Contains(listed, earlier.Service().Port) {
