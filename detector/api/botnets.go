@@ -111,6 +111,9 @@ func (c customers) splitBots(x *cases.Case) (infected []customer, hidden int) {
 	if x.Campaign != nil { // the clients of a server that is left out are members too
 		hidden = min(hidden, x.Campaign.Clients-x.Campaign.Bots)
 	}
+	if x.Campaign != nil && len(x.Campaign.Proposed()) == 0 { // its clients may only be visitors
+		hidden = 0
+	}
 	return infected, hidden
 }
 

@@ -169,5 +169,5 @@ func (c customers) isDismissed(x *cases.Case, p flow.Pseudonym) bool {
 
 // isCleared reports whether a host's part in a case is withdrawn in any way.
 func (c customers) isCleared(x *cases.Case, p flow.Pseudonym) bool {
-	return x.State() == cases.Harmless || c.known.IsDismissed(x, p) || c.exempt()[exemption{p, x.Kind}]
+	return x.IsHarmless() || c.known.IsDismissed(x, p) || c.exempt()[exemption{p, x.Kind}]
 }

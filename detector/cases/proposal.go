@@ -81,6 +81,8 @@ func (x *Case) Proposals() []Proposal {
 			p.LeftOut = noPort
 		case t.IsShared && hasUnshared:
 			p.LeftOut = sharedAddress
+		case t.Standing == succession.Declined && byUse[p.Use] != "": // the person may want to tick it later
+			p.LeftOut = byUse[p.Use]
 		case byStanding[t.Standing] != "":
 			p.LeftOut = byStanding[t.Standing]
 		case isFound && hasEvidence[e.Host], t.Standing == succession.Unsure && t.Clients > 0:

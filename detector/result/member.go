@@ -49,7 +49,7 @@ type Observed struct {
 	Flow     flow.OwnFlow `json:"-"`
 	LastSent flow.Slice   `json:"-"`
 	// UsesProposed says that it is linked with a server that its campaign proposes.
-	UsesProposed bool `json:",omitempty"`
+	UsesProposed bool `json:"-"`
 }
 
 // Peering says how a host takes part in a group without a centre. The zero value means that it sent

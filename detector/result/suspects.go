@@ -12,7 +12,7 @@ import (
 )
 
 // Suspect is a host that stands out, and why, as people read it in the API and in tables. It is a
-// member of a group, but no victim, or it is a listed host.
+// member of a group, but no victim or visitor, or it is a listed host.
 //
 // BotScore, Case and Since depend on the cases and their verdicts, which come after the result. They
 // are zero here, and the API sets them in its own copy.
@@ -121,8 +121,9 @@ func (r *Result) candidates() (all []candidate) {
 	}
 	for i := range r.Groups {
 		g := &r.Groups[i]
+		isVisitor := g.Visitors()
 		for j := range g.Members {
-			if m := &g.Members[j]; m.Role != finding.Victim {
+			if m := &g.Members[j]; m.Role != finding.Victim && !isVisitor(m) {
 				add(candidate{Member: m, group: i + 1, score: g.Gain})
 			}
 		}

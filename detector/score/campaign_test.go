@@ -100,4 +100,7 @@ func TestVisitorsOfUnproposedServersAreOnNoList(t *testing.T) {
 	g.Members[1].UsesProposed = true
 	w.want(2, "20 shared-servers")
 	w.want(3, "0")
+	if suspects, _ := w.Strongest(20); len(suspects) != 2 {
+		t.Errorf("got %d suspects, want the proposed server and its client", len(suspects))
+	}
 }

@@ -95,13 +95,7 @@ func (p *Part) setListing(l *finding.Listing) {
 }
 
 // isHarmless reports whether a verdict or a collector's rule says that a case is harmless.
-func isHarmless(x *cases.Case) bool {
-	if x == nil {
-		return false
-	}
-	mayBe := x.Verdict.Is == cases.Harmless || x.Rule != "" // the state reads all servers, and is asked for each bot
-	return mayBe && x.State() == cases.Harmless
-}
+func isHarmless(x *cases.Case) bool { return x != nil && x.IsHarmless() }
 
 // confirmedWeight is the least weight of a part whose case a person judged a botnet.
 const confirmedWeight = 90

@@ -2,7 +2,6 @@ package score
 
 import (
 	"math"
-	"slices"
 
 	"github.com/flowhound/flowhound/detector/cases"
 	"github.com/flowhound/flowhound/detector/finding"
@@ -67,11 +66,6 @@ func (g *searched) isWatched() bool {
 	return g.kind.Watches == nil || g.kind.Watches(&g.Facts)
 }
 
-// mayHaveVisitors reports whether a campaign has a server without evidence. To use that is no sign of a bot.
-func (g *searched) mayHaveVisitors() bool {
-	return g.Campaign != nil && slices.ContainsFunc(g.Campaign.Servers, func(s group.Server) bool { return !s.HasEvidence() })
-}
-
 // mayBeCustomer reports whether a member is a customer, or nobody knows who is one.
 func (g *searched) mayBeCustomer(m *result.Member) bool { return m.Customer || g.Customers == nil }
 
@@ -113,10 +107,10 @@ func (s *scorer) addBots(g *searched) {
 	if g.known != nil {
 		hint.Case = g.known.Number
 	}
-	mayHaveVisitors := g.mayHaveVisitors()
+	isVisitor := g.Visitors()
 	for i := range g.Members {
 		m := &g.Members[i]
-		if mayHaveVisitors && !m.UsesProposed {
+		if isVisitor(m) {
 			continue
 		}
 		for _, j := range m.Joins() {
