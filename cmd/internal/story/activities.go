@@ -93,6 +93,20 @@ func (w *world) hold(c *call) error {
 	}})
 }
 
+func (w *world) fetchPages(c *call) error {
+	rate := option(c, "rate", 1.0/60, parseRate)
+	return w.useServers(c, activity{stretch: stretch, kind: func(a *activity) subscriber.Kind {
+		return subscriber.Fetch([]netip.AddrPort{a.server.AddrPort}, rate)
+	}})
+}
+
+func (w *world) relay(c *call) error {
+	rate := option(c, "rate", 1.0/60, parseRate)
+	return w.useServers(c, activity{stretch: stretch, kind: func(a *activity) subscriber.Kind {
+		return subscriber.Relay(a.server.AddrPort, subscriber.Tunnel, rate)
+	}})
+}
+
 // useServers lets the lines of a call use its servers: all of them, or in turn one each.
 func (w *world) useServers(c *call, model activity) error {
 	if err := w.readActivity(c, &model); err != nil {

@@ -36,6 +36,8 @@ var verbs = map[string]func(*world, *call) error{
 	"gossip":  (*world).gossip,
 	"connect": (*world).connect,
 	"hold":    (*world).hold,
+	"fetch":   (*world).fetchPages,
+	"relay":   (*world).relay,
 	"play":    (*world).playKind,
 	"move":    (*world).move,
 	"stop":    (*world).stop,
