@@ -390,7 +390,7 @@ func BenchmarkFold(b *testing.B) {
 // The uploads to a gateway pass, however many of the customers are its bots. Those to a web site do not.
 func TestUploads(t *testing.T) {
 	const uploaders = 500
-	f := func(name string, uploadersOneIn, want int) {
+	f := func(name string, uploadersOneIn, want int, changes ...func(*flow.Contact)) {
 		t.Helper()
 		l, got := newLog(Config{}), 0
 		for customer := range uploadersOneIn * uploaders {
@@ -398,6 +398,9 @@ func TestUploads(t *testing.T) {
 			c := page(customer, 1, minute)
 			if (customer+1)%uploadersOneIn == 0 {
 				c.Out, c.In = c.In, c.Out
+			}
+			for _, change := range changes {
+				change(&c)
 			}
 			if l.links(c.Flip()) {
 				got++
@@ -409,4 +412,19 @@ func TestUploads(t *testing.T) {
 	}
 	f("a gateway", 1, uploaders)
 	f("a site with photos", 3, 0)
+	f("one request", 1, 0, func(c *flow.Contact) { c.Out.Packets, c.Out.Bytes = 10, 14_000 })
+	f("small packets", 1, 0, func(c *flow.Contact) { c.Out.Packets = 500 })
+	f("a call", 1, 0, func(c *flow.Contact) { c.In = c.Out })
+}
+
+func TestMayBeGateway(t *testing.T) {
+	f := func(name string, s server, want bool) {
+		t.Helper()
+		if got := s.mayBeGateway(5000); got != want {
+			t.Errorf("%s: got %t, want %t", name, got, want)
+		}
+	}
+	f("too large for the search", server{clients: mostClients + 1, contentLead: -1}, false)
+	f("no replies, rare", server{clients: 500}, true)
+	f("no replies, popular", server{clients: 501}, false)
 }

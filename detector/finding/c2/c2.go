@@ -266,11 +266,15 @@ func incidental(s finding.Service) bool {
 	return layer == graph.Names || layer == graph.Time || s.Port == 25 || s.Swarm()
 }
 
-// isIncidental reports whether the client may not have chosen the server. A lookup is no upload.
+// isIncidental reports whether the client may not have chosen the server.
 func (c connection) isIncidental() bool {
-	isDNSOverTCP := c.Service() == finding.Service{Proto: finding.TCP, Port: flow.DNSPort}
-	isTunnel := isDNSOverTCP && c.Uploads() == finding.AnswerYes
-	return incidental(c.Service()) && !isTunnel
+	switch {
+	case c.IsLookup():
+		return true
+	case c.Service().Layer().IsForLookups(): // a resolver falls back to TCP, and passes on floods of long queries
+		return c.Service().Proto != finding.TCP || c.Uploads() != finding.AnswerYes
+	}
+	return incidental(c.Service())
 }
 
 func say(l finding.Link, entry wire.Seed, flows uint64) string {

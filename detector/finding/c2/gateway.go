@@ -16,15 +16,73 @@ const (
 	strangersOneIn = 3
 )
 
-// mostRelay reports whether a socket is used as a gateway is.
-func (u usage) mostRelay() bool { return strangersOneIn*(u.Clients-u.Relays) <= u.Clients }
+func isMost(some, all int) bool { return strangersOneIn*(all-some) <= all }
 
-// relays reports whether the client is proven to upload, and does so as a proxy does.
-func (c connection) relays(w *finding.Window) bool {
-	return c.Uploads() == finding.AnswerYes && c.mayRelay(w)
+// gateway is a listed socket that is popular with proxies. That excuses only its other clients.
+type gateway struct {
+	// isConfirmed says that a verdict calls its uploaders bots, so that their flows need not show that.
+	isConfirmed bool
+	// hasBulk says that many of these exceed [connection.mostFetched], as proxies do that scrape few sites.
+	hasBulk bool
+	// usualSites are those of the median customer, if it is not confirmed.
+	usualSites int
 }
 
-// mayRelay is relays for as little as one sampled packet. It counts for the server, and not against the client.
+// findGateways sets [popularServer.gateway]. It takes a round if only a feed names a server that may be one.
+func (p popularServers) findGateways(w *finding.Window) error {
+	candidates := map[socket]bool{}
+	for at, s := range p {
+		hasUploaders := s.Relays+s.Bulk >= several // beacons alone make no gateway
+		switch {
+		case s.isCrowded(w.Customers()): // telemetry is uploaded too
+		case isMost(s.Confirmed, s.Clients) && hasUploaders:
+			s.gateway = &gateway{isConfirmed: true, hasBulk: !isMost(s.Clients-s.Bulk, s.Clients)}
+			p[at] = s
+		case isMost(s.Relays, s.Clients):
+			candidates[at] = true
+		}
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	r, err := surveyReach(w, candidates)
+	if err != nil {
+		return err
+	}
+	for at, s := range p {
+		if candidates[at] && r.showsProxies(at, w.OneDirection()) {
+			s.gateway = &gateway{usualSites: r.median()}
+			p[at] = s
+		}
+	}
+	return nil
+}
+
+// convicts reports whether a client of the gateway is one of its bots.
+func (g *gateway) convicts(w *finding.Window, c connection) bool {
+	isUpload := c.Uploads() == finding.AnswerYes
+	switch {
+	case !g.isConfirmed:
+		return isUpload && c.mayRelay(w) && sitesOf(w, c.client) > g.usualSites
+	case c.isBulk(w) && !g.hasBulk: // a camera among the bots
+		return false
+	case w.LacksReplies(c.client) || w.LacksReturnPaths(): // less may be a visitor's request, or its ACKs
+		return isUpload
+	}
+	return c.mayWork(w)
+}
+
+// mayWork reports whether the client uses the server as a proxy does, which beacons while it is idle.
+func (c connection) mayWork(w *finding.Window) bool {
+	return c.LeansToUpload() == finding.AnswerYes || c.MayUpload() || c.pattern(w) == beacons
+}
+
+// isBulk reports whether the client uploads, and cannot have relayed that.
+func (c connection) isBulk(w *finding.Window) bool {
+	return c.LeansToUpload() == finding.AnswerYes && !c.mayRelay(w)
+}
+
+// mayRelay reports whether the client uploads no more than it may have fetched. One sampled packet is enough for that.
 func (c connection) mayRelay(w *finding.Window) bool {
 	switch {
 	case c.LeansToUpload() != finding.AnswerYes:

@@ -55,7 +55,7 @@ func (p popularServers) explains(w *finding.Window, c connection) bool {
 		return false
 	}
 	s, popular := p[c.socket(w)]
-	if s.isGateway && c.relays(w) {
+	if s.gateway != nil && s.gateway.convicts(w, c) {
 		return false
 	}
 	return popular && (s.legitimate || c.pattern(w) != beacons)

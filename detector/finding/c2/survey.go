@@ -32,6 +32,9 @@ type usage struct {
 	Vouched  int // are among the Unclear, and a verdict says that they are bots
 	Earlier  int // used it before it was listed, and do not beacon
 	Relays   int // may be proxies that upload to it, whatever else they count as
+	Bulk     int // upload more than the Relays
+	// Confirmed may be proxies, busy or idle, and a verdict lists the server, or would if it is proposed.
+	Confirmed int
 	// Folded counts the customers whose visits to the host have no link: they came before it was listed. The
 	// host's owner tells them, with port 0.
 	Folded int
@@ -48,6 +51,8 @@ func (u *usage) add(o usage) {
 	u.Vouched += o.Vouched
 	u.Earlier += o.Earlier
 	u.Relays += o.Relays
+	u.Bulk += o.Bulk
+	u.Confirmed += o.Confirmed
 	u.Folded += o.Folded
 	u.Reviewed = u.Reviewed || o.Reviewed
 }
@@ -76,14 +81,17 @@ type popularServer struct {
 	usage
 	// legitimate says that the clients that beacon are no bots either.
 	legitimate bool
-	// isGateway says that it is popular with proxies. That excuses only its other clients.
-	isGateway bool
+	gateway    *gateway // nil if it is none
+}
+
+func (u usage) isCrowded(customers int) bool {
+	return u.Clients >= crowd && crowdShare*u.Clients >= customers
 }
 
 // judge reports whether a socket is popular among so many customers.
 func (u usage) judge(customers int) (s popularServer, popular bool) {
 	isGoodShare := func(n int) bool { return n >= several && visitorShare*n >= customers }
-	isCrowded := u.Clients >= crowd && crowdShare*u.Clients >= customers
+	isCrowded := u.isCrowded(customers)
 	// Under sampling some bots look like visitors: their only packet was a certificate.
 	hasManyVisitors := u.Visitors >= manyVisitors && 2*u.Visitors >= u.Clients-u.Beacons
 	unclear := u.Unclear
@@ -96,8 +104,7 @@ func (u usage) judge(customers int) (s popularServer, popular bool) {
 	// Earlier use leaves the window within a day, and visitors come and go. That is no reason to
 	// convict those who come next.
 	staysInReview := u.Reviewed && !mostBeacon
-	isGateway := u.mostRelay() && !isCrowded // telemetry is uploaded too
-	return popularServer{u, isCrowded || !mostBeacon, isGateway}, isCrowded || isWebSite || wasInUse || staysInReview
+	return popularServer{usage: u, legitimate: isCrowded || !mostBeacon}, isCrowded || isWebSite || wasInUse || staysInReview
 }
 
 // popularServers are the same on all nodes.
@@ -107,7 +114,7 @@ type popularServers map[socket]popularServer
 func (p popularServers) legitimate() map[flow.Host]bool {
 	hosts := map[flow.Host]bool{}
 	for _, s := range p {
-		if s.legitimate && !s.isGateway {
+		if s.legitimate && s.gateway == nil {
 			hosts[s.Socket.Host] = true
 		}
 	}
@@ -117,7 +124,7 @@ func (p popularServers) legitimate() map[flow.Host]bool {
 // hosts returns those that are no gateways, in canonical order.
 func (p popularServers) hosts() (hosts []flow.Host) {
 	for _, s := range p {
-		if !s.isGateway {
+		if s.gateway == nil {
 			hosts = append(hosts, s.Socket.Host)
 		}
 	}
@@ -125,7 +132,7 @@ func (p popularServers) hosts() (hosts []flow.Host) {
 	return slices.Compact(hosts)
 }
 
-// surveyServers counts the clients of the listed and the proposed servers on all nodes, in one round.
+// surveyServers counts the clients of the listed and the proposed servers on all nodes, in one round or two.
 func surveyServers(w *finding.Window) (popularServers, error) {
 	all, err := round.Gather(w.Ring, ownUsage(w))
 	if err != nil {
@@ -134,7 +141,7 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 	sums := usages{}
 	for node, told := range all {
 		for _, u := range told {
-			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Vouched, u.Earlier, u.Relays, u.Folded) < 0 {
+			if min(u.Clients, u.Beacons, u.Visitors, u.Unclear, u.Vouched, u.Earlier, u.Relays, u.Bulk, u.Confirmed, u.Folded) < 0 {
 				return nil, fmt.Errorf("member %d: a negative number of clients", node)
 			}
 			sums.add(u)
@@ -149,7 +156,7 @@ func surveyServers(w *finding.Window) (popularServers, error) {
 			popular[u.Socket] = s
 		}
 	}
-	return popular, nil
+	return popular, popular.findGateways(w)
 }
 
 // usages are sums by socket.
@@ -218,10 +225,14 @@ func (all usages) addProposed(w *finding.Window) (servers []graph.Vertex) {
 	return servers
 }
 
+func mayBeCustomer(w *finding.Window, x graph.Vertex) bool {
+	return w.Customers() == 0 || w.View.Has(x, graph.Customer)
+}
+
 func shardUsage(w *finding.Window, s flow.Shard) usages {
 	sums := usages{}
 	for x, end := w.View.Shard(s); x < end; x++ {
-		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
+		if !mayBeCustomer(w, x) {
 			continue
 		}
 		for c := range connections(w, x) {
@@ -256,6 +267,13 @@ func (c connection) usage(w *finding.Window) usage {
 	}
 	if c.mayRelay(w) {
 		u.Relays = 1
+	}
+	if c.isBulk(w) {
+		u.Bulk = 1
+	}
+	isProposed := len(c.entries) == 0
+	if (isProposed || c.isConfirmed()) && c.mayWork(w) {
+		u.Confirmed = 1
 	}
 	return u
 }
