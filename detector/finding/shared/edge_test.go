@@ -41,7 +41,8 @@ type program struct {
 	pool, peers  int    // outside hosts, and how many of them a user is seen with
 	port         uint16 // 0: each peer has its own
 	tcp          bool
-	packets      int // that are seen of a link; 0 means one
+	packets      int  // that are seen of a link; 0 means one
+	returns      bool // each link was also seen a quarter of an hour earlier
 }
 
 func host(n int) flow.Host {
@@ -74,6 +75,10 @@ func (e *edge) run(p program) int {
 			}
 			if e.replies {
 				c.Bits, c.In = flow.BitIn|flow.BitAnswered, sent
+			}
+			if p.returns {
+				e.add(c)
+				e.contacts[len(e.contacts)-1].Slice -= 3
 			}
 			e.add(c)
 		}

@@ -21,25 +21,28 @@ func (h *neighbourhood) isFleet(c *campaign.Campaign) bool {
 }
 
 // dropVisitors takes the clients out of a campaign that only visit the sites that proxies scrape. A proxy uploads,
-// and uses a site that has mostly such clients, or several that have fewer.
+// and uses several of the sites. Each counts by the share of its clients that upload.
 func (h *neighbourhood) dropVisitors(in *campaign.Graph, c *campaign.Campaign) {
-	const leastWeight = 0.7
-	relays := map[int32]int{} // by server
+	weights, sum := map[int32]float64{}, 0. // by server
 	for _, client := range c.Clients {
 		if !h.users[client].MayRelay {
 			continue
 		}
 		for _, l := range h.linksIn(c, client) {
-			relays[l.Server]++
+			share := 1 / float64(max(1, h.servers[l.Server].Peers))
+			weights[l.Server] += share
+			sum += share
 		}
 	}
+	const severalSites = 1.2
+	leastWeight := min(severalSites, sum/2)
 	isVisitor := func(client int32) bool {
 		weight := 0.
 		for _, l := range h.linksIn(c, client) {
 			if !in.Server(l.Server).MayBeScraped {
 				return false
 			}
-			weight += float64(relays[l.Server]) / float64(h.servers[l.Server].Peers)
+			weight += weights[l.Server]
 		}
 		isProxy := h.users[client].MayRelay && weight >= leastWeight
 		return !isProxy && !has(c.Bots, client)

@@ -13,7 +13,7 @@ import (
 var serversKind = finding.Kind{
 	Name:   Servers,
 	Is:     "outside servers whose clients include more known bots than expected by chance",
-	More:   "They may be C2 servers that are in no feed. Their other clients are on the watch list until a verdict.",
+	More:   "They may be C2 servers or proxy gateways that are in no feed. The other clients of a proposed server are on the watch list until a verdict.",
 	Title:  "C2 servers, by known bots",
 	Advice: "Look up the owners of the servers. Rule out the cloud of the infected devices' vendor.",
 	Clears: "The case clears after an hour in which chance explains the known bots among the servers' clients, and no confirmed server convicts anybody. " +
@@ -95,8 +95,9 @@ var serverSigns = []finding.Indicator{
 		Holds: func(f *finding.Facts) bool { return campaignOf(f).Has(group.Sinkhole) },
 	},
 	{
-		ID: "bots-only", Topic: finding.AboutCompany, Always: "hardly any other customer uses the servers, as with a victim, a loader or a sinkhole",
+		ID: "bots-only", Topic: finding.AboutCompany, Always: "the servers may be victims, loaders, sinkholes, or sites that proxies scrape",
 		Holds: func(f *finding.Facts) bool { return f.Campaign != nil && f.Campaign.IsMain(group.BotsOnly) },
+		Text:  sayBotsOnly,
 	},
 	{
 		ID: "vendor-cloud", Topic: finding.AboutCompany, Always: "a vendor's cloud looks the same if malware infects the vendor's devices",
@@ -108,6 +109,14 @@ var serverSigns = []finding.Indicator{
 func sayKnownBots(f *finding.Facts) string {
 	c := campaignOf(f)
 	return finding.English.Sprintf("%d of all %d customers that are %s use %s", c.Bots, c.AllBots, finding.SayKey(c.Source), theseServers(c))
+}
+
+// sayBotsOnly says why a case has no candidate.
+func sayBotsOnly(f *finding.Facts) string {
+	if len(campaignOf(f).Proposed()) == 0 {
+		return "nothing shows that the servers control the clients: they may be victims, loaders, or sites that proxies scrape"
+	}
+	return "hardly any other customer uses the servers, as with a victim, a loader or a sinkhole"
 }
 
 // sayCloud names the rival explanation, with the figures that bear on it.

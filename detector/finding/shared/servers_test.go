@@ -50,7 +50,7 @@ func TestKnownBotsLeadToTheirServer(t *testing.T) {
 		"8 of the 40 customers that use this server on TCP 5976 are listed by honeypot; by chance, none would be")
 	f("confirmed", oneServer, func(e *edge) { e.confirm(0, 8) },
 		"8 of the 40 customers that use this server on TCP 5976 are confirmed in case 1; by chance, none would be")
-	f("on a popular web port", with(oneServer, func(p *program) { p.port = 80 }), scanners,
+	f("on a popular web port", with(oneServer, func(p *program) { p.port, p.returns = 80, true }), scanners,
 		"8 of the 40 customers that use this server on TCP 80 are scanning TCP 23; by chance, none would be")
 	f("a small family among many listed customers", oneServer, func(e *edge) {
 		e.list(0, 5, wire.Infected)
@@ -271,7 +271,7 @@ func TestBeginningOfTheLink(t *testing.T) {
 			}
 		}
 		backdate(program{users: 40, pool: 90_000, peers: 1}, online)
-		backdate(oneServer, link)
+		backdate(with(oneServer, func(p *program) { p.returns = true }), link)
 		e.scan(0, 8)
 		slices.SortStableFunc(e.contacts, func(a, b flow.Contact) int { return int(a.Slice) - int(b.Slice) })
 		j := all.Judge(e.campaigns()[0].Facts)

@@ -21,45 +21,59 @@ func (g *Graph) isGateway(server int32) bool {
 func (g *Graph) isScraped(server int32) bool { return g.servers[server].MayBeScraped }
 
 // joinGateways returns the campaign of the gateways among some starts that have the port of the best one. Each must
-// stand out by the known bots that the better ones leave, so that their gains add up.
-func (f *finder) joinGateways(starts []int32) (c Campaign, ok bool) {
+// stand out by the known bots that the others leave.
+func (f *finder) joinGateways(starts []int32) (Campaign, bool) {
 	f.reset()
-	c.Gain = -math.Log(float64(len(f.sources)))
 	for _, server := range starts {
 		hasOtherPort := len(f.servers) > 0 && f.Server(server).Port != f.Server(f.servers[0]).Port
-		if !f.isGateway(server) || hasOtherPort {
-			continue
-		}
-		if gain := f.gainOfGateway(server); gain > 0 {
+		if f.isGateway(server) && !hasOtherPort && f.own(server).bots >= leastAtGateway {
 			f.add(server)
-			c.Gain += gain
 		}
 	}
-	if len(f.servers) < 2 || c.IsLead() || f.size() > f.mostClients() {
+	for _, server := range slices.Backward(slices.Clone(f.servers)) {
+		f.remove(server)
+		if f.standsOut(server) {
+			f.add(server)
+		}
+	}
+	if len(f.servers) < 2 || f.size() > f.mostClients() {
 		return Campaign{}, false
 	}
+	tests := math.Log(float64(len(f.sources)))
+	for i, server := range f.servers {
+		tests += f.choicesOf(server, i)
+	}
+	bots := slices.DeleteFunc(f.clientList(), func(client int32) bool { return !f.isBot[client] })
+	c := Campaign{Gain: chance.Surprise(f.bots, len(f.known), f.chanceOfUpload(f.size(), bots)) - tests}
 	f.describe(&c)
-	return c, true
+	return c, !c.IsLead()
 }
 
-// gainOfGateway returns what a gateway adds to the gain of the set.
-func (f *finder) gainOfGateway(server int32) float64 {
+// standsOut reports whether chance does not explain the known bots that a gateway would add to the set.
+func (f *finder) standsOut(server int32) bool {
+	const oneIn = 5 // searches would take in a server by chance, if all servers took uploads
 	own := f.own(server)
 	if own.bots < leastAtGateway || (tally{f.size(), f.bots}).isDenser(own) {
-		return 0
+		return false
 	}
-	// Whoever uploads to many servers, as the address of a CGNAT does, is the more likely to use this one too.
+	bots := slices.DeleteFunc(slices.Clone(f.with[server]), func(client int32) bool { return !f.isBot[client] })
+	surprise := chance.Surprise(own.bots, len(f.known)-f.bots, f.chanceOfUpload(own.clients, bots))
+	return surprise > f.choicesOf(server, len(f.servers))+math.Log(oneIn)
+}
+
+// choicesOf returns ln of the factor by which a server multiplies the number of sets with so many others.
+func (g *Graph) choicesOf(server int32, others int) float64 {
+	return math.Log(max(1, float64(g.Servers.from(g.clients(server)))/float64(others+1)))
+}
+
+// chanceOfUpload returns the probability that one of some bots is among so many clients of gateways by chance. Whoever
+// uploads to many other servers, as the address of a CGNAT does, is the more likely to use these too.
+func (f *finder) chanceOfUpload(clients int, bots []int32) float64 {
 	uploads := 0
-	for _, c := range f.with[server] {
-		if f.isBot[c] && f.uses[c] == 0 {
-			uploads += f.countGateways(f.of[c])
-		}
+	for _, c := range bots {
+		uploads += max(1, f.countGateways(f.of[c])-int(f.uses[c]))
 	}
-	share := float64(own.clients) / float64(f.Customers) * float64(uploads) / float64(own.bots)
-	// The servers of a set can be drawn in any order.
-	tests := float64(f.Servers.from(f.clients(server))) / float64(len(f.servers)+1)
-	const oneIn = 5 // searches may take in a server by chance, if all servers took uploads
-	return chance.Surprise(own.bots, len(f.known)-f.bots, min(1, share)) - math.Log(oneIn*max(1, tests))
+	return min(1, float64(clients)/float64(f.Customers)*float64(uploads)/float64(len(bots)))
 }
 
 func (g *Graph) countGateways(servers []int32) (n int) {
