@@ -157,6 +157,9 @@ func (l Link) LeansToUpload() Answer { return l.transfer().leans() }
 // direction, and for one full packet that was sampled. It is no evidence against the host.
 func (l Link) MayUpload() bool { return l.transfer().mayUpload() }
 
+// MayAcknowledge reports whether the flows have only the host's bare ACKs, as of a download that is not exported.
+func (l Link) MayAcknowledge() bool { return l.raw.Balance.OnlyAcks && l.raw.Balance.Percent == 0 }
+
 // IsLookup reports whether the link is DNS or NTP, and no tunnel on their ports.
 func (l Link) IsLookup() bool {
 	layer := l.Service().Layer()

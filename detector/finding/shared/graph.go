@@ -62,6 +62,7 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 		}
 		s.Use = links[i].Use()
 		s.IsSteady = links[i].AreSteady()
+		s.MayBeGateway = links[i].MayBeGateway()
 		s.MayBeScraped = links[i].MayBeScraped()
 		if s.IsConfirmed && !s.Use.IsEvidence() { // a person knows more
 			s.Use, s.MayBeScraped = group.UseNotJudged, false

@@ -127,7 +127,8 @@ func sayCloud(f *finding.Facts) string {
 		quiet, c.Clients, finding.Part(quiet, c.Clients))
 	var rival group.Server
 	for _, s := range c.Servers {
-		if s.Class == group.SharedServer && s.Clients > c.Clients && s.Bots > rival.Bots {
+		mayBeCloud := s.Class == group.SharedServer && s.HasEvidence()
+		if mayBeCloud && s.Clients > c.Clients && s.Bots > rival.Bots {
 			rival = s
 		}
 	}

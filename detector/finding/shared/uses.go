@@ -131,7 +131,7 @@ func (n *node) mayBeControl(x graph.Vertex, bot *knownBot, l finding.Link) bool 
 	if isProbe || n.hasFeedCase(l.Peer(), l.Service()) {
 		return false
 	}
-	return bot == nil || !n.isAttack(x, l) && !bot.isRole(l)
+	return bot == nil || !n.isAttack(x, l) && !n.isRole(x, l)
 }
 
 // hasFeedCase reports whether a feed lists a service of a host as C2, so that its clients have their case.
@@ -148,13 +148,32 @@ func (n *node) hasFeedCase(server graph.Vertex, s finding.Service) bool {
 }
 
 // isRole reports whether a known bot may be listed for using a service, as mail servers and Tor relays are.
-func (bot *knownBot) isRole(l finding.Link) bool {
+func (n *node) isRole(x graph.Vertex, l finding.Link) bool {
 	s := l.Service()
-	if bot.sources != 1<<listed {
+	if n.bots[x].sources != 1<<listed {
 		return false
 	}
 	if s.Layer() == graph.Names {
 		return l.IsLookup()
 	}
-	return s.IsRelayed() || s.Swarm()
+	if !s.Swarm() {
+		return s.IsRelayed()
+	}
+	mayBeGateway := s.Proto == finding.TCP && l.Volume().IsKnown() && serveruse.MayCarryRelay(l)
+	return !mayBeGateway || n.isInSwarm(x)
+}
+
+// isInSwarm reports whether a customer has more peers on the ports of P2P programs than a proxy has gateways.
+func (n *node) isInSwarm(x graph.Vertex) bool {
+	const mostGateways = 48
+	peers := 0
+	for l := range n.Links(x).All() {
+		if l.Service().Swarm() {
+			peers++
+		}
+		if peers > mostGateways {
+			return true
+		}
+	}
+	return false
 }

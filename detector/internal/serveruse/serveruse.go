@@ -19,6 +19,9 @@ type Traces []Trace
 // leastLinks show a habit of the clients. Fewer may be chance.
 const leastLinks = 3
 
+// uploadsPerDownload are the least at a gateway. A site that takes posts has more readers.
+const uploadsPerDownload = 3
+
 // Use returns what the links show.
 func (all Traces) Use() group.Use {
 	switch {
@@ -28,7 +31,7 @@ func (all Traces) Use() group.Use {
 		return group.UseDownloads
 	case all.areBrief():
 		return group.UseOnce
-	case all.MayBeScraped() || !all.last():
+	case all.MayBeScraped() || all.mayDownload() || !all.last():
 		return group.UseUnknown
 	case all.areHeld():
 		return group.UseStays
@@ -44,13 +47,21 @@ func (all Traces) MayBeScraped() bool {
 	if !all.most(public) && !all.download() {
 		return false
 	}
-	mayBeGateway := all.upload() || all.mostOfSeveral(mayUpload|lasting)
-	return all.areRelays() && !mayBeGateway && !all.arePolls()
+	return all.areRelays() && !all.MayBeGateway() && !all.arePolls()
+}
+
+// MayBeGateway reports whether the clients upload to the server, or keep tunnels to it.
+func (all Traces) MayBeGateway() bool {
+	if all.upload() {
+		return true
+	}
+	// Among the many short connections to a site, some look like one that is held.
+	mayBeSite := all.most(public) && !all.areHeld()
+	return all.mostOfSeveral(tunnel) && !mayBeSite
 }
 
 // AreOneWayUp reports whether the clients send data, and hardly fetch any. The peers of a P2P network do both.
 func (all Traces) AreOneWayUp() bool {
-	const uploadsPerDownload = 3
 	return all.count(mayUpload) > uploadsPerDownload*all.count(gotData)
 }
 
@@ -73,8 +84,10 @@ func (all Traces) mostOfSeveral(facts Fact) bool {
 // upload reports whether a good part of the clients upload. The rest may be idle.
 func (all Traces) upload() bool {
 	const uploadsOneIn = 3
-	uploads := all.count(uploaded)
-	if uploads > all.count(gotData) && uploadsOneIn*uploads >= len(all) {
+	if hasReaders := uploadsPerDownload*all.count(gotData) >= all.count(sentData); hasReaders {
+		return false
+	}
+	if uploadsOneIn*all.count(uploaded) >= len(all) {
 		return true
 	}
 	// A sampled packet to a web site is a long request now and then, but seldom twice.
@@ -86,6 +99,12 @@ func (all Traces) upload() bool {
 func (all Traces) download() bool {
 	const downloadShare = 0.4
 	return len(all) > 0 && float64(all.count(gotData)) >= downloadShare*float64(len(all))
+}
+
+// mayDownload reports whether outbound samples have hardly a request or a SYN.
+func (all Traces) mayDownload() bool {
+	const ackShare = 0.8
+	return float64(all.count(sampled|onlyAcks|held)) >= ackShare*float64(len(all))
 }
 
 // fetchOrders reports whether the downloads are the large replies of a server that all its clients poll alike.
@@ -120,10 +139,10 @@ func (all Traces) areHeld() bool {
 	return float64(all.count(held)) >= heldShare*float64(len(all)-all.count(brief))
 }
 
-// areRelays reports whether a good part of the clients, or of the known bots among them, may be proxies.
+// areRelays reports whether a good part of the clients, or half of the known bots among them, may be proxies.
 func (all Traces) areRelays() bool {
 	const relaysOneIn = 3
-	if known := all.count(ByKnownBot | ByRelay); known > 0 && relaysOneIn*known >= all.count(ByKnownBot) {
+	if known := all.count(ByKnownBot | ByRelay); known > 1 && 2*known >= all.count(ByKnownBot) {
 		return true
 	}
 	return relaysOneIn*all.count(ByRelay) >= len(all)
@@ -135,15 +154,37 @@ func (all Traces) arePolls() bool {
 	if largeOneIn*all.count(gotData) > len(all) {
 		return false
 	}
-	if all.most(sampled) { // no timer shows, but any page or certificate would
+	if all.most(sampled) { // any page or certificate would show
 		const leastReplies = 15
-		return all.count(heard) >= leastReplies
+		return all.count(heard) >= leastReplies && all.haveOnePace()
 	}
 	return all.mostOfSeveral(heard|lasting) && all.haveOnePace()
 }
 
-// haveOnePace reports whether the middle half of the pauses are alike.
+// haveOnePace reports whether the clients use the server about equally often.
 func (all Traces) haveOnePace() bool {
+	if all.most(sampled) {
+		return all.haveEvenSamples()
+	}
+	return all.haveEvenPauses()
+}
+
+// haveEvenSamples reports whether the numbers of samples vary no more than sampling explains: by a variance as large as
+// their mean.
+func (all Traces) haveEvenSamples() bool {
+	const margin = 1.5
+	var sum, squares float64
+	for _, t := range all {
+		sum += float64(t.Flows)
+		squares += float64(t.Flows) * float64(t.Flows)
+	}
+	mean := sum / float64(len(all))
+	variance := squares/float64(len(all)) - mean*mean
+	return variance <= margin*mean
+}
+
+// haveEvenPauses reports whether the middle half of the pauses are alike.
+func (all Traces) haveEvenPauses() bool {
 	const widestSpread = 1.5
 	var pauses []float64
 	for _, t := range all {

@@ -14,6 +14,7 @@ func links(n int, facts Fact) Traces { return slices.Repeat(Traces{{Facts: facts
 func uneven(all Traces) Traces {
 	for i := range all {
 		all[i].Pause = uint16(30 * (i + 1))
+		all[i].Flows = uint16(i + 1)
 	}
 	return all
 }
@@ -36,7 +37,10 @@ func TestUse(t *testing.T) {
 	f("a gateway with idle bots", group.UseUploads, links(4, ByRelay|public|upload), links(6, public|lasting))
 	f("a gateway in samples", group.UseUploads, links(5, ByRelay|sample|sentData|lasting), links(3, sample))
 	f("long requests in samples", group.UseUnknown, links(3, ByRelay|sample|sentData))
-	f("a gateway with small packets, outbound", group.UseReturns, links(9, ByRelay|poll|mayUpload))
+	f("a gateway for API calls", group.UseStays, links(9, ByRelay|poll|tunnel|held))
+	f("the API", group.UseUnknown, links(6, ByRelay|poll|tunnel|held), links(3, ByRelay|poll))
+	f("a site that takes posts", group.UseUnknown, links(10, ByRelay|poll|upload), links(4, public|gotData))
+	f("large downloads, outbound", group.UseUnknown, links(20, sample|lasting|held|onlyAcks))
 	f("a peer", group.UseDownloads, links(5, upload), links(5, gotData))
 
 	f("polls", group.UseReturns, uneven(links(20, poll)))
@@ -52,6 +56,7 @@ func TestUse(t *testing.T) {
 	f("proxies fetch small pages", group.UseUnknown, uneven(links(20, ByRelay|poll|heard)))
 	f("proxies fetch a large page now and then", group.UseUnknown, links(16, ByRelay|poll|heard), links(4, ByRelay|poll|heard|gotData))
 	f("proxies in few samples", group.UseUnknown, links(5, ByRelay|sample|heard|lasting))
+	f("proxies call an API in samples", group.UseUnknown, uneven(links(20, ByRelay|sample|heard|lasting)))
 	f("proxies poll", group.UseReturns, links(20, ByRelay|poll|heard))
 	f("proxies poll in samples", group.UseReturns, links(20, ByRelay|sample|heard|lasting))
 	f("proxies poll a rare port, outbound", group.UseReturns, links(20, ByRelay|lasting))

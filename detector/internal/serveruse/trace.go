@@ -12,6 +12,7 @@ import (
 // Trace is what one link shows of the use of its server. Nodes send it to their leader.
 type Trace struct {
 	Facts Fact
+	Flows uint16
 	Pause uint16 // seconds from one flow record to the next, on average; 0 if the link is short
 }
 
@@ -36,6 +37,8 @@ const (
 	mayUpload      // see [finding.Link.MayUpload]
 	sentData       // mostly the client's data, be it one sampled packet
 	uploaded       // likewise, and too much for a request
+	tunnel         // see isTunnel
+	onlyAcks       // to a web server
 	gotData        // mostly the server's data, be it one sampled packet
 )
 
@@ -49,7 +52,7 @@ const (
 
 // TraceOf returns the trace of a customer's link.
 func TraceOf(l finding.Link) Trace {
-	t := Trace{Facts: paceOf(l) | dataOf(l)}
+	t := Trace{Facts: paceOf(l) | dataOf(l), Flows: uint16(min(l.Flows(), math.MaxUint16))}
 	if isPublic(l.Service()) {
 		t.Facts |= public
 	}
@@ -66,7 +69,7 @@ func TraceOf(l finding.Link) Trace {
 func (t Trace) has(all Fact) bool { return t.Facts&all == all }
 
 func isPublic(s finding.Service) bool {
-	if flow.IsHTTPPort(s.Port) || s.Login() {
+	if flow.IsHTTPPort(s.Port) || graph.IsSMTP(s.Port) || s.Login() {
 		return true
 	}
 	return s.Proto == finding.TCP && s.Ordinary() && !s.Uncommon() && s.Layer() != graph.Names
@@ -109,10 +112,16 @@ func isHeld(l finding.Link) bool {
 
 // isPolled reports whether a link has many connections, each too small for a stream or an update.
 func isPolled(l finding.Link) bool {
-	const leastPolls, largestPoll, fullPacket = 8, 128 << 10, 1500
+	const leastPolls, largestPoll = 8, 128 << 10
+	const leastSamples, fullPacket = 3, 1500
 	largest := max(largestPoll, fullPacket*l.Rate().N())
-	isSmall := l.Volume().Per(uint64(l.Flows())).AtMost(largest) == finding.AnswerYes
-	return isSmall && l.Connections() >= leastPolls
+	if l.Volume().Per(uint64(l.Flows())).AtMost(largest) != finding.AnswerYes {
+		return false
+	}
+	if l.Rate() > 0 {
+		return l.Flows() >= leastSamples
+	}
+	return l.Connections() >= leastPolls
 }
 
 // sampledPace is paceOf for a sampled link. Several samples at once are a transfer or an attack. Else, sampling shows
@@ -136,14 +145,20 @@ func sampledPace(l finding.Link) (facts Fact) {
 
 // dataOf returns the facts of who sent the data of a link.
 func dataOf(l finding.Link) (facts Fact) {
+	if graph.IsSMTP(l.Service().Port) { // whoever delivers mail uploads, and gets small replies
+		return 0
+	}
+	if l.Service().Layer() == graph.Web && l.MayAcknowledge() {
+		facts |= onlyAcks
+	}
 	if l.PeerSent() == finding.AnswerYes && l.Volume().IsKnown() {
 		facts |= heard
 	}
 	if isDownload(l) {
 		return facts | gotData
 	}
-	if graph.IsSMTP(l.Service().Port) { // whoever delivers mail uploads
-		return facts
+	if isTunnel(l) {
+		facts |= tunnel
 	}
 	if l.MayUpload() {
 		facts |= mayUpload

@@ -215,6 +215,7 @@ func (f *finder) next(source *Source) (Campaign, bool) {
 	}
 	c := f.best(candidates)
 	f.become(c.Servers)
+	f.replaceScraped()
 	f.widenScraped()
 	f.keepOneClass()
 	if !c.IsLead() {
@@ -274,5 +275,9 @@ func (f *finder) chance() float64 {
 		otherServers := f.degrees[c] - int(f.uses[c])
 		sum += min(1, share*float64(otherServers)/meanDegree)
 	}
-	return max(share, sum/float64(len(f.known)))
+	likeWebSites := sum / float64(len(f.known))
+	if areGateways := 2*f.countGateways(f.servers) > len(f.servers); areGateways { // no page leads a proxy there
+		likeWebSites = min(likeWebSites, f.chanceOfUpload(f.size(), f.known))
+	}
+	return max(share, likeWebSites)
 }

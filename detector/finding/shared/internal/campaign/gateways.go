@@ -4,21 +4,18 @@ import (
 	"math"
 	"slices"
 
-	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
 // If each proxy has one gateway on a common port, neither clients nor a port tie the gateways together, and each may
-// have too few known bots. Two things still do: the work that the bots do for them, and the sites that they scrape.
+// have too few known bots. But few servers take uploads or tunnels, so these are tested among their like.
 
 // leastAtGateway known bots make a gateway theirs. One may own a camera, or sell its bandwidth.
 const leastAtGateway = 2
 
 func (g *Graph) isGateway(server int32) bool {
-	return g.servers[server].Use == group.UseUploads && !g.isPort(server)
+	return g.servers[server].MayBeGateway && !g.isPort(server)
 }
-
-func (g *Graph) isScraped(server int32) bool { return g.servers[server].MayBeScraped }
 
 // joinGateways returns the campaign of the gateways among some starts that have the port of the best one. Each must
 // stand out by the known bots that the others leave.
@@ -90,14 +87,18 @@ func (f *finder) addGateways() {
 	if slices.ContainsFunc(f.servers, f.isScraped) {
 		return
 	}
+	before := len(f.servers)
 	for {
 		joining := f.tiedGateways()
 		if len(joining) == 0 || len(f.servers)+len(joining) > MostServers {
-			return
+			break
 		}
 		for _, server := range joining {
 			f.add(server)
 		}
+	}
+	if len(f.servers) > before { // the server that has led to them may be a public one
+		f.dropShared()
 	}
 }
 
@@ -105,7 +106,7 @@ func (f *finder) addGateways() {
 // stand out among all servers. But the clients upload to few others, so the test is among these alone, and
 // bounds the share of wrong ones (Benjamini and Hochberg 1995).
 func (f *finder) tiedGateways() (gateways []int32) {
-	const wrongOneIn = 20
+	const wrongOneIn = 10
 	var all []proposal
 	for _, server := range f.touched {
 		isOpen := !f.has[server] && f.shared[server] > 0 && f.clients(server) > 1
@@ -147,27 +148,4 @@ func (f *finder) surpriseOfGateway(server int32) float64 {
 	}
 	coverage := float64(f.size()+len(f.known)-f.bots) / float64(f.Customers)
 	return chance.Surprise(tied-1, clients-1, min(1, coverage))
-}
-
-// widenScraped gives a set with scraped sites the other sites of its clients, and their gateways. Each site has only
-// the busiest proxies, and has visitors, so these need not be tied as closely as the servers of a botnet.
-func (f *finder) widenScraped() {
-	if !slices.ContainsFunc(f.servers, f.isScraped) {
-		return
-	}
-	const rounds = 2
-	for range rounds {
-		isStranger := func(server int32) bool {
-			isTheirGateway := f.isGateway(server) && f.tieOf(server).share >= loose
-			return !isTheirGateway && !f.isScraped(server)
-		}
-		joining := slices.DeleteFunc(f.tiedHosts(), isStranger)
-		joining = joining[:min(len(joining), MostServers-len(f.servers))]
-		f.become(slices.Concat(f.servers, joining))
-	}
-	// Other proxy networks, and the apps that sell bandwidth, have the same buyers.
-	isOfOthers := func(server int32) bool {
-		return f.classOf(server) == group.Candidate && f.countKnown(f.with[server]) < leastAtGateway
-	}
-	f.become(slices.DeleteFunc(slices.Clone(f.servers), isOfOthers))
 }

@@ -11,7 +11,7 @@ import (
 func (w *world) relay(bots []int32, gateways, each int) []int32 {
 	fleet := w.infect(bots, gateways, each, 0)
 	for _, server := range fleet {
-		w.servers[server] = Server{Use: group.UseUploads, Port: 443}
+		w.servers[server] = Server{Use: group.UseUploads, MayBeGateway: true, Port: 443}
 	}
 	return fleet
 }
@@ -41,6 +41,17 @@ func TestGateways(t *testing.T) {
 		w.relay(append(w.draw(3), bots[50]), 1, 1) // a backup
 		w.relay(append(w.draw(20), bots[60:64]...), 1, 1)
 		wantServers(t, w.graph().Find([]Source{source(bots[:20])}), slices.Concat(director, fleet))
+	})
+	each(t, "only a scraped site has all their clients", func(t *testing.T, w *world) {
+		proxies := w.draw(70)
+		w.scrape(proxies)
+		fleet := w.relay(proxies[:60], 300, 6)
+		app := w.relay(proxies[59:], 1, 1)
+		found := w.graph().Find([]Source{source(proxies[:12])})
+		isFleet := func(c Campaign) bool { return common(c.Servers, fleet) >= 50 && common(c.Servers, app) == 0 }
+		if !slices.ContainsFunc(found, isFleet) {
+			t.Errorf("got %+v, want the gateways that have several clients, and not %v", found, app)
+		}
 	})
 	each(t, "a scraped site hides none", func(t *testing.T, w *world) {
 		bots := w.draw(60)

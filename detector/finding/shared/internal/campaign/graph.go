@@ -62,9 +62,9 @@ type Server struct {
 	IsBarred bool
 	// IsSinkhole says that a reporter saw bots there, and IsConfirmed that a verdict lists it.
 	IsSinkhole, IsConfirmed bool
-	// Use, IsSteady and MayBeScraped are what its [serveruse.Traces] say.
-	Use                    group.Use
-	IsSteady, MayBeScraped bool
+	// These are what its [serveruse.Traces] say.
+	Use                                  group.Use
+	IsSteady, MayBeGateway, MayBeScraped bool
 }
 
 // Source is a set of customers that are known to be bots for the same reason.
