@@ -46,7 +46,9 @@ func MayCarryRelay(l finding.Link) bool {
 		return false
 	}
 	if !l.MayUpload() {
-		return isTunnel(l)
+		const leastSamples = 16 // among fewer of a web site's, a SYN is often missing by chance
+		mayBeVisits := l.Rate() > 0 && l.Flows() < leastSamples && isPublic(l.Service())
+		return !mayBeVisits && isTunnel(l)
 	}
 	// Every household now and then posts a photo, or makes a call.
 	mayBeOrdinary := l.Service().Layer() == graph.Web || l.Service().Proto != finding.TCP
@@ -71,10 +73,6 @@ func isTunnel(l finding.Link) bool {
 		return pace.has(lasting)
 	}
 	// A proxy is as busy at the sites that it calls, but with a new connection each time.
-	const leastSamples = 16 // among fewer, a SYN is often missing by chance
-	if l.Rate() > 0 && l.Flows() < leastSamples {
-		return false
-	}
 	const activeTimeout = 50 * time.Second // the usual minute, with a margin
 	hasManyConnections := l.Handshake() != finding.AnswerNo && time.Duration(l.Connections())*activeTimeout > l.Lasted()
 	return pace.has(lasting|held) && !hasManyConnections
