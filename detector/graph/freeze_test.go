@@ -56,6 +56,12 @@ func TestHabits(t *testing.T) {
 			case 3:
 				c.Bits |= flow.BitCustomer
 				customers[c.Local] = true
+				if client == 3 || client == 7 {
+					c.Remote, c.Port = host(400+client), 53
+				}
+				if client == 3 {
+					c.Proto = udp
+				}
 			case 1:
 				c.Port = []uint16{25, 465, 587}[rng.IntN(3)]
 			case 2:
@@ -83,11 +89,12 @@ func TestHabits(t *testing.T) {
 				if unanswered++; link.Syn {
 					syns++
 				}
-			} else if called && link.Port != 443 && link.Port < 1000 {
+			} else if called && slices.Contains([]uint16{25, 465, 587}, link.Port) {
 				mail++
 			}
 		}
-		for h, want := range [habits]bool{bulk, unanswered >= 100, mail >= 100, customers[v.Host(x)], serves, syns >= 100} {
+		isResolver := v.Host(x) == host(403) // 407 is called only over TCP
+		for h, want := range [habits]bool{bulk, unanswered >= 100, mail >= 100, customers[v.Host(x)], serves, syns >= 100, isResolver} {
 			if want {
 				have[h]++
 			}
