@@ -54,6 +54,25 @@ func TestUnseenGatewayHasNoBots(t *testing.T) {
 	}
 }
 
+func TestArrivalsAtAnIdleGateway(t *testing.T) {
+	const bot, cleaned, stranger = 0, 1, 2
+	botnet := succession.Clients{fleetBot(bot): {}, fleetBot(cleaned): {Treated: 1}}
+	use := func(client int, first flow.Slice) succession.Use {
+		return succession.Use{Client: fleetBot(client), First: first, Last: 30}
+	}
+	f := func(name string, want flow.Slice, uses ...succession.Use) {
+		t.Helper()
+		epoch := follower{Window: succession.Window{Oldest: 10, Now: 30}}
+		if got := epoch.lastArrival(&Track{Alive: 5}, uses, botnet); got != want {
+			t.Errorf("%s: got slice %d, want %d", name, got, want)
+		}
+	}
+	f("a bot", 20, use(bot, 20))
+	f("a straggler", 0, use(bot, 10))
+	f("a cleaned bot", 0, use(cleaned, 20))
+	f("a new tenant", 0, use(bot, 20), use(stranger, 15))
+}
+
 func TestPools(t *testing.T) {
 	c := fleet(80, 0, 100).Campaign
 	for i := range 30 {

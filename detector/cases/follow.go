@@ -49,13 +49,13 @@ func (c *Cases) follow(r *result.Result) {
 
 // followListed notes who uses the listed servers.
 func (f follower) followListed() {
-	bots := f.botnet().Bots
+	botnet := f.botnet()
 	isMoving := slices.ContainsFunc(f.Tracks, func(t Track) bool { return t.Standing == succession.Pending })
 	f.changeTracks(func(t *Track) {
 		t.Clients, t.KnownBots = 0, 0
 		if f.follows(t.Host) {
 			f.others.count(t, -1)
-			f.followBots(t, f.listed[t.Host], bots, isMoving)
+			f.followBots(t, f.listed[t.Host], &botnet, isMoving)
 			f.others.count(t, 1)
 			t.Remaining = f.countRemaining(t)
 		}
@@ -64,7 +64,7 @@ func (f follower) followListed() {
 
 // followBots notes whether a listed server still has its own bots, or others of the botnet. isMoving says that
 // some may have left for a new server, which would make the pace seem slower.
-func (f follower) followBots(t *Track, s succession.Server, botnet succession.Clients, isMoving bool) {
+func (f follower) followBots(t *Track, s succession.Server, botnet *succession.Botnet, isMoving bool) {
 	isFirstLook := t.Pace.Pause == 0
 	if isFirstLook && len(s.Uses) == 0 { // its bots may come back
 		t.Alive = f.Now
@@ -82,7 +82,10 @@ func (f follower) followBots(t *Track, s succession.Server, botnet succession.Cl
 		t.Bots = f.withNextBots(t, s.Uses)
 	}
 	own := t.clients()
-	alive := max(s.LastWith(own), s.LastWith(f.untreated(own)), s.LastWith(botnet))
+	alive := max(s.LastWith(own), s.LastWith(f.untreated(own)), s.LastWith(botnet.Bots))
+	if botnet.IsSpread() {
+		alive = max(alive, f.lastArrival(t, s.Uses, botnet.Bots))
+	}
 	isNews := alive > t.Alive
 	t.Alive = max(t.Alive, alive)
 	isAlive := isNews && t.IsAlive(f.Now) // else the window has lost many of its bots

@@ -43,7 +43,7 @@ type Use struct {
 	Connections uint32 // or sampled flows
 	Service     finding.Service
 	IsSampled   bool
-	Trace       serveruse.Trace // zero at a server whose ports are listed
+	Trace       serveruse.Trace // zero at a server that a verdict lists
 }
 
 func compareServers(a, b Server) int { return a.Host.Compare(b.Host) }
@@ -202,6 +202,9 @@ type Client struct {
 
 // goodShare is the part of a botnet that is more than a few stragglers: one in so many.
 const goodShare = 5
+
+// IsSpread reports whether a botnet uses so many servers that none needs to have a good share of its bots.
+func (b *Botnet) IsSpread() bool { return len(b.Listed) > goodShare }
 
 // LastWith returns the newest slice since which a good share of some bots have used the server, 0 if they have not.
 // The next tenant of an address may have a few former bots among its clients.
