@@ -106,11 +106,16 @@ func (c *Cases) addTo(f *finding.Family, x *Case, former map[flow.Pseudonym][]fl
 		return
 	}
 	kind := all.KindOf(x.Kind)
+	hasVisitors := x.leavesMainOut()
 	for _, m := range x.Members {
 		if c.IsDismissed(x, m.Host.Pseudonym) || !x.isCovered(m) {
 			continue
 		}
 		role := x.roleIn(kind, m)
+		_, usesListed := find(x.Bots, m.Host)
+		if role == finding.Bot && hasVisitors && !usesListed {
+			continue
+		}
 		add := func(name flow.Pseudonym) {
 			switch h := (flow.Host{Pseudonym: name, Shard: m.Host.Shard}); role {
 			case finding.Bot:

@@ -235,3 +235,9 @@ func (x *Case) isCovered(m Member) bool {
 	}
 	return m.Since <= x.Reviewed
 }
+
+// leavesMainOut reports whether a verdict has left out a main server. Some members may use only that one.
+func (x *Case) leavesMainOut() bool {
+	isLeftOut := func(e Endpoint) bool { return e.Joined <= x.Reviewed && !e.isFollowed() }
+	return slices.ContainsFunc(x.mainEndpoints(), isLeftOut)
+}

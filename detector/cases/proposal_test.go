@@ -4,7 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/flowhound/flowhound/detector/finding"
 	hostgroup "github.com/flowhound/flowhound/detector/group"
+	"github.com/flowhound/flowhound/detector/internal/serveruse"
+	"github.com/flowhound/flowhound/detector/internal/succession"
+	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/federation/wire"
 )
 
@@ -39,4 +43,44 @@ func TestOnlyEvidenceProposesAServer(t *testing.T) {
 	f(hostgroup.BotsOnly, hostgroup.UseOnce, "use it once")
 	f(hostgroup.SharedServer, hostgroup.UseDownloads, "download")
 	f(hostgroup.SharedServer, hostgroup.UseStays, "other customers")
+}
+
+// usedBy returns the server x with a client for each letter. Their traces show no evidence.
+func usedBy(letters string) []succession.Server {
+	s := succession.Server{Host: named('x', 1).Host, Generation: 1}
+	for _, l := range []byte(letters) {
+		trace := serveruse.Trace{Facts: serveruse.ByRelay}
+		s.Uses = append(s.Uses, succession.Use{Client: named(l, 1).Host, Generation: 1, First: 1, Last: 2, Connections: 9, Trace: trace})
+	}
+	return []succession.Server{s}
+}
+
+func TestClientOfALeftOutServerIsNoKnownBot(t *testing.T) {
+	g := campaign("abcdexy")
+	g.Campaign.Servers[1].Use = hostgroup.UseUnknown
+	d := &desk{New(day), t}
+	d.step(1, g)
+	d.judge(wire.Verdict{Case: 1, Is: Botnet})
+	d.Advance(&result.Result{At: 2, Botnets: []succession.Observed{{Case: 1, Listed: usedBy("abc")}}})
+	if bots := d.Verdicts().Bots; len(bots) != 3 {
+		t.Errorf("got %d confirmed bots, want the 3 clients of the listed server", len(bots))
+	}
+}
+
+// An earlier release has stored candidates whose use it did not judge, and the search may never find them again.
+func TestStoredCandidateNeedsEvidence(t *testing.T) {
+	f := func(stored hostgroup.Use, want int) {
+		t.Helper()
+		g := campaign("abcdex")
+		g.Campaign.Servers[0].Use = stored
+		d := &desk{New(day), t}
+		d.step(1, g)
+		d.Find(1).Alarm = Alarm{finding.Likely, 1}
+		d.Advance(&result.Result{At: 2, Suspected: usedBy("abcde")})
+		if got := len(d.Find(1).Proposed()); got != want {
+			t.Errorf("use %q: got %d proposed servers, want %d", stored, got, want)
+		}
+	}
+	f(hostgroup.UseNotJudged, 0)
+	f(hostgroup.UseStays, 1)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/beacon"
+	hostgroup "github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/internal/succession"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -78,6 +79,9 @@ func (c *Cases) keepSuspected(observed []succession.Server) {
 		if !x.isCampaign() || x.restsOnCleared(cleared) {
 			continue
 		}
+		if x.Seen != c.At && x.awaitsVerdict() {
+			x.reviewUses(uses)
+		}
 		var own []succession.Use
 		for _, s := range c.suspectedBy(x) {
 			if !c.isInOtherCase(x, s.Host) { // else the two cases merge
@@ -88,6 +92,22 @@ func (c *Cases) keepSuspected(observed []succession.Server) {
 			x.seeUses(c.At, own)
 		}
 	}
+}
+
+// reviewUses ends the proposals that the flows do not support, in a campaign that the search no longer finds. Else a
+// scraped site would keep its own case going. Evidence that the search has seen yields only to proven downloads.
+func (x *Case) reviewUses(uses map[flow.Host][]succession.Use) {
+	servers := slices.Clone(x.Campaign.Servers)
+	for i := range servers {
+		s := &servers[i]
+		observed := succession.Server{Uses: uses[s.Host]}
+		use := observed.UseBy(nil)
+		neverHadEvidence := s.Use == hostgroup.UseNotJudged && !use.IsEvidence()
+		if neverHadEvidence || use == hostgroup.UseDownloads {
+			s.Use = use
+		}
+	}
+	x.Campaign = withServers(x.Campaign, servers)
 }
 
 // restsOnCleared reports whether the findings that led to a campaign may be among some withdrawn ones.

@@ -50,8 +50,8 @@ func Observe(w *finding.Window) ([]Observed, error) {
 	own := make([]Observed, len(numbers))
 	for i, number := range numbers {
 		others := sumOf(told, i).choose(listings[number], w.Customers())
-		own[i].Listed = ownUses(w, listings[number])
-		own[i].Others = ownUses(w, others)
+		own[i].Listed = ownUses(w, listings[number], withoutTraces)
+		own[i].Others = ownUses(w, others, withTraces)
 	}
 	parts, err := round.GatherEach(w.Ring, own)
 	if err != nil {
@@ -69,7 +69,7 @@ func ObserveSuspected(w *finding.Window) ([]Server, error) {
 	}
 	var own []Server
 	if len(ports) > 0 {
-		own = ownUses(w, ports)
+		own = ownUses(w, ports, withTraces)
 	}
 	parts, err := round.Gather(w.Ring, own)
 	if err != nil {

@@ -15,14 +15,18 @@ import (
 type reader struct {
 	*finding.Window
 	ports    listing
+	isTraced bool
 	isWanted bitset.Set[graph.Vertex]
 	servers  map[graph.Vertex]*Server
 	mayRelay map[graph.Vertex]bool // of the clients that have a trace
 }
 
+// Whether the uses get a [Use.Trace]. A server that a verdict lists needs no more evidence.
+const withTraces, withoutTraces = true, false
+
 // ownUses returns some servers with the uses by this node's customers, in any order.
-func ownUses(w *finding.Window, hosts listing) (servers []Server) {
-	r := reader{w, hosts, bitset.New[graph.Vertex](w.View.Len()), map[graph.Vertex]*Server{}, map[graph.Vertex]bool{}}
+func ownUses(w *finding.Window, hosts listing, isTraced bool) (servers []Server) {
+	r := reader{w, hosts, isTraced, bitset.New[graph.Vertex](w.View.Len()), map[graph.Vertex]*Server{}, map[graph.Vertex]bool{}}
 	clients := bitset.New[graph.Vertex](w.View.Len())
 	for h := range hosts {
 		y, isInView := w.View.Find(h)
@@ -70,7 +74,7 @@ func (r *reader) add(x graph.Vertex, l finding.Link) {
 		Client: r.View.Host(x), Generation: r.View.Generation(x), First: min(l.First(), r.Slice), Last: min(l.Last(), r.Slice),
 		Answered: r.answered(x, l), Connections: uint32(l.Connections()), Service: l.Service(), IsSampled: l.Rate() > 0,
 	}
-	if r.ports[s.Host] == nil {
+	if r.isTraced {
 		u.Trace = r.trace(x, l)
 	}
 	s.Uses = append(s.Uses, u)
