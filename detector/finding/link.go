@@ -66,7 +66,7 @@ func (w *Window) UnsureLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) it
 }
 
 // VisitLinks yields the links of a customer to some popular web servers, which [Window.Links] leaves out as visits.
-// Only a search has them, and none to a server that is [graph.Crowded].
+// A thin epoch has them only of flagged customers. None is to a server that is [graph.Crowded].
 func (w *Window) VisitLinks(x graph.Vertex, hasPeer func(graph.Vertex) bool) iter.Seq[Link] {
 	return func(yield func(Link) bool) {
 		all := w.Activity.Visits(x)

@@ -176,6 +176,18 @@ func TestVisitLinks(t *testing.T) {
 	f("only the server was sampled", graph.Popular, call(flow.Counters{}, packets(4, 1400), sampled), AnswerNo)
 }
 
+// Whether a confirmed bot relays must not depend on whether a search is due.
+func TestVisitLinksOfAThinEpoch(t *testing.T) {
+	g := graph.Of(flow.SomeShards(0), graph.DefaultConfig())
+	g.Apply(1, byClients(graph.Popular, call(packets(20, 1400), packets(10, 52))))
+	g.EndSlice()
+	flagFirst := func(*graph.View) graph.Choice { return graph.Choice{Flagged: []graph.Vertex{0}} }
+	_, _, a := g.FreezeScreened(ScreenOf(nil, nil), true, flagFirst)
+	if got := len(a.Visits(0)); got != 1 {
+		t.Errorf("got %d visits of a flagged host, want 1", got)
+	}
+}
+
 func TestTunnelsOnPortsForLookups(t *testing.T) {
 	f := func(name string, isTunnel bool, own, others flow.Contact) {
 		t.Helper()

@@ -41,9 +41,9 @@ func (g *Graph) FreezeScreened(s *Screen, isThin bool, choose func(*View) Choice
 	}
 	if !isThin {
 		in.dated = choice.Dated
-		in.uncrowded = a.uncrowded(in.visited)
-		a.visits = make([][]Outbound, len(a.counts))
 	}
+	in.uncrowded = a.uncrowded(in.visited)
+	a.visits = make([][]Outbound, len(a.counts))
 	a.gather(in, isThin)
 	if isThin {
 		return v, nil, a
@@ -105,7 +105,7 @@ type gatherer struct {
 	finder
 	activity  *Activity
 	visited   bitset.Set[Vertex]
-	uncrowded bitset.Set[Vertex] // of the visited; nil for a thin activity
+	uncrowded bitset.Set[Vertex] // of the visited
 	dated     map[flow.Pseudonym]Period
 	replies   []lastReply // of all its hosts
 	links     slab[Outbound]

@@ -11,7 +11,7 @@ import (
 const Crowded = 4096
 
 // Visits returns a host's visits to web servers that are not [Crowded], by peer. As in an [Unsure], only the server's
-// packets may have been sampled. A thin activity has none. The slice belongs to the activity.
+// packets may have been sampled. A thin activity has those of flagged hosts. The slice belongs to the activity.
 func (a *Activity) Visits(x Vertex) []Outbound { return valueOf(a, a.visits, x) }
 
 func byPeer(a, b Outbound) int { return cmp.Compare(a.Peer, b.Peer) }
@@ -27,7 +27,7 @@ func (a *Activity) uncrowded(servers bitset.Set[Vertex]) bitset.Set[Vertex] {
 
 // keepsVisit reports whether a visit is one of [Activity.Visits].
 func (in *gatherer) keepsVisit(p Peer) bool {
-	return p.Layer() == Web && in.uncrowded != nil && in.uncrowded.Has(p.Vertex())
+	return p.Layer() == Web && in.uncrowded.Has(p.Vertex())
 }
 
 // addVisit adds a pair to the visits of the host that calls.
