@@ -109,6 +109,9 @@ func (all Traces) mayDownload() bool {
 
 // fetchOrders reports whether the downloads are the large replies of a server that all its clients poll alike.
 func (all Traces) fetchOrders() bool {
+	if areNeverIdle := all.most(held) && !all.most(sampled); areNeverIdle {
+		return false
+	}
 	return !all.areRelays() && all.mostOfSeveral(polled) && all.haveOnePace()
 }
 

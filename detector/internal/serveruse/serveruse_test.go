@@ -48,6 +48,7 @@ func TestUse(t *testing.T) {
 	f("samples that show no return", group.UseUnknown, links(30, sample), links(1, sample|lasting))
 	f("polls with large replies", group.UseReturns, links(20, poll|gotData))
 	f("a web site", group.UseDownloads, uneven(links(20, poll|gotData)))
+	f("pages without a pause", group.UseDownloads, links(20, poll|held|gotData))
 	f("a stream", group.UseDownloads, links(20, lasting|held|gotData))
 
 	f("proxies download", group.UseDownloads, links(20, ByRelay|poll|heard|gotData))

@@ -171,7 +171,8 @@ func (f *finder) dropShared() {
 	for _, server := range all {
 		own := f.own(server)
 		bringsOthers := own.bots == 0 && own.clients >= leastOwn && chance.Surprise(own.clients, f.clients(server), usual) >= beyondChance
-		if (bringsOthers || f.addsOnlyStrangers(server)) && !f.Graph.servers[server].IsConfirmed {
+		isShared := bringsOthers || f.addsOnlyStrangers(server) || f.lacksKnownBots(server)
+		if isShared && !f.Graph.servers[server].IsConfirmed {
 			f.remove(server)
 		}
 	}
@@ -179,6 +180,16 @@ func (f *finder) dropShared() {
 		dropped := f.strangersTo(f.servers, all)
 		f.become(slices.DeleteFunc(all, func(server int32) bool { return slices.Contains(dropped, server) }))
 	}
+}
+
+// lacksKnownBots reports whether a server of the set brings clients of its own, and is too large to have no known bot
+// by chance.
+func (f *finder) lacksKnownBots(server int32) bool {
+	if f.own(server).clients < leastOwn || f.countKnown(f.with[server]) > 0 {
+		return false
+	}
+	its := tally{clients: f.clients(server)}
+	return tally{f.size(), f.bots}.without(its).isDenser(its)
 }
 
 // addsOnlyStrangers reports whether a server of the set has nearly all clients of the rest, and a few quiet ones more.

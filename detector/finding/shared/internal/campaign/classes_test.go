@@ -45,6 +45,12 @@ func TestClasses(t *testing.T) {
 		wantServers(t, found, c2)
 		wantClass(t, found, group.BotsOnly, loader)
 	})
+	each(t, "a chat server that no known bot uses", func(t *testing.T, w *world) {
+		users := w.draw(38)
+		c2 := w.infect(users[:30], 1, 1, 0)
+		w.infect(users[19:], 1, 1, 0)
+		wantServers(t, w.graph().Find([]Source{source(users[:10])}), c2)
+	})
 	each(t, "a mining pool brings no clean miner", func(t *testing.T, w *world) {
 		miners := w.draw(48)
 		c2 := w.infect(miners[:40], 1, 1, 0)
