@@ -22,7 +22,7 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 			twinsOf[host] = int32(firstTwins + i)
 		}
 	}
-	links := make([]serveruse.Traces, len(all))
+	links := h.roomForTraces(len(all))
 	of := make([][]int32, len(h.users))
 	for c, u := range h.users {
 		tie := func(number int32, l userLink) {
@@ -70,6 +70,23 @@ func (h *neighbourhood) graph(onlyAsked bool) *campaign.Graph {
 		s.IsBarred = s.IsBarred || onlyAsked && !h.isAsked(int32(i))
 	}
 	return campaign.New(of, all, h.census())
+}
+
+// roomForTraces returns an empty list for each number of the graph. Those of the hosts share one allocation.
+func (h *neighbourhood) roomForTraces(numbers int) []serveruse.Traces {
+	counts, links := make([]int, numbers), 0
+	for _, u := range h.users {
+		links += len(u.Links)
+		for _, l := range u.Links {
+			counts[l.Server]++
+		}
+	}
+	lists, room := make([]serveruse.Traces, numbers), make(serveruse.Traces, links)
+	for i, n := range counts {
+		lists[i] = room[:0:n]
+		room = room[n:]
+	}
+	return lists
 }
 
 // commonPort returns [campaign.Server.Port].

@@ -121,6 +121,7 @@ func (n *node) sight(r request) (s sight) {
 		history := n.historyOf(x)
 		treatment, isTreated := n.treatmentOf(x)
 		uses = n.usesOf(x, uses, true)
+		markReturnsToPorts(uses)
 		for _, use := range uses {
 			index, isKnown := indexes[use.host]
 			if !isKnown {

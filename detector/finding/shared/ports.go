@@ -6,6 +6,7 @@ import (
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/finding/shared/internal/campaign"
+	"github.com/flowhound/flowhound/internal/flow"
 )
 
 // Ports tie the servers of a botnet together in two ways. Many servers have one rare port, or a few servers have
@@ -97,4 +98,30 @@ func (h *neighbourhood) hostsOfManyPorts() map[finding.Service][]int32 {
 	const mostTwins = 200 // each two of them are compared
 	maps.DeleteFunc(hosts, func(_ finding.Service, on []int32) bool { return len(on) > mostTwins })
 	return hosts
+}
+
+// markReturnsToPorts notes where a customer goes through the servers on a rare port. It uses each of them once, and
+// still keeps returning.
+func markReturnsToPorts(uses []serverUse) {
+	const leastServers, leastSlices = 3, 6
+	type period struct {
+		servers     int
+		first, last flow.Slice
+	}
+	periods := map[finding.Service]period{}
+	for _, use := range uses {
+		if !use.trace.IsBrief() || use.service == anyWeb || !isTelling(use.service) {
+			continue
+		}
+		p, isKnown := periods[use.service]
+		if !isKnown {
+			p.first = use.first
+		}
+		periods[use.service] = period{p.servers + 1, min(p.first, use.first), max(p.last, use.first)}
+	}
+	for i, use := range uses {
+		if p := periods[use.service]; p.servers >= leastServers && p.last-p.first >= leastSlices {
+			uses[i].trace = use.trace.AsReturn()
+		}
+	}
 }

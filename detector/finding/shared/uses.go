@@ -30,19 +30,21 @@ const mostLoneHosts, mostLonePorts = 128, 16
 
 // loneHosts counts those of one customer.
 type loneHosts struct {
-	hosts int
-	ports []finding.Service
+	hosts, ports int
+	seen         [mostLonePorts + 1]finding.Service
 }
 
+// add counts a host. They must not be too many yet.
 func (lone *loneHosts) add(port finding.Service) {
 	lone.hosts++
-	if !slices.Contains(lone.ports, port) {
-		lone.ports = append(lone.ports, port)
+	if !slices.Contains(lone.seen[:lone.ports], port) {
+		lone.seen[lone.ports] = port
+		lone.ports++
 	}
 }
 
 func (lone *loneHosts) areTooMany() bool {
-	return lone.hosts > mostLoneHosts || len(lone.ports) > mostLonePorts
+	return lone.hosts > mostLoneHosts || lone.ports > mostLonePorts
 }
 
 // usesOf returns the links of a customer that may lead to its C2 server, in the memory of room. A count of

@@ -68,6 +68,15 @@ func TraceOf(l finding.Link) Trace {
 
 func (t Trace) has(all Fact) bool { return t.Facts&all == all }
 
+// AsReturn returns the trace of a link on which the client came back to a service, at another of its addresses.
+func (t Trace) AsReturn() Trace {
+	t.Facts = t.Facts&^brief | lasting
+	return t
+}
+
+// IsBrief reports whether the link is known to have been used at one time.
+func (t Trace) IsBrief() bool { return t.has(brief) }
+
 func isPublic(s finding.Service) bool {
 	if flow.IsHTTPPort(s.Port) || graph.IsSMTP(s.Port) || s.Login() {
 		return true
