@@ -71,15 +71,19 @@ type finder struct {
 
 	// Of the search for one campaign:
 	source     *Source
-	known      []int32        // the bots that are not explained
-	isProposed []bool         // by server
-	usable     map[int32]bool // a cache
+	known      []int32  // the bots that are not explained
+	isProposed []bool   // by server
+	usable     []cached // by server
 }
+
+// cached is the answer to a question that is asked many times.
+type cached struct{ isKnown, isSo bool }
 
 func newFinder(g *Graph, sources []Source) *finder {
 	f := &finder{set: newSet(g), sources: sources}
 	f.isKnown = make([]bool, len(g.of))
 	f.isTaken = make([]bool, len(g.servers))
+	f.usable = make([]cached, len(g.servers))
 	f.hasCase = make([]bool, len(g.of))
 	f.isExplained = make([]bool, len(g.of))
 	for _, source := range sources {
@@ -172,7 +176,7 @@ func (f *finder) begin(source *Source, bots []int32) {
 	f.source = source
 	f.known = bots
 	f.isProposed = make([]bool, len(f.with))
-	f.usable = map[int32]bool{}
+	clear(f.usable)
 	clear(f.isBot)
 	for _, c := range bots {
 		f.isBot[c] = true
@@ -189,13 +193,13 @@ func (f *finder) isFree(server int32) bool {
 
 // isUsable reports whether a server may be in the set.
 func (f *finder) isUsable(server int32) bool {
-	isUsable, isCached := f.usable[server]
-	if !isCached {
+	usable := &f.usable[server]
+	if !usable.isKnown {
 		isRare := f.clients(server) <= f.mostClients()
-		isUsable = isRare && f.isFree(server) && f.hasUsableClass(server) && !f.isPortOfOneHost(server)
-		f.usable[server] = isUsable
+		usable.isSo = isRare && f.isFree(server) && f.hasUsableClass(server) && !f.isPortOfOneHost(server)
+		usable.isKnown = true
 	}
-	return isUsable
+	return usable.isSo
 }
 
 // next returns the best explanation of the known bots of a source that no campaign has yet.

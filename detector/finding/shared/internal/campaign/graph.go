@@ -80,6 +80,7 @@ type Graph struct {
 	Census
 	servers  []Server
 	of, with [][]int32 // servers by client, clients by server
+	sizes    []int     // by server, its clients with the hidden ones
 	degrees  []int     // by client, its hosts
 	ports    []int32   // the servers that are one
 	rareTie  float64   // the surprise from which a server belongs with others
@@ -101,9 +102,11 @@ func New(of [][]int32, servers []Server, all Census) *Graph {
 		}
 	}
 	room := make([]int32, links)
+	g.sizes = make([]int, len(servers))
 	for s, n := range counts {
 		g.with[s] = room[:0:n]
 		room = room[n:]
+		g.sizes[s] = n + servers[s].Hidden
 		if g.isPort(int32(s)) {
 			g.ports = append(g.ports, int32(s))
 		}
@@ -124,7 +127,7 @@ func New(of [][]int32, servers []Server, all Census) *Graph {
 func (g *Graph) Server(number int32) Server { return g.servers[number] }
 
 // clients returns the number of all clients of a server.
-func (g *Graph) clients(s int32) int { return len(g.with[s]) + g.servers[s].Hidden }
+func (g *Graph) clients(s int32) int { return g.sizes[s] }
 
 // mostClients returns the number of clients beyond which servers are in ordinary use.
 func (g *Graph) mostClients() int { return serveruse.MostClients(g.Customers) }

@@ -82,17 +82,19 @@ func (s *set) fill(leastShare float64, isUsable func(server int32) bool) bool {
 // the rest, but in a large set only a little, so there it removes many at a time.
 func (s *set) peel(leastShare float64) {
 	const largeSet, removedOneIn = 200, 10
+	weak := make([]weakServer, 0, len(s.servers))
 	for len(s.servers) > 1 {
-		weak := s.weakServers(leastShare)
+		weak = s.appendWeak(weak[:0], leastShare)
 		if len(weak) == 0 {
 			return
 		}
-		atOnce := 1
-		if len(s.servers) > largeSet {
-			atOnce = min(len(weak), len(s.servers)/removedOneIn)
+		if len(s.servers) <= largeSet {
+			s.remove(slices.MinFunc(weak, weakestFirst).server)
+			continue
 		}
-		for _, p := range weak[:atOnce] {
-			s.remove(p.server)
+		slices.SortStableFunc(weak, weakestFirst)
+		for _, w := range weak[:min(len(weak), len(s.servers)/removedOneIn)] {
+			s.remove(w.server)
 		}
 	}
 }
@@ -103,8 +105,10 @@ type weakServer struct {
 	surprise float64
 }
 
-// weakServers returns those that do not belong with the others, the weakest first.
-func (s *set) weakServers(leastShare float64) (weak []weakServer) {
+func weakestFirst(a, b weakServer) int { return cmp.Compare(a.surprise, b.surprise) }
+
+// appendWeak appends the servers that do not belong with the others.
+func (s *set) appendWeak(weak []weakServer, leastShare float64) []weakServer {
 	for _, server := range s.servers {
 		t := s.tieOf(server)
 		isMain := 3*s.clients(server) > 2*s.size() // few of its clients may need a fallback
@@ -116,7 +120,6 @@ func (s *set) weakServers(leastShare float64) (weak []weakServer) {
 			weak = append(weak, weakServer{server, t.surprise})
 		}
 	}
-	slices.SortStableFunc(weak, func(a, b weakServer) int { return cmp.Compare(a.surprise, b.surprise) })
 	return weak
 }
 
@@ -127,7 +130,12 @@ func (s *set) guess(isUsable func(server int32) bool, isProposed []bool) (best i
 	coverage := s.coverage(s.size())
 	most, mostForEach := 0., -math.Log(coverage)
 	for _, server := range s.touched {
-		if mayWin := float64(s.shared[server])*mostForEach+withKnownBot >= most; !mayWin {
+		prior := 0.
+		if isProposed[server] {
+			prior = withKnownBot
+		}
+		const rounding = 1e-9
+		if mayWin := float64(s.shared[server])*mostForEach+prior+rounding >= most; !mayWin {
 			continue
 		}
 		// With no more shared clients among more clients, a server needs a known bot that the best one lacks.
@@ -144,9 +152,7 @@ func (s *set) guess(isUsable func(server int32) bool, isProposed []bool) (best i
 		if odds == 0 {
 			continue
 		}
-		if isProposed[server] {
-			odds += withKnownBot
-		}
+		odds += prior
 		if odds > most || odds == most && server < best {
 			best, most, ok = server, odds, true
 		}

@@ -6,7 +6,8 @@ func (g *Graph) isPort(server int32) bool { return g.servers[server].Hosts != ni
 
 // strangersTo returns those of some hosts that are neither among others, nor on a rare port of these.
 func (g *Graph) strangersTo(others, hosts []int32) []int32 {
-	others = slices.Sorted(slices.Values(others))
+	others = slices.Clone(others)
+	slices.Sort(others)
 	kin := slices.Clone(others)
 	for _, port := range g.ports {
 		if on := g.servers[port].Hosts; common(on, others) > 0 {

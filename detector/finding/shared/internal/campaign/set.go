@@ -85,7 +85,8 @@ func (s *set) count(c int32, sign int) {
 
 // become makes the set one of some servers, in their order.
 func (s *set) become(servers []int32) {
-	staying := slices.Sorted(slices.Values(servers))
+	staying := slices.Clone(servers)
+	slices.Sort(staying)
 	for _, server := range s.servers {
 		if _, stays := slices.BinarySearch(staying, server); !stays {
 			s.leave(server)
