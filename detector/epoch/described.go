@@ -114,7 +114,7 @@ func (d *description) pairsOf(g *group.Group) []group.Pair {
 func (e *computation) newDrafts(groups []group.Group) ([]draft, error) {
 	drafts := make([]draft, len(groups))
 	for i := range drafts {
-		drafts[i] = draft{Group: &groups[i], place: i}
+		drafts[i] = draft{Group: &groups[i], place: i, hostSet: memberSet(&groups[i], e.View)}
 	}
 	if e.Described == nil {
 		return drafts, nil

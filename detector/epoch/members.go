@@ -74,7 +74,7 @@ func (e *computation) partners(g *draft, x graph.Vertex) (n int) {
 // listedPeers counts the listed hosts that a host is linked with.
 func (e *computation) listedPeers(x graph.Vertex) (n int) {
 	for _, p := range e.View.Of(x) {
-		if e.IsSeed(p.Vertex()) {
+		if e.in.IsListed(p.Vertex()) && e.IsSeed(p.Vertex()) { // the first is quicker
 			n++
 		}
 	}

@@ -110,8 +110,8 @@ func (n *node) originsOf(x graph.Vertex) []origin {
 
 // sight returns what the leader gets for a request.
 func (n *node) sight(r request) (s sight) {
-	indexes := map[graph.Vertex]int32{}
-	var isAsked []bool // by server
+	indexes := slices.Repeat([]int32{-1}, n.View.Len()) // by vertex
+	var isAsked []bool                                  // by server
 	var uses []serverUse
 	for x := range n.clientsOf(r).All {
 		u := user{Member: n.Member(x), Origins: n.originsOf(x), Flood: n.bots[x].raid()}
@@ -122,9 +122,10 @@ func (n *node) sight(r request) (s sight) {
 		treatment, isTreated := n.treatmentOf(x)
 		uses = n.usesOf(x, uses, true)
 		markReturnsToPorts(uses)
+		u.Links = slices.Grow(u.Links, len(uses))
 		for _, use := range uses {
-			index, isKnown := indexes[use.host]
-			if !isKnown {
+			index := indexes[use.host]
+			if index < 0 {
 				index = int32(len(s.Servers))
 				indexes[use.host] = index
 				s.Servers = append(s.Servers, n.server(use.host))

@@ -23,6 +23,9 @@ func (h *neighbourhood) isFleet(c *campaign.Campaign) bool {
 // dropVisitors takes the clients out of a campaign that only visit the sites that proxies scrape. A proxy uploads,
 // and uses several of the sites. Each counts by the share of its clients that upload.
 func (h *neighbourhood) dropVisitors(in *campaign.Graph, c *campaign.Campaign) {
+	if !slices.ContainsFunc(c.Servers, func(server int32) bool { return in.Server(server).MayBeScraped }) {
+		return
+	}
 	weights, sum := map[int32]float64{}, 0. // by server
 	for _, client := range c.Clients {
 		if !h.users[client].MayRelay {

@@ -19,13 +19,17 @@ type proposal struct {
 
 // proposals returns the servers at which some known bots are more common than elsewhere, the best first.
 func (g *Graph) proposals(bots []int32) (all []proposal) {
-	counts := map[int32]int{}
+	counts := make([]int, len(g.servers))
 	for _, c := range bots {
 		for _, s := range g.of[c] {
 			counts[s]++
 		}
 	}
-	for s, found := range counts {
+	for number, found := range counts {
+		if found == 0 {
+			continue
+		}
+		s := int32(number)
 		share := float64(g.clients(s)) / float64(g.Customers)
 		if float64(found) >= leastLift*share*float64(len(bots)) {
 			all = append(all, proposal{s, chance.Bound(found, len(bots), share)})
