@@ -52,7 +52,7 @@ func MayCarryRelay(l finding.Link) bool {
 	}
 	// Every household now and then posts a photo, or makes a call.
 	mayBeOrdinary := l.Service().Layer() == graph.Web || l.Service().Proto != finding.TCP
-	return !mayBeOrdinary || l.Lasted() >= longVisit
+	return !mayBeOrdinary || durationOf(l) >= longVisit
 }
 
 // isTunnel reports whether a link keeps carrying data, and is no download. The logins and API calls that a proxy relays
@@ -74,6 +74,6 @@ func isTunnel(l finding.Link) bool {
 	}
 	// A proxy is as busy at the sites that it calls, but with a new connection each time.
 	const activeTimeout = 50 * time.Second // the usual minute, with a margin
-	hasManyConnections := l.Handshake() != finding.AnswerNo && time.Duration(l.Connections())*activeTimeout > l.Lasted()
+	hasManyConnections := l.Handshake() != finding.AnswerNo && time.Duration(l.Connections())*activeTimeout > durationOf(l)
 	return pace.has(lasting|held) && !hasManyConnections
 }

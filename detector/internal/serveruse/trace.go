@@ -56,11 +56,11 @@ func TraceOf(l finding.Link) Trace {
 	if isPublic(l.Service()) {
 		t.Facts |= public
 	}
-	if l.Lasted() >= steadyTime {
+	if durationOf(l) >= steadyTime {
 		if isPolled(l) {
 			t.Facts |= polled
 		}
-		pause := l.Lasted().Seconds() / float64(max(1, l.Flows()))
+		pause := durationOf(l).Seconds() / float64(max(1, l.Flows()))
 		t.Pause = uint16(min(math.Ceil(pause), math.MaxUint16))
 	}
 	return t
@@ -84,12 +84,18 @@ func isPublic(s finding.Service) bool {
 	return s.Proto == finding.TCP && s.Ordinary() && !s.Uncommon() && s.Layer() != graph.Names
 }
 
+// durationOf returns for how long a link was used. A slice counts as five minutes at least, so that the search keeps
+// pace with the other rules where slices are shorter.
+func durationOf(l finding.Link) time.Duration {
+	return max(l.Lasted(), time.Duration(l.Last()-l.First())*steadyPause)
+}
+
 // paceOf returns the facts of when a link was used.
 func paceOf(l finding.Link) Fact {
 	if l.Rate() > 0 {
 		return sampled | sampledPace(l)
 	}
-	lasted := l.Lasted()
+	lasted := durationOf(l)
 	if lasted < longVisit {
 		return brief
 	}
@@ -115,7 +121,7 @@ func isHeld(l finding.Link) bool {
 	const leastConnection = 4 * 60 // bytes with which one side opens, uses and closes it
 	hasOnlyKeepalives := l.Volume().Per(uint64(l.Flows())).AtMost(leastConnection) == finding.AnswerYes
 	const activeTimeout = 90 * time.Second // the usual minute, with a margin
-	isNeverIdle := time.Duration(l.Connections())*activeTimeout >= l.Lasted()
+	isNeverIdle := time.Duration(l.Connections())*activeTimeout >= durationOf(l)
 	return l.Reply() != finding.AnswerNo && (hasOnlyKeepalives || isNeverIdle)
 }
 
@@ -138,7 +144,7 @@ func isPolled(l finding.Link) bool {
 func sampledPace(l finding.Link) (facts Fact) {
 	const transferSamples = 3
 	switch {
-	case l.Lasted() >= longVisit:
+	case durationOf(l) >= longVisit:
 		facts = lasting
 	case l.SurePackets() > (transferSamples-1)*l.Rate().AtLeast():
 		return brief

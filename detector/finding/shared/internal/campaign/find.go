@@ -209,15 +209,10 @@ func (f *finder) next(source *Source) (Campaign, bool) {
 		return Campaign{}, false
 	}
 	f.begin(source, bots)
-	starts := f.starts()
-	candidates := f.grown(starts)
-	if gateways, ok := f.joinGateways(starts); ok {
-		candidates = append(candidates, gateways)
-	}
-	if len(candidates) == 0 {
+	c, ok := f.bestFrom(f.starts())
+	if !ok {
 		return Campaign{}, false
 	}
-	c := f.best(candidates)
 	f.become(c.Servers)
 	f.replaceScraped()
 	f.widenScraped()
@@ -226,6 +221,21 @@ func (f *finder) next(source *Source) (Campaign, bool) {
 		f.addGateways()
 	}
 	f.describe(&c)
+	return c, true
+}
+
+// bestFrom returns the best campaign that some starts lead to.
+func (f *finder) bestFrom(starts []int32) (Campaign, bool) {
+	candidates := f.grown(starts)
+	gateways, hasGateways := f.joinGateways(starts)
+	if len(candidates) == 0 {
+		return gateways, hasGateways
+	}
+	// Gateways that were picked for their known bots would outshine the whole fleet, so they must add to it.
+	c := f.best(candidates)
+	if hasGateways && (c.IsLead() || len(gateways.Bots) > len(c.Bots)) {
+		return gateways, true
+	}
 	return c, true
 }
 

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/flowhound/flowhound/detector/group"
 	"github.com/flowhound/flowhound/detector/internal/chance"
 )
 
@@ -97,9 +98,14 @@ func (f *finder) addGateways() {
 			f.add(server)
 		}
 	}
-	if len(f.servers) > before { // the server that has led to them may be a public one
-		f.dropShared()
+	if len(f.servers) == before {
+		return
 	}
+	mayBeIdleGateway := func(server int32) bool {
+		return !f.isPort(server) && f.isUsable(server) && f.classOf(server) == group.Candidate
+	}
+	f.fill(tight, mayBeIdleGateway)
+	f.dropShared() // the server that has led to them may be a public one
 }
 
 // tiedGateways returns the gateways that share the clients of the set. Those of a fleet have too few clients to

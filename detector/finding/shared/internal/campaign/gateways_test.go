@@ -34,6 +34,18 @@ func TestGateways(t *testing.T) {
 		w.relay(cameras, 1, 1)
 		wantServers(t, w.graph().Find([]Source{source(known, cameras[:1])}), fleet)
 	})
+	each(t, "those with known bots split no fleet", func(t *testing.T, w *world) {
+		var fleet, known []int32
+		bots := w.draw(120)
+		for own := range slices.Chunk(bots, 4) {
+			fleet = append(fleet, w.relay(own, 1, 1)...)
+			if len(known) < 16 {
+				known = append(known, own[:2]...)
+			}
+		}
+		director := w.infect(bots, 1, 1, 0)
+		wantServers(t, w.graph().Find([]Source{source(known)}), slices.Concat(fleet, director))
+	})
 	each(t, "each has too few clients", func(t *testing.T, w *world) {
 		bots := w.draw(100)
 		director := w.infect(bots, 1, 1, 0)
