@@ -109,8 +109,8 @@ func (x *notifyingISP) findCampaigns() []string {
 	return x.awaitCampaigns(x.stateDir, func() { x.play(keepAlive) })
 }
 
-// awaitCampaigns calls goOn until each campaign has a case, and returns their numbers. The quiet bots must be
-// on the watch list by then. keyDir is a state directory with the key.
+// awaitCampaigns calls goOn until each campaign has a case that proposes its server, and returns their numbers.
+// All quiet bots must be on the watch list by then. keyDir is a state directory with the key.
 func (a *appliance) awaitCampaigns(keyDir string, goOn func()) (numbers []string) {
 	a.t.Helper()
 	d := new(desk)
@@ -125,7 +125,7 @@ func (a *appliance) awaitCampaigns(keyDir string, goOn func()) (numbers []string
 		numbers = nil
 		for _, c := range campaigns {
 			for number, members := range d.members {
-				if details := d.cases[number]; details.IsCampaign() && members[c.server].ActsAs == finding.Server && len(members) == 1+len(c.bots) {
+				if details := d.cases[number]; d.isWatched(lastBot(c)) && details.IsCampaign() && members[c.server].ActsAs == finding.Server && len(members) == 1+len(c.bots) {
 					numbers = append(numbers, fmt.Sprint(number))
 				}
 			}
@@ -141,6 +141,11 @@ func (a *appliance) awaitCampaigns(keyDir string, goOn func()) (numbers []string
 		}
 	}
 	return numbers
+}
+
+// isWatched reports whether a case has put a host on the watch list, which it does once a server is proposed.
+func (d *desk) isWatched(h netip.Addr) bool {
+	return slices.ContainsFunc(d.watch[h].Findings, func(p score.Part) bool { return p.Kind == "shared-servers" })
 }
 
 // wantNotices plays some traffic until a host of each campaign has a notice that names its server.

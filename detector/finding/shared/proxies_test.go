@@ -18,7 +18,7 @@ const proxies, shoppers, shop, firstGateway = 60, 12, 99_999, 90_000
 // Sizes of packets.
 const ack, call, full = 60, 350, 1400
 
-// transfer adds connections of a customer over an hour, with packets of some sizes.
+// transfer adds connections of a customer in five slices, with packets of some sizes.
 func (e *edge) transfer(user, server int, port uint16, up, down uint64, bits uint8) {
 	packets := uint64(max(50, e.rate))
 	for i := range flow.Slice(5) {
@@ -30,7 +30,7 @@ func (e *edge) transfer(user, server int, port uint16, up, down uint64, bits uin
 			c.Bits |= flow.BitIn
 		}
 		e.add(c)
-		e.contacts[len(e.contacts)-1].Slice -= 12 - 3*i
+		e.contacts[len(e.contacts)-1].Slice -= 4 - i
 	}
 }
 

@@ -70,7 +70,9 @@ func isTunnel(l finding.Link) bool {
 	}
 	pace := Trace{Facts: paceOf(l)}
 	if !isPublic(l.Service()) {
-		return pace.has(lasting)
+		// A proxy that dials its gateway does so more often than an app synchronises.
+		dialsOften := l.Rate() > 0 || time.Duration(l.Connections())*steadyPause >= durationOf(l)
+		return pace.has(lasting) && (pace.has(held) || dialsOften)
 	}
 	// A proxy is as busy at the sites that it calls, but with a new connection each time.
 	const activeTimeout = 50 * time.Second // the usual minute, with a margin

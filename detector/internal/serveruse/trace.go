@@ -96,7 +96,7 @@ func paceOf(l finding.Link) Fact {
 		return sampled | sampledPace(l)
 	}
 	lasted := durationOf(l)
-	if lasted < longVisit {
+	if lasted < longVisit && !wasOpenBefore(l) {
 		return brief
 	}
 	facts := lasting
@@ -111,6 +111,16 @@ func paceOf(l finding.Link) Fact {
 		facts |= steady
 	}
 	return facts
+}
+
+// wasOpenBefore reports whether an unsampled link is the keepalives of a connection that began before the flows do, as
+// in a file of a few minutes. Browsers leave such connections behind too.
+func wasOpenBefore(l finding.Link) bool {
+	if l.Handshake() != finding.AnswerNo || isPublic(l.Service()) {
+		return false
+	}
+	isMoreThanProbe := l.Volume().AtLeast(keepaliveBytes) == finding.AnswerYes
+	return isMoreThanProbe && l.Volume().AtMost(finding.SmallFlow) == finding.AnswerYes
 }
 
 // isHeld reports whether an unsampled link that lasts is one connection, or as good as one.
