@@ -125,7 +125,7 @@ func (a *appliance) awaitCampaigns(keyDir string, goOn func()) (numbers []string
 		numbers = nil
 		for _, c := range campaigns {
 			for number, members := range d.members {
-				if details := d.cases[number]; d.isWatched(lastBot(c)) && details.IsCampaign() && members[c.server].ActsAs == finding.Server && len(members) == 1+len(c.bots) {
+				if proposesServer(d.cases[number]) && members[c.server].ActsAs == finding.Server && len(members) == 1+len(c.bots) {
 					numbers = append(numbers, fmt.Sprint(number))
 				}
 			}
@@ -143,9 +143,9 @@ func (a *appliance) awaitCampaigns(keyDir string, goOn func()) (numbers []string
 	return numbers
 }
 
-// isWatched reports whether a case has put a host on the watch list, which it does once a server is proposed.
-func (d *desk) isWatched(h netip.Addr) bool {
-	return slices.ContainsFunc(d.watch[h].Findings, func(p score.Part) bool { return p.Kind == "shared-servers" })
+// proposesServer reports whether a case is a campaign with a proposed server. The evidence for that takes two slices.
+func proposesServer(d api.CaseDetails) bool {
+	return d.IsCampaign() && len(d.Servers) > 0 && d.Servers[0].Proposed
 }
 
 // wantNotices plays some traffic until a host of each campaign has a notice that names its server.
@@ -295,7 +295,9 @@ func TestCampaignInConsole(t *testing.T) {
 			return holds(details)
 		})
 	}
-	awaitCase("pool", mine, func(d api.CaseDetails) bool { return len(d.Servers) == 2 })
+	awaitCase("pool", mine, func(d api.CaseDetails) bool {
+		return len(d.Servers) == 2 && d.Servers[0].Use == "stays" && d.Servers[1].Use == "stays"
+	})
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
 	var overview api.Overview
 	x.getJSON("/api/v1/overview", &overview)

@@ -148,7 +148,7 @@ func TestReportedBotsLeadToTheirServer(t *testing.T) {
 		d := x.desk(x.stateDir)
 		for n, members := range d.members {
 			details := d.cases[n]
-			if _, has := members[c.server]; has && details.IsCampaign() && d.isWatched(lastBot(c)) {
+			if _, has := members[c.server]; has && proposesServer(details) {
 				number = n
 			}
 		}
