@@ -46,9 +46,9 @@ func TestClasses(t *testing.T) {
 		wantClass(t, found, group.BotsOnly, loader)
 	})
 	each(t, "a chat server that no known bot uses", func(t *testing.T, w *world) {
-		users := w.draw(38)
+		users := w.draw(35)
 		c2 := w.infect(users[:30], 1, 1, 0)
-		w.infect(users[19:], 1, 1, 0)
+		w.infect(users[14:], 1, 1, 0)
 		wantServers(t, w.graph().Find([]Source{source(users[:10])}), c2)
 	})
 	each(t, "a mining pool brings no clean miner", func(t *testing.T, w *world) {

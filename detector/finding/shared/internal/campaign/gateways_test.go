@@ -58,7 +58,7 @@ func TestGateways(t *testing.T) {
 		proxies := w.draw(70)
 		w.scrape(proxies)
 		fleet := w.relay(proxies[:60], 300, 6)
-		app := w.relay(proxies[59:], 1, 1)
+		app := slices.Concat(w.relay(proxies[59:64], 1, 1), w.relay(proxies[64:], 2, 2))
 		found := w.graph().Find([]Source{source(proxies[:12])})
 		isFleet := func(c Campaign) bool { return common(c.Servers, fleet) >= 50 && common(c.Servers, app) == 0 }
 		if !slices.ContainsFunc(found, isFleet) {
