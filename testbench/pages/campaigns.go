@@ -4,20 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/testbench/internal/campaigns"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 )
 
 // campaignSeeds is the number of networks in each row, and randomDraws that of the draws in each real one.
 const campaignSeeds, randomDraws = 5, 100
-
-var realCampus = network{
-	name:      "campus",
-	file:      "real/ctu13-11.binetflow.gz",
-	customers: []netip.Prefix{netip.MustParsePrefix("147.32.0.0/16")},
-}
 
 // campaignRow has the sums of some networks.
 type campaignRow struct {
@@ -84,7 +78,7 @@ func measureRealCampaigns(s Setup) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	campus, err := realCampus.read(s)
+	campus, err := s.readNetwork(truth.Campus)
 	if err != nil {
 		return "", err
 	}
@@ -125,8 +119,8 @@ func measureNeeded() (string, error) {
 
 // listAtRandom returns the number of false cases that random known bots make in the real networks.
 func listAtRandom(s Setup) (cases int, err error) {
-	for _, n := range []network{realISP, realLAN, realCampus} {
-		flows, err := n.read(s)
+	for _, n := range []truth.Capture{truth.ISP, truth.LAN, truth.Campus} {
+		flows, err := s.readNetwork(n)
 		if err != nil {
 			return 0, err
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/testbench"
 	"github.com/flowhound/flowhound/testbench/edge"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/load"
 )
 
@@ -114,7 +115,7 @@ func measureEdge(ctx context.Context, _ Setup) (result, error) {
 
 func measureDetect(ctx context.Context, s Setup) (result, error) {
 	const runs = 3
-	path, err := s.capture(realISP.file)
+	path, err := s.capture(truth.ISP.File)
 	if err != nil {
 		return result{}, err
 	}
@@ -125,7 +126,7 @@ func measureDetect(ctx context.Context, s Setup) (result, error) {
 	var times []float64
 	var peaks []uint64
 	for range runs {
-		cmd := exec.CommandContext(ctx, program, "detect", path, "--customers", realISP.customers[0].String())
+		cmd := exec.CommandContext(ctx, program, "detect", path, "--customers", truth.ISP.Customers[0].String())
 		if said, err := cmd.CombinedOutput(); err != nil {
 			return result{}, fmt.Errorf("flowhound detect: %w: %s", err, said)
 		}

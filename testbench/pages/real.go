@@ -3,11 +3,11 @@ package pages
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/testbench/degrade"
+	"github.com/flowhound/flowhound/testbench/internal/truth"
 	"github.com/flowhound/flowhound/testbench/lists"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
@@ -15,33 +15,12 @@ import (
 // hostCaptures is the folder of the captures of single hosts.
 const hostCaptures = "hosts"
 
-// network is the flow file of a real network. Its bots are model-labelled.
-type network struct {
-	name, file string
-	customers  []netip.Prefix
-	bots       []netip.Addr
-}
-
-var (
-	realISP = network{
-		name:      "ISP",
-		file:      "networks/ugr16-isp-open.csv.xz",
-		customers: []netip.Prefix{netip.MustParsePrefix("42.219.144.0/20")},
-		bots:      []netip.Addr{netip.MustParseAddr("42.219.159.95")}, // a worm on TCP 445
-	}
-	realLAN = network{
-		name:      "LAN",
-		file:      "networks/residence-lan-2009-12-11.csv.xz",
-		customers: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("192.168.0.0/16")},
-	}
-)
-
-func (n network) read(s Setup) (*lists.Perfect, error) {
-	path, err := s.capture(n.file)
+func (s Setup) readNetwork(n truth.Capture) (*lists.Perfect, error) {
+	path, err := s.capture(n.File)
 	if err != nil {
 		return nil, err
 	}
-	return lists.ReadFlows(path, n.customers)
+	return lists.ReadFlows(path, n.Customers)
 }
 
 var (
@@ -83,20 +62,20 @@ func measureHosts(ctx context.Context, s Setup) (result, error) {
 
 func measureNetworks(_ context.Context, s Setup) (result, error) {
 	table := grid{{"network", "bots on the infected list", "benign hosts on the infected list", "watch list", "alerts"}}
-	for _, n := range []network{realISP, realLAN} {
-		flows, err := n.read(s)
+	for _, n := range []truth.Capture{truth.ISP, truth.LAN} {
+		flows, err := s.readNetwork(n)
 		if err != nil {
 			return result{}, err
 		}
 		said := flows.Lists()
 		found := 0
-		for _, bot := range n.bots {
+		for _, bot := range n.Bots {
 			if slices.Contains(said.Infected, bot) {
 				found++
 			}
 		}
 		accused := len(said.Infected) - found
-		table.add(n.name, outOf(found, len(n.bots)), number(accused), number(said.Watch), number(said.Alerts))
+		table.add(n.Name, outOf(found, len(n.Bots)), number(accused), number(said.Watch), number(said.Alerts))
 	}
 	return result{blocks: []string{table.String()}}, nil
 }
@@ -125,7 +104,7 @@ func exportedNetworks(s Setup) ([]*lists.Perfect, error) {
 	if err != nil {
 		return nil, err
 	}
-	isp, err := realISP.read(s)
+	isp, err := s.readNetwork(truth.ISP)
 	if err != nil {
 		return nil, err
 	}
