@@ -51,7 +51,7 @@ export FLOWHOUND_REQUIRE_TOOLS := 1
 UNCACHED := -count=1
 endif
 
-.PHONY: help build run demo test test-changed test-long test-all race vet fuzz hostile bench cost figures pictures lint api generate check-generated units prometheus dashboards deps collectors mail-servers kernel kernel-packages kernel-test check check-release packages check-packages check-debian13 install clean
+.PHONY: help build run demo test test-changed test-long test-all race vet fuzz hostile bench cost figures pictures lint api compare generate check-generated units prometheus dashboards deps collectors mail-servers kernel kernel-packages kernel-test check check-release packages check-packages check-debian13 install clean
 
 help: ## show these targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -116,6 +116,14 @@ lint: bin/staticcheck bin/revive bin/depguard bin/forbidigo bin/govulncheck ## g
 
 api: bin/apidiff ## compare the stable packages with all releases, and the other importable ones with the last; ARGS=--last for that alone
 	@$(ANALYZE) .ci/api $(ARGS)
+
+# Each is a commit or a binary.
+OLD = $(shell .ci/releases | tail -n 1)
+NEW = bin/flowhound
+
+compare: build ## list the hosts whose result differs between the last release (OLD) and this build (NEW), and fail on a worse one; ARGS='--only floods'
+	old=$$(.ci/binary '$(OLD)'); new=$$(.ci/binary '$(NEW)'); \
+	$(GO) run $(COMPILE) ./cmd/testbench compare "$$old" "$$new" --accept .ci/result-changes.txt $(ARGS)
 
 # The tools have a module of their own: their dependencies are not ours.
 # Each is built when a target needs it. Its package is in the tool block of that module.
@@ -184,7 +192,7 @@ check-release: export FLOWHOUND_REQUIRE_TOOLS := 1
 check-release: export FLOWHOUND_RELEASE := 1
 check-release: TIMEOUT := 90m
 check-release: RACED := ./...
-check-release: mail-servers kernel-packages kernel-test check hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
+check-release: mail-servers kernel-packages kernel-test check compare hostile fuzz check-packages ## make check, and all that CI skips or runs only after a change
 
 packages: build bin/nfpm bin/image bin/sbom ## make deb, rpm, container image and SBOM in bin/packages
 	@VERSION='$(VERSION)' systemd/packages/build

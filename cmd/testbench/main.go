@@ -29,7 +29,7 @@ func newRoot() *cobra.Command {
 	}
 	root.AddCommand(traffic.NewCommand(), newRankCommand(), newCollectorCommand(), newReceiveCommand(),
 		newAccuracyCommand(), newApplianceCommand(), newBotsCommand(), newEdgeCommand(), newFamiliesCommand(), newRingCommand(), newMemberCommand(), newSampledCommand(), newBotCloudCommand())
-	root.AddCommand(newFiguresCommand(), newTrialCommand())
+	root.AddCommand(newFiguresCommand(), newCompareCommand(), newTrialCommand())
 	root.AddCommand(
 		newRetiredCommand("growth", "and measures nothing: use rank with --hosts and --links for each size"),
 		newRetiredCommand("league", "and measures nothing: go test ./collector/blind -run - -bench . measures what tokens cost"),

@@ -28,6 +28,9 @@ type RealCampaign struct {
 	Others, OtherCandidates int
 }
 
+// leastKnown is the number of known bots that the search for shared servers needs.
+const leastKnown = 3
+
 // campaignTruth has the labels of one campaign.
 type campaignTruth struct {
 	Bots []netip.Addr `json:"bots"`
@@ -38,9 +41,13 @@ type campaignTruth struct {
 // dir has them as NAME.csv.xz, and their labels in truth.json. With quiet, the bots that are not known keep only
 // their flows with the C2 servers.
 func (n *Perfect) WithCampaign(dir, name string, quiet bool) (RealCampaign, error) {
-	labels, err := readCampaignTruth(dir, name)
+	all, err := readCampaignTruths(dir)
 	if err != nil {
 		return RealCampaign{}, err
+	}
+	labels := all[name]
+	if len(labels.Bots) < leastKnown {
+		return RealCampaign{}, fmt.Errorf("%s: want three bots of %q", dir, name)
 	}
 	records, err := readRecords(filepath.Join(dir, name+".csv.xz"))
 	if err != nil {
@@ -48,16 +55,12 @@ func (n *Perfect) WithCampaign(dir, name string, quiet bool) (RealCampaign, erro
 	}
 	rng := rand.New(rand.NewPCG(1, 1))
 	rng.Shuffle(len(labels.Bots), func(i, j int) { labels.Bots[i], labels.Bots[j] = labels.Bots[j], labels.Bots[i] })
-	const leastKnown = 3
-	known := max(leastKnown, (len(labels.Bots)+2)/3)
+	known := labels.known()
 	if quiet {
 		records = slices.DeleteFunc(records, func(r flow.Record) bool { return has(&r, labels.Bots[known:]) && !has(&r, labels.C2) })
 	}
 	records = append(records, browsingHouseholds(rng)...)
-	for i := range records {
-		records[i].StartMS += n.records[0].StartMS
-		records[i].EndMS += n.records[0].StartMS
-	}
+	delay(records, n.records[0].StartMS)
 	var list []seeds.Entry
 	for _, a := range labels.Bots[:known] {
 		list = append(list, seeds.Entry{Prefix: netip.PrefixFrom(a, a.BitLen()), Role: wire.Infected})
@@ -74,20 +77,31 @@ func (n *Perfect) WithCampaign(dir, name string, quiet bool) (RealCampaign, erro
 	return labels.judge(said.Cases, known), nil
 }
 
-func readCampaignTruth(dir, name string) (campaignTruth, error) {
+// readCampaignTruths returns the labels of the campaigns of a folder, by name.
+func readCampaignTruths(dir string) (all map[string]campaignTruth, err error) {
 	path := filepath.Join(dir, "truth.json")
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return campaignTruth{}, err
+		return nil, err
 	}
-	var all map[string]campaignTruth
 	if err := json.Unmarshal(text, &all); err != nil {
-		return campaignTruth{}, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if len(all[name].Bots) < 3 {
-		return campaignTruth{}, fmt.Errorf("%s: want three bots of %q", path, name)
+	return all, nil
+}
+
+// known returns how many of the bots the operator knows: a third, but enough for a search.
+func (t campaignTruth) known() int {
+	third := (len(t.Bots) + 2) / 3
+	return min(max(leastKnown, third), len(t.Bots))
+}
+
+// delay moves records to a later time.
+func delay(records []flow.Record, ms int64) {
+	for i := range records {
+		records[i].StartMS += ms
+		records[i].EndMS += ms
 	}
-	return all[name], nil
 }
 
 // has reports whether one end of a record is among some hosts.

@@ -46,12 +46,17 @@ type cast struct {
 func Generate(p Population) (*Perfect, error) {
 	n := newPerfect("generated", subscriber.Network)
 	n.c2 = feedOf(c2Feed())
-	idle := subscriber.Idle
-	idle.Together = households
-	for _, k := range append([]subscriber.Kind{idle}, p.Kinds...) {
+	for _, k := range p.withHouseholds() {
 		n.addSituation(k, p)
 	}
 	return n, n.judgePerfect()
+}
+
+// withHouseholds returns the households, and then the kinds of the population.
+func (p Population) withHouseholds() []subscriber.Kind {
+	idle := subscriber.Idle
+	idle.Together = households
+	return append([]subscriber.Kind{idle}, p.Kinds...)
 }
 
 // addSituation adds the subscribers of a situation and their traffic.

@@ -7,7 +7,9 @@
 package truth
 
 import (
+	"maps"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
@@ -100,6 +102,17 @@ func (t *Truth) IsBot(host netip.Addr) bool { return t.Of(host).Class == Bot }
 func (t *Truth) Names(host netip.Addr) bool {
 	_, ok := t.hosts[host]
 	return ok
+}
+
+// Prefixes returns the labelled hosts in their order, and then the labelled networks.
+func (t *Truth) Prefixes() (all []netip.Prefix) {
+	for _, host := range slices.SortedFunc(maps.Keys(t.hosts), netip.Addr.Compare) {
+		all = append(all, netip.PrefixFrom(host, host.BitLen()))
+	}
+	for _, n := range t.networks {
+		all = append(all, n.prefix)
+	}
+	return all
 }
 
 // Makeup counts the hosts of a class among some hosts, by name.
