@@ -75,10 +75,24 @@ func (all results) addList(list []listedHost, level Level) {
 // detected is the part of detect's JSON that the results come from.
 type detected struct {
 	Infected, Watch []listedHost
-	Groups          []struct {
-		finding.Summary
-		Members []netip.Addr
+	Groups          []detectedGroup
+}
+
+type detectedGroup struct {
+	finding.Summary
+	Members []netip.Addr
+	Role    finding.Role // of the first member
+}
+
+// suspects returns the hosts about which the group raises an alert.
+func (g detectedGroup) suspects() []netip.Addr {
+	switch {
+	case g.Alarm() == finding.Harmless:
+		return nil
+	case g.Role == finding.Victim: // it may be a customer too
+		return g.Members[1:]
 	}
+	return g.Members
 }
 
 type listedHost struct {
@@ -116,10 +130,7 @@ func parseResults(output []byte) (results, error) {
 	all.addList(d.Infected, Infected)
 	all.addList(d.Watch, Watched)
 	for _, g := range d.Groups {
-		if g.Alarm() == finding.Harmless {
-			continue
-		}
-		for _, host := range g.Members {
+		for _, host := range g.suspects() {
 			all.add(host, Alerting, string(g.Kind))
 		}
 	}
