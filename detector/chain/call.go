@@ -60,12 +60,24 @@ func callBytes(c *flow.Contact) uint64 {
 	return c.Out.Bytes + c.In.Bytes
 }
 
+// ExchangeSize returns the size of a contact in both directions, in the unit of [Call.Size]. It is 0 if the contact
+// lacks one, which may come in another contact or never.
+func ExchangeSize(c *flow.Contact) uint8 {
+	if c.Out.Bytes == 0 || c.In.Bytes == 0 {
+		return 0
+	}
+	return sizeOf(c.Out.Bytes + c.In.Bytes)
+}
+
 // sizeOf returns 8·log₂ of a number, with straight lines between the powers of 2: it is
 // asked for each contact.
 func sizeOf(bytes uint64) uint8 {
 	power := bits.Len64(bytes|1) - 1
 	return uint8(min(8*power+int(bytes<<3>>power&7), 255))
 }
+
+// bytesOf returns the least number that has a size.
+func bytesOf(size uint8) uint64 { return (8 + uint64(size&7)) << (size >> 3) >> 3 }
 
 // Compare puts calls in order: by time, and those of one second in a fixed order.
 func (c Call) Compare(o Call) int {

@@ -148,6 +148,7 @@ func (l *Outbound) Bulk() bool { return isBulk(l.Flows, uint64(l.Bytes), l.Port,
 type Recurring struct {
 	Outbound
 	chain.State
+	Period chain.Period
 }
 
 // Sent is what a [Detail] says of a host that sends.

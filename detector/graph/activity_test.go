@@ -114,7 +114,7 @@ func doingsOf(a *Activity, v, whole *View, x Vertex) doings {
 		}
 	}
 	for _, r := range a.Recurring(x) {
-		d.Recurring = append(d.Recurring, Recurring{renumbered(r.Outbound), r.State})
+		d.Recurring = append(d.Recurring, Recurring{renumbered(r.Outbound), r.State, r.Period})
 	}
 	for _, s := range a.Sent(x) {
 		if s.Outbound = renumbered(s.Outbound); len(s.Bursts) == 0 {

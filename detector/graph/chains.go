@@ -23,16 +23,28 @@ const recurring = 2
 // chains are the access chains of a shard's pairs. A pair has the number of its own, from
 // 1 on, in pair.chain.
 type chains struct {
-	states []chain.State
+	states []accessChain
 	free   []uint32 // numbers
 	calls  []call   // of pairs that recur, since the last Expire
 	called []uint32 // places of the other pairs that called since then
+}
+
+// accessChain is all that a pair keeps of its calls.
+type accessChain struct {
+	chain.State
+	period chain.Period
 }
 
 // call is a call of the pair at a place.
 type call struct {
 	pair uint32
 	chain.Call
+	exchange uint8 // see [chain.ExchangeSize]
+}
+
+// compare puts the calls of one pair in order.
+func (c call) compare(o call) int {
+	return cmp.Or(c.Compare(o.Call), cmp.Compare(c.exchange, o.exchange))
 }
 
 // slices returns in how many slices the pair called, up to recurring; see also irregular.
@@ -43,24 +55,24 @@ func (cs *chains) note(p *pair, local uint32, c *flow.Contact) {
 	switch made, ok := chain.CallOf(c); {
 	case !ok:
 	case p.slices() >= recurring:
-		cs.calls = append(cs.calls, call{local, made})
+		cs.calls = append(cs.calls, call{local, made, chain.ExchangeSize(c)})
 	case p.bits&calledBit == 0:
 		p.bits |= calledBit
 		cs.called = append(cs.called, local)
 	}
 }
 
-// state returns the chain with a number, the zero State for 0.
-func (cs *chains) state(number uint32) chain.State {
+// state returns the chain with a number, the zero chain for 0.
+func (cs *chains) state(number uint32) accessChain {
 	if number == 0 {
-		return chain.State{}
+		return accessChain{}
 	}
 	return cs.states[number-1]
 }
 
-// add keeps a chain and returns its number, 0 for the zero State.
-func (cs *chains) add(s chain.State) (number uint32) {
-	if s == (chain.State{}) {
+// add keeps a chain and returns its number, 0 for the zero chain.
+func (cs *chains) add(s accessChain) (number uint32) {
+	if s == (accessChain{}) {
 		return 0
 	}
 	if n := len(cs.free); n > 0 {
@@ -76,7 +88,7 @@ func (cs *chains) add(s chain.State) (number uint32) {
 // remove forgets a pair's chain.
 func (cs *chains) remove(number uint32) {
 	if number > 0 {
-		cs.states[number-1] = chain.State{}
+		cs.states[number-1] = accessChain{}
 		cs.free = append(cs.free, number)
 	}
 }
@@ -103,7 +115,7 @@ func (ps *pairs) takeCalls(room *callsByPair) {
 	for calls := room.sorted(ps.chains.calls, len(ps.entries)); len(calls) > 0; {
 		local := calls[0].pair
 		for room.one = room.one[:0]; len(calls) > 0 && calls[0].pair == local; calls = calls[1:] {
-			room.one = append(room.one, calls[0].Call)
+			room.one = append(room.one, calls[0])
 		}
 		if p := &ps.entries[local]; p.bits&liveBits != 0 { // the degree cap may have dropped it since
 			ps.extend(p, room.one)
@@ -140,8 +152,8 @@ func emptied[T any](list []T) []T {
 // callsByPair is the memory in which the calls of a shard are sorted.
 type callsByPair struct {
 	calls []call
-	next  []uint32     // by the place of a pair, where its next call goes
-	one   []chain.Call // of one pair
+	next  []uint32 // by the place of a pair, where its next call goes
+	one   []call   // of one pair
 }
 
 // sorted returns the calls of a shard with so many pairs, by pair. They are valid until the next
@@ -165,11 +177,12 @@ func (by *callsByPair) sorted(calls []call, pairs int) []call {
 }
 
 // extend adds the calls of one slice to a pair's chain, which may be a new one.
-func (ps *pairs) extend(p *pair, calls []chain.Call) {
+func (ps *pairs) extend(p *pair, calls []call) {
 	s := ps.chains.state(p.chain())
-	slices.SortFunc(calls, chain.Call.Compare)
+	slices.SortFunc(calls, call.compare)
 	for _, c := range calls {
-		s.Add(c)
+		s.period.Add(s.State, c.Call, c.exchange)
+		s.Add(c.Call)
 	}
 	if p.chain() == 0 {
 		p.setChain(ps.chains.add(s))
@@ -215,7 +228,7 @@ func (g *Graph) pacedChains(n *numbers) []Chain {
 		ps, next := &g.pairs[s], first[s]
 		for i := 0; next < first[s+1]; i++ {
 			if p := &ps.entries[i]; p.chain() != 0 && p.bits&liveBits != 0 && ps.chains.state(p.chain()).Recurs() {
-				all[next] = p.asChain(ps.chains.state(p.chain()), n)
+				all[next] = p.asChain(ps.chains.state(p.chain()).State, n)
 				next++
 			}
 		}

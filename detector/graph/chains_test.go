@@ -19,6 +19,7 @@ func TestChains(t *testing.T) {
 			slices int
 			last   flow.Slice
 			chain.State
+			period chain.Period
 		}
 		twins := map[[2]flow.Host]*twin{}
 		for s := flow.Slice(1000); s < 1030; s++ {
@@ -55,6 +56,7 @@ func TestChains(t *testing.T) {
 				}
 				slices.SortFunc(made, chain.Call.Compare)
 				for _, c := range made {
+					w.period.Add(w.State, c, 0) // there are no replies
 					w.Add(c)
 				}
 			}
@@ -79,8 +81,8 @@ func TestChains(t *testing.T) {
 					if !ok {
 						l, ok = g.Link(key[1], key[0])
 					}
-					if mine := g == whole || key[0].Shard == 100 || key[1].Shard == 100; ok != mine || mine && l.Chain != w.State {
-						t.Fatalf("seed %d slice %d: got %+v, want %+v after %d slices", seed, s, l.Chain, w.State, w.slices)
+					if mine := g == whole || key[0].Shard == 100 || key[1].Shard == 100; ok != mine || mine && (l.Chain != w.State || l.Period != w.period) {
+						t.Fatalf("seed %d slice %d: got %+v, want %+v after %d slices", seed, s, l, w, w.slices)
 					}
 				}
 			}

@@ -161,7 +161,7 @@ func (in *gatherer) addLink(x Vertex, f *foundPair) {
 		l := f.outbound(oldest)
 		in.lists.links = append(in.lists.links, l)
 		if state := f.pairs.chains.state(p.chain()); state.Recurs() {
-			in.lists.chains = append(in.lists.chains, Recurring{l, state})
+			in.lists.chains = append(in.lists.chains, Recurring{l, state.State, state.period})
 		}
 		if in.activity.watched.Has(l.Peer) {
 			in.noteReply(p, x, &l)

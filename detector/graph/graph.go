@@ -107,11 +107,12 @@ func (g *Graph) Link(from, to flow.Host) (Link, bool) {
 		return Link{}, false
 	}
 	flows, bytes := p.unpack()
+	calls := g.pairs[lo.Shard].chains.state(p.chain())
 	return Link{
 		LastSeen: wide(g.oldest, p.seen[dir]),
 		Answered: p.answered(), Mutual: p.live(1 - dir), Rate: p.sampling(), Syn: p.rate&synBit != 0, Refusals: p.refused()&(1<<dir) != 0,
 		Flows: flows, Bytes: bytes, Port: p.port, Proto: p.proto,
-		Called: p.bits&loServesBit == 0 == (dir == forward), Chain: g.pairs[lo.Shard].chains.state(p.chain()),
+		Called: p.bits&loServesBit == 0 == (dir == forward), Chain: calls.State, Period: calls.period,
 		Balance: g.pairs[lo.Shard].balance(local, dir),
 	}, true
 }

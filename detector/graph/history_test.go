@@ -213,7 +213,7 @@ func (h history) doings(v *View, x Vertex, watched flow.Host, oldest flow.Slice)
 		}
 		if l.Called && sends && !visit {
 			if d.Links = append(d.Links, o); l.Chain.Recurs() {
-				d.Recurring = append(d.Recurring, Recurring{o, l.Chain})
+				d.Recurring = append(d.Recurring, Recurring{o, l.Chain, l.Period})
 			}
 		}
 	}

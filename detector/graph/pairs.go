@@ -202,7 +202,7 @@ func (ps *pairs) rehash() {
 // bytes returns the memory of the shard's pairs.
 func (ps *pairs) bytes() uint64 {
 	return uint64(cap(ps.entries))*uint64(unsafe.Sizeof(pair{})) + 4*uint64(cap(ps.slots)+cap(ps.free)+cap(ps.dropped)) +
-		chain.Size*uint64(cap(ps.chains.states)) + 4*uint64(cap(ps.chains.free)+cap(ps.chains.called)) + uint64(unsafe.Sizeof(call{}))*uint64(cap(ps.chains.calls)) +
+		(chain.Size+chain.PeriodSize)*uint64(cap(ps.chains.states)) + 4*uint64(cap(ps.chains.free)+cap(ps.chains.called)) + uint64(unsafe.Sizeof(call{}))*uint64(cap(ps.chains.calls)) +
 		detailBytes*uint64(len(ps.details)) + uint64(lastBytes*len(ps.flows.last)+publicBytes*len(ps.flows.publics)) +
 		uint64(unsafe.Sizeof(pendingFlow{}))*uint64(cap(ps.flows.pending)) + surplusBytes*uint64(len(ps.surpluses))
 }

@@ -195,11 +195,14 @@ func (r *Restorer) pair(p *pair, shard flow.Shard, saved *SavedPair) error {
 	if saved.LoServes {
 		p.bits |= loServesBit
 	}
+	if saved.Chain == (chain.State{}) && saved.Period != (chain.Period{}) {
+		return errors.New("a period without a chain")
+	}
 	if saved.Slices > recurring || saved.Slices < recurring && saved.Chain != (chain.State{}) {
 		return fmt.Errorf("a chain after %d slices: out of range", saved.Slices)
 	}
 	p.bits |= saved.Slices << slicesShift
-	p.setChain(g.pairs[shard].chains.add(saved.Chain))
+	p.setChain(g.pairs[shard].chains.add(accessChain{saved.Chain, saved.Period}))
 	if saved.Slices == recurring {
 		g.pairs[shard].setRegularity(p)
 	}

@@ -35,15 +35,16 @@ type SavedPair struct {
 	HiShard   flow.Shard
 	Live      uint8 // bit 0: Lo → Hi is live, bit 1: Hi → Lo
 	Answered  bool
-	LoServes  bool        // Port is that of Lo
-	Customers uint8       // bit 0: Lo is a customer, bit 1: Hi is
-	Refused   uint8       // those of Live that carried nothing but TCP resets or ICMP errors
-	Slices    uint8       // in which it called, up to 2; then it has a chain from the next one on
-	Chain     chain.State // zero if it has none
-	Opened    uint8       // bit 0: Lo was the client beyond doubt, bit 1: Hi was
-	Syn, Ack  bool        // these TCP flags were seen
-	Private   bool        // see [flow.Traits]
-	Renewed   bool        // the pair is older than the window; else Due is its first slice
+	LoServes  bool         // Port is that of Lo
+	Customers uint8        // bit 0: Lo is a customer, bit 1: Hi is
+	Refused   uint8        // those of Live that carried nothing but TCP resets or ICMP errors
+	Slices    uint8        // in which it called, up to 2; then it has a chain from the next one on
+	Chain     chain.State  // zero if it has none
+	Period    chain.Period // of the chain
+	Opened    uint8        // bit 0: Lo was the client beyond doubt, bit 1: Hi was
+	Syn, Ack  bool         // these TCP flags were seen
+	Private   bool         // see [flow.Traits]
+	Renewed   bool         // the pair is older than the window; else Due is its first slice
 	Rate      flow.Rate
 	Detail    *Detail         // nil if it has none
 	Last      [2]flow.OwnFlow // the newest flow by direction; zero if it is not live, or if none is known
@@ -163,7 +164,8 @@ func (s *Saver) pair(saved *SavedPair, shard flow.Shard, p *pair) {
 	saved.Lo = s.number[shard].of(p.lo.local())
 	saved.HiShard, saved.Hi = p.hi.shard(), s.number[p.hi.shard()].of(p.hi.local())
 	saved.Live, saved.Answered, saved.LoServes = p.bits&liveBits, p.bits&answeredBit != 0, p.bits&loServesBit != 0
-	saved.Slices, saved.Chain = min(p.slices(), recurring), s.g.pairs[shard].chains.state(p.chain())
+	calls := s.g.pairs[shard].chains.state(p.chain())
+	saved.Slices, saved.Chain, saved.Period = min(p.slices(), recurring), calls.State, calls.period
 	saved.Customers, saved.Refused = p.ends&customerBits, p.refused()
 	saved.Opened, saved.Syn, saved.Ack, saved.Rate = p.ends&openedBits>>openedShift, p.rate&synBit != 0, p.ends&ackBit != 0, p.sampling()
 	saved.Flows, saved.Bytes = p.unpack()

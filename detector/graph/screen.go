@@ -71,7 +71,7 @@ func (s *scale) weigh(ps *pairs, local uint32, dir int, oldest flow.Slice) (shar
 		return 0, false
 	}
 	if p.calling() == dir && !p.isPlainWeb() {
-		s.link = Recurring{p.outbound(dir, 0, oldest), ps.chains.state(p.chain())}
+		s.link = Recurring{Outbound: p.outbound(dir, 0, oldest), State: ps.chains.state(p.chain()).State}
 		share = shareOf(s.Link(&s.link))
 		isFailure = !s.link.Outbound.Answered
 	}

@@ -78,7 +78,7 @@ func (ps *pairs) compact(moved *[flow.Shards][]uint32) {
 	}
 	for _, c := range ps.chains.calls {
 		if c.pair = to[c.pair]; c.pair > 0 {
-			cs.calls = append(cs.calls, call{c.pair - 1, c.Call})
+			cs.calls = append(cs.calls, call{c.pair - 1, c.Call, c.exchange})
 		}
 	}
 	for _, local := range ps.chains.called {

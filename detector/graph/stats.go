@@ -60,9 +60,10 @@ type Link struct {
 	Bytes    uint64
 	Port     uint16 // lowest service port of the newest slice with a contact
 	Proto    uint8
-	Rate     flow.Rate   // the sparsest sampling of its contacts
-	Syn      bool        // a TCP SYN was seen
-	Called   bool        // the port is that of the host that the link leads to
-	Chain    chain.State // the pair's access chain, zero unless it recurs
-	Balance  Balance     // as the host sees it at which the link starts
+	Rate     flow.Rate    // the sparsest sampling of its contacts
+	Syn      bool         // a TCP SYN was seen
+	Called   bool         // the port is that of the host that the link leads to
+	Chain    chain.State  // the pair's access chain, zero unless it recurs
+	Period   chain.Period // of that chain
+	Balance  Balance      // as the host sees it at which the link starts
 }

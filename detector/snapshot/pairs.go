@@ -22,7 +22,8 @@ import (
 // and takes 14 bytes or so. What is where depends on the head alone: a processor
 // cannot foresee where a varint ends, and a wrong guess takes longer than all
 // else about a pair. What is known of its calls follows, a byte and perhaps an access
-// chain; version 2 had neither. From version 5 on its opening follows, see opening.go.
+// chain; version 2 had neither. From version 10 on the chain has its period.
+// From version 5 on its opening follows, see opening.go.
 const (
 	pairsHead    = 4
 	pairsPadding = 16
@@ -64,7 +65,7 @@ func appendPairs(b []byte, s flow.Shard, oldest flow.Slice, pairs []graph.SavedP
 			width = 3
 		}
 	}
-	b = slices.Grow(b, pairsHead+(len(pairs)+1)*(pairRoom+1+chain.Size+openingSize))
+	b = slices.Grow(b, pairsHead+(len(pairs)+1)*(pairRoom+1+chain.Size+chain.PeriodSize+openingSize))
 	b = append(b, byte(s), byte(len(pairs)), byte(len(pairs)>>8), byte(width))
 	for i := range pairs {
 		b = slices.Grow(b, pairRoom) // details may have taken it
@@ -114,6 +115,7 @@ func appendCalls(b []byte, p *graph.SavedPair) []byte {
 		return append(b, known)
 	}
 	b, _ = p.Chain.AppendBinary(append(b, known|bitChain)) // it never fails
+	b, _ = p.Period.AppendBinary(b)
 	return b
 }
 
@@ -134,7 +136,17 @@ func parseCalls(p *graph.SavedPair, b []byte, version uint16) (rest []byte, err 
 	if len(b) < chain.Size {
 		return b, errShort
 	}
-	return b[chain.Size:], p.Chain.UnmarshalBinary(b[:chain.Size])
+	if err := p.Chain.UnmarshalBinary(b[:chain.Size]); err != nil {
+		return b, err
+	}
+	b = b[chain.Size:]
+	if version < 10 { // the next calls show the period
+		return b, nil
+	}
+	if len(b) < chain.PeriodSize {
+		return b, errShort
+	}
+	return b[chain.PeriodSize:], p.Period.UnmarshalBinary(b[:chain.PeriodSize])
 }
 
 // pairsIn returns how many pairs a block says that it holds. It has room for them.

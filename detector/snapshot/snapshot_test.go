@@ -253,7 +253,9 @@ func randomPairs(rng *rand.Rand, n int, oldest flow.Slice, numbers uint32) (pair
 		p.Customers, p.Refused = uint8(rng.IntN(4)), p.Live&uint8(rng.IntN(4))
 		if p.LoServes, p.Slices = rng.IntN(2) == 0, uint8(rng.IntN(3)); p.Slices == 2 {
 			for at := uint32(1); rng.IntN(5) > 0; at += 6 + rng.Uint32N(1000) {
-				p.Chain.Add(chain.Call{At: at, Size: uint8(rng.Uint32()), Answered: true})
+				c := chain.Call{At: at, Size: uint8(rng.Uint32()), Answered: true}
+				p.Period.Add(p.Chain, c, c.Size)
+				p.Chain.Add(c)
 			}
 		}
 		p.Opened, p.Syn, p.Ack, p.Rate = uint8(rng.IntN(4)), rng.IntN(2) == 0, rng.IntN(2) == 0, flow.Rate(upTo(uint64(flow.MaxRate)))
