@@ -69,7 +69,7 @@ func TestListsOfRing(t *testing.T) {
 		clockHost(50).Pseudonym:  {group.LongList, finding.Harmless},
 		clockHost(300).Pseudonym: {group.PortList, finding.Maybe},
 		clockHost(301).Pseudonym: {group.PortList, finding.Maybe},
-		clockHost(302).Pseudonym: {group.RequestList, finding.Harmless},
+		clockHost(302).Pseudonym: {group.SteadyList, finding.Maybe},
 		clockHost(303).Pseudonym: {group.PeerList, finding.Maybe},
 		clockHost(304).Pseudonym: {group.PortList, finding.Maybe},
 		clockHost(306).Pseudonym: {group.PortList, finding.Maybe},

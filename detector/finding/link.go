@@ -37,6 +37,37 @@ func (w *Window) Recurring(x graph.Vertex) iter.Seq2[Link, chain.State] {
 	}
 }
 
+// UsualCalls are the connections of a recurring link: without the stray ones if it has a clear [chain.Period], else all.
+type UsualCalls struct {
+	chain.State
+	exchangeBytes uint64 // 0 unless a clear period has them
+}
+
+// UsualCalls is [Window.Recurring] for a rule that other work on a link must not disturb.
+func (w *Window) UsualCalls(x graph.Vertex) iter.Seq2[Link, UsualCalls] {
+	return func(yield func(Link, UsualCalls) bool) {
+		all := w.Activity.Recurring(x)
+		for i := range all {
+			r := &all[i]
+			calls := UsualCalls{State: r.State}
+			if r.Period.IsClear() {
+				calls = UsualCalls{r.WithoutStrays(r.Period), r.Period.ExchangeBytes()}
+			}
+			if !yield(Link{&r.Outbound, w, x}, calls) {
+				return
+			}
+		}
+	}
+}
+
+// Exchange returns the volume of one of these connections of a link, as [Link.Volume] counts it.
+func (c UsualCalls) Exchange(l Link) Volume {
+	if c.exchangeBytes == 0 {
+		return l.Volume().Per(l.Connections())
+	}
+	return Volume{c.exchangeBytes}
+}
+
 // UnsureLinks yields the pairs of a customer with some peers that are none of its [Window.Links], although it may be
 // the client: see [graph.Unsure]. They may tie it to others, and are no evidence against it. A link's port is 0 if the
 // flows do not tell the peer's. Beside it is the customer's own port if that may be the service, and else 0. A link is

@@ -28,12 +28,15 @@ const (
 	NoList      List = ""
 	LongList    List = "long"     // many servers that are dead, or polled at an odd interval
 	RequestList List = "requests" // one small request to a few servers, for hours at an odd interval
+	SteadyList  List = "steady"   // the same for so many even rounds that no schedule explains it
 	PortList    List = "ports"    // one small request to a few servers whose ports differ, some uncommon
 	PeerList    List = "peers"    // small messages to the same UDP peers, each on a port of its own
 )
 
 // IsSmall reports whether the links are known to carry small messages, however many bytes these add up to.
-func (l List) IsSmall() bool { return l == RequestList || l == PortList || l == PeerList }
+func (l List) IsSmall() bool {
+	return l == RequestList || l == SteadyList || l == PortList || l == PeerList
+}
 
 // Period returns the pause between two calls in seconds, halfway between Least and Most.
 func (c *Clock) Period() float64 { return (c.Least + c.Most) / 2 }

@@ -32,6 +32,7 @@ var rawMembers = map[string][]string{
 	"graph.Link":     {"Answered", "Mutual", "Refusals", "Bytes", "Syn", "Balance"},
 	"graph.Use":      {"Answered", "Opened"},
 	"chain.State":    {"Answered", "CallBytes"},
+	"chain.Period":   {"ExchangeBytes"},
 	"finding.Pair":   {"Answered", "Unproven", "Bytes", "Balance"},
 	"finding.Group":  {"Bytes"},
 	"finding.Facts":  {"Transfers", "Flow"},

@@ -44,7 +44,7 @@ func TestListWalkers(t *testing.T) {
 	peer.Slow(t, "judges a network under every export")
 	wanted := map[string]fanOutcome{
 		"server-list": fanAlert, "fading-server-list": fanAlert, "servers-in-turn": fanAlert, "scheduled-servers-in-turn": fanAlert,
-		"peer-list": fanAlert, "web-servers-in-turn": fanHint,
+		"peer-list": fanAlert, "web-servers-in-turn": fanAlert,
 	}
 	n, err := Generate(Small(subscriber.Rounds, 1))
 	if err != nil {

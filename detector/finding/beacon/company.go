@@ -116,7 +116,10 @@ func (s *Search) companyOf(g *group.Group) company {
 			}
 		case g.Kind == Fan && centre:
 			c.ask(s.AbuseOf(g, x, s.subjects))
-			c.Swept = min(len(s.swept(x)), 1)
+			// Without replies, a busy household looks like a sweep. The servers of this list accept its requests.
+			if g.Clock.List != group.SteadyList || c.Scan > 0 {
+				c.Swept = min(len(s.swept(x)), 1)
+			}
 		case g.Kind == Fan && s.Peers(x) >= popular:
 			c.Popular++
 		}

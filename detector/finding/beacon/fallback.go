@@ -19,8 +19,8 @@ import (
 //     person chose. A bot's round takes the sum of its timeouts and sleeps.
 //   - Their servers: those of web pages and apps have many other clients. [company] counts these.
 //
-// This file says which [group.List] a fan is. Its links come from clocks.go if their pace alone stands
-// out, and from requests.go if they are too few for that.
+// This file says which [group.List] a fan is. Its links come from clocks.go, where their pace alone stands
+// out. shortlist.go judges those of requests.go, which may be too few for that.
 
 const tcp = 6
 
@@ -107,51 +107,10 @@ func isPeerList(pairs []graph.Chain, c *group.Clock) bool {
 	return arePeers && haveOwnPorts && isBotsRound
 }
 
-// What a short list takes.
-const (
-	leastServers = 3
-	// leastAnswering of them show the request. Dead servers on uncommon ports may be the rest.
-	leastAnswering = 2
-	// mostServers is what a bot's configuration holds. More are as likely the proxies that a client checks.
-	mostServers = 8
-	leastHours  = 6 // of a day, if the ports say nothing
-)
-
-// shortListOf returns the list that some links with one request and one interval are, and the links that
-// belong to it. dead are the client's links with that interval to dead servers on uncommon ports.
-func shortListOf(answered, dead []beacon) (group.List, []beacon) {
-	all := slices.Concat(answered, dead)
-	hasEnough := len(answered) >= leastAnswering && len(all) >= leastServers
-	if hasEnough && hasMixedPorts(all) && !isMonitor(answered) {
-		return group.PortList, all
-	}
-	isOdd := !steadiest(answered).isScheduled()
-	if len(answered) >= leastServers && isOdd && activeHours(answered) >= leastHours {
-		return group.RequestList, answered
-	}
-	return group.NoList, nil
-}
-
-// hasMixedPorts reports whether the servers of some links differ in their ports, and one is uncommon.
-func hasMixedPorts(links []beacon) bool {
-	differs := func(b beacon) bool { return b.Service().Port != links[0].Service().Port }
-	return slices.ContainsFunc(links, differs) && slices.ContainsFunc(links, beacon.isUncommon)
-}
-
-// isMonitor reports whether a client polls all servers in each round, on a schedule. A bot that keeps a
-// schedule stays with one server until that fails.
-func isMonitor(links []beacon) bool {
-	round := steadiest(links)
-	if len(links) > mostServers {
-		return round.mayBeScheduled()
-	}
-	return round.isTimer() && areConcurrent(links)
-}
-
 // splitLists returns the best list of each client, and the other groups. A second list of small messages
 // would only be a second case about the same bot.
 func splitLists(groups []group.Group) (lists, others []group.Group) {
-	order := []group.List{group.PortList, group.PeerList, group.LongList, group.RequestList}
+	order := []group.List{group.PortList, group.PeerList, group.SteadyList, group.LongList, group.RequestList}
 	slices.SortStableFunc(groups, func(a, b group.Group) int {
 		return cmp.Or(
 			a.Clock.Centre.Compare(b.Clock.Centre.Host),

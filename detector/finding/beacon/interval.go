@@ -21,6 +21,12 @@ const (
 // schedules are the intervals that people choose, in seconds.
 var schedules = []float64{10, 15, 20, 30, 60, 120, 180, 240, 300, 600, 900, 1200, 1800, 3600, 7200, 10_800, 14_400, 21_600}
 
+// roundSeconds is how long a poller may work on a few servers before it sleeps.
+const roundSeconds = 5
+
+// drift is the share by which any poller may miss its schedule.
+const drift = .03
+
 // mostDelay is the share by which a poller may be slower than its schedule.
 const mostDelay = .1
 
@@ -34,7 +40,6 @@ func (i interval) mayBeScheduled() bool {
 // and the jitter shows how many flows may be lost: a share x of them adds x to the mean, and about x/2 to the
 // square of the jitter.
 func (i interval) isScheduled() bool {
-	const roundSeconds, drift = 5, .03
 	delay := max(drift, roundSeconds/i.seconds) + 2*i.jitter*i.jitter
 	return i.isNearSchedule(min(delay, mostDelay))
 }
@@ -47,7 +52,19 @@ func (i interval) isTimer() bool {
 // isNearSchedule reports whether the interval is a usual one or up to a share longer, or exactly some
 // whole minutes.
 func (i interval) isNearSchedule(delay float64) bool {
-	isNear := func(usual float64) bool { return i.seconds >= .97*usual && i.seconds <= (1+delay)*usual }
 	isWholeMinutes := math.Abs(math.Remainder(i.seconds, 60)) <= 1
-	return isWholeMinutes || slices.ContainsFunc(schedules, isNear)
+	return isWholeMinutes || isSchedule(i.seconds, drift, delay)
+}
+
+// doubt returns the share by which the interval may be wrong after some rounds: three standard errors, and a
+// hundredth for the rounds that other work has delayed.
+func (i interval) doubt(rounds int) float64 {
+	const remembered = 50 // by a [chain.Period]
+	return .01 + 3*i.jitter/math.Sqrt(float64(min(rounds, remembered)))
+}
+
+// isSchedule reports whether some seconds are a usual interval, or shorter or longer by up to a share of it.
+func isSchedule(seconds, early, late float64) bool {
+	isNear := func(usual float64) bool { return seconds >= (1-early)*usual && seconds <= (1+late)*usual }
+	return slices.ContainsFunc(schedules, isNear)
 }

@@ -3,8 +3,6 @@ package beacon
 import (
 	"cmp"
 	"maps"
-	"math"
-	"math/bits"
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/chain"
@@ -15,17 +13,19 @@ import (
 )
 
 // Three links with one pace do not stand out among those of a household. They do if they also carry the
-// same request. Only unsampled flows of both directions, with counters, show a request's size.
+// same request. Only unsampled flows with counters show a request's size.
 
 const (
 	// smallestRequest is more bytes than a port check sends.
 	smallestRequest = 320
-	// smallestExchange is more bytes than it has with the banner.
+	// largestRequest is fewer bytes than an upload has, or the ACKs of a large download.
+	largestRequest = 8000
+	// smallestExchange is more bytes than a port check has with the banner.
 	smallestExchange = 750
 	// requestSeconds is the shortest interval. Monitors and file sharers come back every minute.
 	requestSeconds = 90
 	// paceSlack is the share by which the intervals of one list differ.
-	paceSlack = .07
+	paceSlack = .1
 	// certificateBytes is by how much the replies to one request differ, as the servers' certificates do.
 	certificateBytes = 2000
 	// meanRatio is the factor by which larger ones differ, as a bot also loads an update now and then.
@@ -40,29 +40,40 @@ type beacon struct {
 	finding.Link
 	chain.State
 	interval
-	last uint32         // the newest connection, Unix seconds
-	mean finding.Volume // of a connection, both directions together
+	last     uint32         // the newest connection, Unix seconds
+	exchange finding.Volume // of a usual connection, both directions together
 }
 
 func (b beacon) isUncommon() bool { return b.Service().Uncommon() }
 
-// isRequest reports whether most connections of a beacon are one small exchange, seen in both directions.
+// isRequest reports whether most connections of a beacon carry one request that the server accepts.
 func (b beacon) isRequest() bool {
-	isExchange := b.PeerSent() == finding.AnswerYes && b.Reply() == finding.AnswerYes && isAnswered(b.State)
+	isAccepted := b.Reply() == finding.AnswerYes && isAnswered(b.State)
 	hasOneSize := b.SameSize(b.State)
 	hasRequest := finding.ChainVolume(b.State).AtLeast(smallestRequest) == finding.AnswerYes
-	hasContent := b.mean.AtLeast(smallestExchange) == finding.AnswerYes
-	isSmall := b.mean.AtMost(largestMessage) == finding.AnswerYes
-	return isExchange && hasOneSize && hasRequest && hasContent && isSmall
+	return isAccepted && hasOneSize && hasRequest
 }
 
-// hasSameRequest reports whether most requests of two beacons have one size, and get about the same reply. The
-// services that a dashboard asks each have another amount to say.
-func (b beacon) hasSameRequest(o beacon) bool {
+// isSteady reports whether a beacon has kept its interval for many rounds, with a small request.
+func (b beacon) isSteady() bool {
+	isSmall := finding.ChainVolume(b.State).AtMost(largestRequest) == finding.AnswerYes
+	return isSmall && b.Pauses() >= steadyRounds && b.jitter <= steadyJitter
+}
+
+// hasSmallReply reports whether the flows have the server's replies, and these are messages.
+func (b beacon) hasSmallReply() bool {
+	hasContent := b.exchange.AtLeast(smallestExchange) == finding.AnswerYes
+	isSmall := b.exchange.AtMost(largestMessage) == finding.AnswerYes
+	return b.PeerSent() == finding.AnswerYes && hasContent && isSmall
+}
+
+// hasSameReply reports whether two beacons get about the same reply. The services that a dashboard asks each have
+// another amount to say.
+func (b beacon) hasSameReply(o beacon) bool {
 	certificate := finding.VolumeOf(certificateBytes)
 	isWithin := func(a, b finding.Volume) bool { return a.Exceeds(b.Plus(certificate), 1) == finding.AnswerNo }
-	differByCertificate := isWithin(b.mean, o.mean) && isWithin(o.mean, b.mean)
-	return b.SameSize(o.State) && (differByCertificate || b.mean.Near(o.mean, meanRatio) == finding.AnswerYes)
+	differByCertificate := isWithin(b.exchange, o.exchange) && isWithin(o.exchange, b.exchange)
+	return differByCertificate || b.exchange.Near(o.exchange, meanRatio) == finding.AnswerYes
 }
 
 // shortFans returns the fans of this node's customers that are short lists.
@@ -71,8 +82,7 @@ func (s *Search) shortFans(paces *chain.Paces) (found []group.Group) {
 		return nil
 	}
 	for x := range s.View.OwnedVertices() {
-		// Where many replies are missing, a part of a monitor's long list would look like a short one.
-		if len(s.Activity.Recurring(x)) >= leastServers && !s.LacksReplies(x) {
+		if len(s.Activity.Recurring(x)) >= leastServers {
 			found = append(found, s.shortFansOf(paces, x)...)
 		}
 	}
@@ -87,12 +97,11 @@ func (s *Search) shortFansOf(paces *chain.Paces, client graph.Vertex) (found []g
 		if first.jitter > steadyJitter || isTaken[first.Peer()] {
 			continue
 		}
-		hasPace := func(b beacon) bool { return math.Abs(b.seconds-first.seconds) <= paceSlack*first.seconds }
-		alike := selected(requests, func(b beacon) bool { return hasPace(b) && b.hasSameRequest(first) })
-		for _, b := range alike {
+		list, links := listAround(first, requests, dead, s.LacksReplies(client))
+		for _, b := range links {
 			isTaken[b.Peer()] = true
 		}
-		if list, links := shortListOf(alike, selected(dead, hasPace)); list != group.NoList {
+		if list != group.NoList {
 			g := s.fanOf(paces, client, links, len(requests)+len(dead))
 			g.Clock.List = list
 			found = append(found, g)
@@ -104,8 +113,8 @@ func (s *Search) shortFansOf(paces *chain.Paces, client graph.Vertex) (found []g
 // beaconsOf returns the beacons of a client that repeat one small request, the steadiest first, and those
 // to dead servers on uncommon ports. It returns none if they are too few for a list.
 func (s *Search) beaconsOf(client graph.Vertex) (requests, dead []beacon) {
-	for l, state := range s.Recurring(client) {
-		b, ok := s.beaconOf(l, state)
+	for l, calls := range s.UsualCalls(client) {
+		b, ok := s.beaconOf(l, calls)
 		switch {
 		case !ok:
 		case b.isRequest():
@@ -129,18 +138,18 @@ func (s *Search) beaconsOf(client graph.Vertex) (requests, dead []beacon) {
 }
 
 // beaconOf returns a link as a beacon, if it may be one to a C2 server.
-func (s *Search) beaconOf(l finding.Link, state chain.State) (b beacon, ok bool) {
+func (s *Search) beaconOf(l finding.Link, calls finding.UsualCalls) (b beacon, ok bool) {
 	service := l.Service()
 	if service.Proto != tcp || l.Rate() != 0 || s.Peers(l.Peer()) >= popular {
 		return b, false
 	}
 	mayBeC2 := flow.IsHTTPPort(service.Port) || service.Uncommon() && !service.Swarm()
-	if !mayBeC2 || state.Irregular() {
+	if !mayBeC2 || calls.Irregular() {
 		return b, false
 	}
-	beat := state.Beat(0)
-	b = beacon{Link: l, State: state, interval: interval{beat.Pause, beat.Jitter}, last: beat.Last}
-	b.mean = l.Volume().Per(l.Connections())
+	beat := calls.Beat(0)
+	b = beacon{Link: l, State: calls.State, interval: interval{beat.Pause, beat.Jitter}, last: beat.Last}
+	b.exchange = calls.Exchange(l)
 	return b, b.seconds >= requestSeconds && b.jitter <= evenJitter
 }
 
@@ -184,25 +193,4 @@ func selected(links []beacon, holds func(beacon) bool) (some []beacon) {
 		}
 	}
 	return some
-}
-
-// steadiest returns the interval with the least jitter among some links, which lost the fewest flows.
-func steadiest(links []beacon) interval {
-	return slices.MinFunc(links, func(a, b beacon) int { return cmp.Compare(a.jitter, b.jitter) }).interval
-}
-
-// activeHours returns in how many hours of a day some links were used.
-func activeHours(links []beacon) int {
-	var hours chain.Hours
-	for _, b := range links {
-		hours |= b.Hours()
-	}
-	return bits.OnesCount32(uint32(hours))
-}
-
-// areConcurrent reports whether most of some links were used in the last two rounds.
-func areConcurrent(links []beacon) bool {
-	newest := slices.MaxFunc(links, func(a, b beacon) int { return cmp.Compare(a.last, b.last) })
-	recent := selected(links, func(b beacon) bool { return float64(newest.last-b.last) <= 2*newest.seconds })
-	return 2*len(recent) > len(links)
 }

@@ -33,8 +33,14 @@ var fanSigns = []finding.Indicator{
 	},
 	finding.ClientsSpam, unanswered,
 	{
-		ID: "server-list", Topic: finding.AboutPace, Points: 1, Always: "one small request goes to rare servers on different ports, some uncommon",
-		Holds: func(f *finding.Facts) bool { return f.List == group.PortList },
+		ID: "server-list", Topic: finding.AboutPace, Points: 1, Always: "one small request goes to several rare servers, round after round",
+		Holds: func(f *finding.Facts) bool { return f.List == group.PortList || f.List == group.SteadyList },
+		Text: func(f *finding.Facts) string {
+			if f.List == group.PortList {
+				return "one small request goes to rare servers on different ports, some uncommon"
+			}
+			return "one small request goes to rare servers for hours, at an interval that is no usual schedule"
+		},
 	},
 	{
 		ID: "peer-list", Topic: finding.AboutPace, Points: 1, Always: "the client asks the same UDP peers in each round, each on a port of its own",
