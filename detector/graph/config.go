@@ -26,6 +26,9 @@ type Config struct {
 	// PairsOnce leaves a pair of a customer and an outside host to the graph that owns the customer.
 	// Without it, a graph has all pairs of all hosts in its shards.
 	PairsOnce bool
+	// UnevenShards says that the customers may all be in one shard, as in a replay. Its bound on bursts is then that of
+	// all shards.
+	UnevenShards bool
 	// Seed keys the hash of pseudonyms, so that nobody can choose colliding
 	// ones. It changes no result.
 	Seed uint64

@@ -44,16 +44,22 @@ const (
 
 // home returns the shard against whose bound the detail of a pair counts: that of its customer. One node has
 // all pairs of these customers with outside hosts, so a ring keeps the details that a single node keeps.
-func (p *pair) home() flow.Shard {
+func (g *Graph) home(r ref) flow.Shard {
+	p := g.pairEntry(r)
+	customer := p.lo
 	if isOutside(p.ends, loEnd) {
-		return p.hi.shard()
+		customer = p.hi
 	}
-	return p.lo.shard()
+	if g.cfg.UnevenShards {
+		key := &g.hostEntry(customer).key
+		return flow.Shard(priority(key, key))
+	}
+	return customer.shard()
 }
 
 // admitsDetail reports whether there is room for the detail of a pair that has none, and counts it if so.
 func (g *Graph) admitsDetail(r ref) bool {
-	home := g.pairEntry(r).home()
+	home := g.home(r)
 	if g.details[home] >= maxDetails {
 		return false
 	}
@@ -146,7 +152,12 @@ func (g *Graph) expireDetails() {
 		g.pairs[s].expireDetails(g.oldest)
 	}
 	g.countDetails()
-	if slices.Max(g.details[:]) > keptDetails {
+	g.limitDetails(keptDetails)
+}
+
+// limitDetails makes room if a home has more than so many details.
+func (g *Graph) limitDetails(most int) {
+	if slices.Max(g.details[:]) > most {
 		g.evictDetails()
 		g.countDetails()
 	}
@@ -179,7 +190,7 @@ func (g *Graph) allDetails(yield func(ref, *storedDetail) bool) {
 func (g *Graph) countDetails() {
 	clear(g.details[:])
 	for r := range g.allDetails {
-		g.details[g.pairEntry(r).home()]++
+		g.details[g.home(r)]++
 	}
 }
 
@@ -188,7 +199,7 @@ func (g *Graph) countDetails() {
 func (g *Graph) evictDetails() {
 	var worths [flow.Shards][]uint64 // of the homes that have too many
 	for r, d := range g.allDetails {
-		if home := g.pairEntry(r).home(); g.details[home] > keptDetails {
+		if home := g.home(r); g.details[home] > keptDetails {
 			worths[home] = append(worths[home], d.worth())
 		}
 	}
@@ -196,7 +207,7 @@ func (g *Graph) evictDetails() {
 		slices.Sort(all)
 	}
 	for r, d := range g.allDetails {
-		all := worths[g.pairEntry(r).home()]
+		all := worths[g.home(r)]
 		if len(all) > 0 && d.worth() <= all[len(all)-keptDetails-1] {
 			g.pairs[r.shard()].removeDetail(r.local())
 		}

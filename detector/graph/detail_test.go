@@ -88,3 +88,16 @@ func TestScanKeepsItsService(t *testing.T) {
 		t.Errorf("its target: got %+v", s)
 	}
 }
+
+// A graph without a window makes room too.
+func TestDetailsWithoutWindow(t *testing.T) {
+	g := New(DefaultConfig())
+	for i := range maxDetails {
+		g.Apply(1, []flow.Contact{stream(10+i, 100, 3000+uint64(i))})
+	}
+	g.EndSlice()
+	g.Apply(1, []flow.Contact{stream(4, 101, 5_000_000)})
+	if _, ok := sentTo(g, flow.Host{})[numbered(4)]; !ok {
+		t.Error("got no detail of a flood after many calls")
+	}
+}

@@ -43,12 +43,13 @@ func (g *Graph) Evict(oldest flow.Slice) {
 	g.expire(oldest, &g.stats.Drops[LinkLimit])
 }
 
-// EndSlice is [Graph.Expire] for a graph without a window and without bounds: it forgets nothing,
-// and takes no longer than the calls of the slice need.
+// EndSlice is [Graph.Expire] for a graph without a window and without bounds: it forgets no link,
+// and seldom takes longer than the calls of the slice need.
 func (g *Graph) EndSlice() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.endSlice()
+	g.limitDetails((keptDetails + maxDetails) / 2)
 }
 
 func (g *Graph) endSlice() {

@@ -129,7 +129,7 @@ func (g *Graph) copyPair(from *Graph, other ref) {
 	var d Detail
 	if from.pairs[other.shard()].loadDetail(other.local(), &d) {
 		g.pairs[r.shard()].storeDetail(r.local(), &d)
-		g.details[added.home()]++
+		g.details[g.home(r)]++
 	}
 	for dir := forward; dir <= backward; dir++ {
 		if added.live(dir) {

@@ -61,7 +61,7 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 	a := &appliance{
 		flushMS: collector.DefaultConfig().Flush.Milliseconds(), sliceMS: slice.Milliseconds(),
 		routers: routers, subscribers: cfg.Subscribers, observe: cfg.Observe,
-		pipeline: intake.NewPipeline(0, visit.Config{KeepAll: cfg.KeepVisits}), table: newTable(), graph: graph.New(graph.DefaultConfig()), ends: make([]time.Time, 1),
+		pipeline: intake.NewPipeline(0, visit.Config{KeepAll: cfg.KeepVisits}), table: newTable(), graph: newGraph(), ends: make([]time.Time, 1),
 	}
 	a.hosts = plain{Holders: new(Holders), feeds: seeds.NewIndex(cfg.Feeds, HostBits)}
 	if cfg.Subscribers != nil { // without them, the feeds list the addresses of the reports
@@ -79,6 +79,12 @@ func newAppliance(cfg Config, slice time.Duration, routers *routers) *appliance 
 	}, a)
 	a.graph.Expire(0) // the window begins
 	return a
+}
+
+func newGraph() *graph.Graph {
+	cfg := graph.DefaultConfig()
+	cfg.UnevenShards = true // see plain.Name
+	return graph.New(cfg)
 }
 
 func newTable() *contact.Table {

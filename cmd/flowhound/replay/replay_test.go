@@ -210,3 +210,23 @@ func TestTimes(t *testing.T) {
 	f("years apart", Config{}, slices.Concat(beacon(0, 0, 1), beacon(5000, 0, 1), beacon(beginMS, time.Minute, 60)), time.Minute)
 	f("more slices than a graph spans", Config{}, beacon(beginMS, 5*time.Minute, 16_500), 5*time.Minute)
 }
+
+// The customers of one /8 are in one shard, whose room for bursts would not last a minute of an ISP's video calls.
+func TestBurstsOfManyCustomers(t *testing.T) {
+	const customers = 10_000
+	var records []flow.Record
+	for i := range customers {
+		records = append(records, flow.Record{
+			Src: addr(fmt.Sprintf("100.64.%d.%d", i/250, 1+i%250)), Dst: addr("203.0.113.1"), SrcPort: 50_000, DstPort: 8801, Proto: 17,
+			StartMS: beginMS, EndMS: beginMS + 60_000, Packets: 20_000, Bytes: 20_000_000, Sampling: 1,
+		})
+	}
+	r := replayed(t, Config{Customers: []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10")}}, records)
+	got := 0
+	for x := range r.View.OwnedVertices() {
+		got += len(r.Activity.Sent(x))
+	}
+	if got != customers {
+		t.Errorf("got %d bursts, want %d", got, customers)
+	}
+}
