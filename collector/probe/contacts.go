@@ -22,6 +22,7 @@ type Contacts struct {
 	thinner   thinner
 	doubtful  []doubtful // of this flush
 	heard     heard
+	sprays    sprays
 	split     bool // see [Contacts.SetSplit]
 	// Contacts across the edge with both directions, and with one direction of a TCP connection
 	// that carried data. Older flushes count less.
@@ -51,7 +52,7 @@ func (d *doubtful) large() bool {
 
 // NewContacts returns a filter. The seed keys its hashes.
 func NewContacts(seed uint64) *Contacts {
-	return &Contacts{thinner: thinner{seed: seed}, heard: heard{seed: seed}}
+	return &Contacts{thinner: thinner{seed: seed}, heard: heard{seed: seed}, sprays: sprays{seed: seed}}
 }
 
 // SetSplit says whether an exporter has inbound flows whose outbound flows may reach another collector. Then
@@ -86,10 +87,11 @@ func (f *Contacts) Begin(customers *Customers, listed func(*flow.Addr) bool) con
 	return f.keep
 }
 
-// End ends a flush. It appends to dst the contacts that count what was thinned, and the unsolicited
+// End ends a flush. It appends to dst the contacts that count what was thinned or sprayed, and the unsolicited
 // ones that may be no probes.
 func (f *Contacts) End(dst []flow.Contact, hosts contact.Hosts) []flow.Contact {
 	dst = f.thinner.tallies.report(dst, hosts)
+	dst = f.sprays.report(dst, hosts, f.listed)
 	for some := range slices.Chunk(f.doubtful, group) {
 		dst = f.settle(dst, hosts, some)
 	}
@@ -188,6 +190,9 @@ func (f *Contacts) keep(local, remote *flow.Addr, c *flow.Contact) bool {
 		f.oneWay++
 	default:
 		f.heard.join(local, remote, c, isLocal)
+	}
+	if c.Proto != tcp && c.Out.Packets+c.In.Packets >= sprayPackets && isLocal != isRemote {
+		f.sprays.note(local, remote, c)
 	}
 	from, to, sent, isCustomer := local, remote, &c.Out, isLocal
 	if c.Bits&flow.BitOut == 0 || c.Bits&both == both && c.Bits&flow.BitServes != 0 {

@@ -69,7 +69,7 @@ func (v *visit) isUpload() bool {
 // HTTP flood may be exported first. Folded, it would pass for an earlier visit, which excuses the flood.
 func (v *visit) isBurst() bool {
 	const manyFlows = 50
-	return v.HasCounts() || v.Traits.Amplifier != 0 || max(v.Out.Flows, v.In.Flows) >= manyFlows
+	return v.HasCounts() || v.Traits.IsBurst() || max(v.Out.Flows, v.In.Flows) >= manyFlows
 }
 
 // isCall reports whether a connection begins in the contact, as the detector's access chains have it.

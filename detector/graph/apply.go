@@ -138,11 +138,11 @@ func (g *Graph) note(r ref, l *lookup) {
 	g.noteCustomers(p)
 	g.pairs[r.shard()].noteFlows(r.local(), l)
 	if l.count {
-		if counts {
+		if isOfNetwork := c.Traits.Sprayed > 0; counts && !isOfNetwork {
 			g.pairs[r.shard()].count(r.local(), l)
 		}
 		g.pairs[r.shard()].chains.note(p, r.local(), c)
-		if p.ends&detailBit != 0 || c.HasCounts() || c.Traits.Amplifier != 0 {
+		if p.ends&detailBit != 0 || c.HasCounts() || c.Traits.IsBurst() {
 			g.noteDetail(r, l)
 		}
 	}

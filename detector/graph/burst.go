@@ -6,7 +6,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// Burst is a run of contacts with a [flow.Burst] or an amplifier, in one direction and one protocol. It
+// Burst is a run of contacts with a [flow.Burst], an amplifier or a spray, in one direction and one protocol. It
 // holds all that a rule needs to judge it, so that later traffic of the two hosts does not change it.
 type Burst struct {
 	FirstMS, LastMS int64  // Unix milliseconds
@@ -27,6 +27,7 @@ type Burst struct {
 	// InSession says that the two hosts had a session when it began, or just before. For a burst of
 	// SYNs or connections, one at any earlier time counts. For connections it must be more than a page view.
 	InSession bool
+	Sprayed   uint16 // see [flow.Traits]; the most of its contacts
 }
 
 const (
@@ -46,7 +47,7 @@ func (b *Burst) HasConnections() bool {
 	return b.Proto == tcp && b.Opened && b.Syns > 0 && b.Flags&(flow.TCPPsh|flow.TCPFin) != 0
 }
 
-func hasBurst(c *flow.Contact) bool { return c.Burst != (flow.Burst{}) || c.Traits.Amplifier != 0 }
+func hasBurst(c *flow.Contact) bool { return c.Burst != (flow.Burst{}) || c.Traits.IsBurst() }
 
 // prelude is what a pair shows of the time before a contact.
 type prelude struct {
@@ -86,7 +87,7 @@ func burstOf(c *flow.Contact, gen flow.Generation) Burst {
 	b := Burst{
 		FirstMS: min(max(c.FirstMS, 0), last), LastMS: last, Packets: c.Out.Packets, Bytes: c.Out.Bytes, Syns: c.Burst.Syns, Sockets: c.Burst.Sockets,
 		Slice: c.Slice, Proto: c.Proto, Rate: min(c.Rate, flow.UnknownRate), Backward: c.Sender() == flow.BitIn,
-		Replies: c.In.Packets, Amplifier: c.Traits.Amplifier, Flags: c.Flags, InSession: c.Traits.LoggedIn,
+		Replies: c.In.Packets, Amplifier: c.Traits.Amplifier, Flags: c.Flags, InSession: c.Traits.LoggedIn, Sprayed: c.Traits.Sprayed,
 	}
 	sent := c.OutFlow
 	if b.Backward {
@@ -147,6 +148,7 @@ func (d *Detail) add(b Burst, before prelude) {
 	n.Packets, n.Bytes, n.Syns = satAdd(n.Packets, b.Packets), satAdd(n.Bytes, b.Bytes), satAdd32(n.Syns, b.Syns)
 	n.Sockets, n.Rate, n.Opened = n.Sockets|b.Sockets, max(n.Rate, b.Rate), n.Opened || b.Opened
 	n.Amplifier = max(n.Amplifier, b.Amplifier)
+	n.Sprayed = max(n.Sprayed, b.Sprayed)
 	n.Flags |= b.Flags
 	n.PairFlags |= b.PairFlags
 	if n.Flow = n.Flow.Newer(b.Flow); n.Port != b.Port {

@@ -99,6 +99,9 @@ func parseOpening(p *graph.SavedPair, b []byte, version uint16) (rest []byte, er
 	if version < 7 {
 		return parseFormerDetail(p.Detail, b, version)
 	}
+	if version < 10 {
+		return parseUnsprayedDetail(p.Detail, b)
+	}
 	n, err := binary.Decode(b, binary.LittleEndian, p.Detail)
 	if err != nil {
 		return b, errShort
@@ -117,6 +120,32 @@ func parseMarks(p *graph.SavedPair, marks byte, version uint16) error {
 	return nil
 }
 
+// fields are a part of a detail, of whose bytes an earlier version saved only the first.
+type fields struct{ saved, size int }
+
+// parseParts reads a detail of an earlier version, and returns the rest. The fields that it lacks are zero.
+func parseParts(d *graph.Detail, b []byte, parts ...fields) (rest []byte, err error) {
+	var whole []byte
+	for _, p := range parts {
+		if len(b) < p.saved {
+			return b, errShort
+		}
+		whole = append(whole, b[:p.saved]...)
+		whole = append(whole, make([]byte, p.size-p.saved)...)
+		b = b[p.saved:]
+	}
+	_, err = binary.Decode(whole, binary.LittleEndian, d)
+	return b, err
+}
+
+// parseUnsprayedDetail reads a detail of versions 7 to 9, and returns the rest.
+func parseUnsprayedDetail(d *graph.Detail, b []byte) (rest []byte, err error) {
+	size, uses := binary.Size(d.Newest), binary.Size(d.Uses)
+	head := binary.Size(d) - 2*size - uses
+	burst := fields{size - binary.Size(d.Newest.Sprayed), size}
+	return parseParts(d, b, fields{head, head}, burst, burst, fields{uses, uses})
+}
+
 // parseFormerDetail reads a detail of version 5 or 6, and returns the rest. Its bursts get the replies and
 // flags of the whole pair, by which these versions judged them.
 func parseFormerDetail(d *graph.Detail, b []byte, version uint16) (rest []byte, err error) {
@@ -126,23 +155,14 @@ func parseFormerDetail(d *graph.Detail, b []byte, version uint16) (rest []byte, 
 	if version == 5 {
 		savedFlow = 0
 	}
-	parts := [...]struct{ saved, size int }{
-		{scan + savedFlow, scan + flowSize},
-		{between, between},
-		{burst + savedFlow, binary.Size(graph.Burst{})},
-		{burst + savedFlow, binary.Size(graph.Burst{})},
-	}
-	var whole []byte
-	for _, part := range parts {
-		if len(b) < part.saved {
-			return b, errShort
-		}
-		whole = append(whole, b[:part.saved]...)
-		whole = append(whole, make([]byte, part.size-part.saved)...)
-		b = b[part.saved:]
-	}
-	whole = append(whole, make([]byte, binary.Size(d.Uses))...)
-	if _, err = binary.Decode(whole, binary.LittleEndian, d); err != nil {
+	b, err = parseParts(d, b,
+		fields{scan + savedFlow, scan + flowSize},
+		fields{between, between},
+		fields{burst + savedFlow, binary.Size(graph.Burst{})},
+		fields{burst + savedFlow, binary.Size(graph.Burst{})},
+		fields{0, binary.Size(d.Uses)},
+	)
+	if err != nil {
 		return b, err
 	}
 	for _, one := range [...]*graph.Burst{&d.Newest, &d.Largest} {

@@ -21,7 +21,7 @@ import (
 
 // Release counts the forms that the messages between detectors have had.
 // Only detectors with the same number work together. Raise it whenever a message gains or loses a field.
-const Release = 23
+const Release = 24
 
 // Event is what happened: a greeting was heard, one's own included, or a Close
 // was read.

@@ -22,7 +22,7 @@ const (
 	// flowsSection has the newest flows of each contact, see flows.go.
 	flowsSection = 3
 	// traitsSection has, for each contact with traits, its place as u16, the amplifier's port as u16, and
-	// a byte with privateTrait and loggedInTrait.
+	// a byte with privateTrait and loggedInTrait. Its upper six bits count the sprayed addresses, in steps.
 	traitsSection = 4
 	// foldedSection has the counts of visits that are not in the log, see folded.go.
 	foldedSection = 5
@@ -34,6 +34,7 @@ const (
 	traitsBytes = 2 + 2 + 1
 
 	privateTrait, loggedInTrait = 1, 2
+	sprayedShift                = 2
 )
 
 var errSection = errors.New("a section does not fit the contacts")
@@ -58,7 +59,7 @@ func appendCounts(b []byte, place int, c *flow.Contact) []byte {
 
 // appendTraits appends the traits of the contact at a place of its batch.
 func appendTraits(b []byte, place int, t flow.Traits) []byte {
-	var bits byte
+	bits := byte(t.Sprayed/flow.SprayStep) << sprayedShift
 	if t.Private {
 		bits |= privateTrait
 	}
@@ -127,6 +128,7 @@ func readTraits(out []flow.Contact, b []byte) error {
 			Amplifier: binary.LittleEndian.Uint16(b[2:]),
 			Private:   b[4]&privateTrait != 0,
 			LoggedIn:  b[4]&loggedInTrait != 0,
+			Sprayed:   uint16(b[4]>>sprayedShift) * flow.SprayStep,
 		}
 	}
 	return nil

@@ -124,7 +124,7 @@ func TestOtherSections(t *testing.T) {
 func TestTraits(t *testing.T) {
 	without, cs := withFlows(), withFlows()
 	cs[0].Traits = flow.Traits{Private: true}
-	cs[1].Traits = flow.Traits{LoggedIn: true}
+	cs[1].Traits = flow.Traits{LoggedIn: true, Sprayed: 256}
 	cs[2].Traits = flow.Traits{Amplifier: 11211}
 	b, former := AppendBatch(nil, 7, cs), AppendBatch(nil, 7, without)
 	if !bytes.HasPrefix(b, former) {

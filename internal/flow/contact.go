@@ -120,7 +120,16 @@ type Traits struct {
 	Private bool
 	// LoggedIn says that a connection to a remote login service lasts and carries data.
 	LoggedIn bool
+	// Sprayed is the number of addresses in one network to which the caller has lately sent datagrams, if they are many
+	// and few answer. The contact then goes to the network's first address, and counts the packets to all of them.
+	Sprayed uint16
 }
+
+// SprayStep is what [Traits.Sprayed] is a multiple of.
+const SprayStep = 8
+
+// IsBurst reports whether the traits make a contact a part of a burst, even without a [Burst].
+func (t *Traits) IsBurst() bool { return t.Amplifier|t.Sprayed != 0 }
 
 // Own returns one of the contact's flows with its public address, which is of a generation.
 func (c *Contact) Own(f LastFlow, g Generation) OwnFlow {
