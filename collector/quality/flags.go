@@ -25,7 +25,7 @@ func contradicts(r *flow.Record) bool {
 
 // readFirstFlags corrects records whose flags may be those of the first packet only. Such flags hold for
 // the whole record only if its other packets are copies of the first.
-func readFirstFlags(records []flow.Record) {
+func readFirstFlags(records []flow.Record, flags Flags) {
 	for i := range records {
 		r := &records[i]
 		if r.Single() || !mayHideMore(r) {
@@ -41,8 +41,20 @@ func readFirstFlags(records []flow.Record) {
 			r.TCPFlags |= flow.TCPAck | flow.TCPPsh // the connection went on
 		case contradicts(r):
 			r.TCPFlags = 0
+		case mayBeDownload(r, flags):
+			r.TCPFlags |= flow.TCPUnseen
 		}
 	}
+}
+
+// mayBeDownload reports whether the many packets of a SYN's record may be the ACKs that followed it.
+func mayBeDownload(r *flow.Record, flags Flags) bool {
+	const mostRetries = 20
+	if r.TCPFlags&handshake != flow.TCPSyn || r.Packets <= mostRetries {
+		return false
+	}
+	// Sampled flows seldom show which flags their exporter has, and as seldom begin with a download's SYN.
+	return flags == FirstFlags || r.Sampling <= 1
 }
 
 // mayHideMore reports whether the flags of a TCP record are those of one packet that neither carries data

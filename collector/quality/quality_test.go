@@ -75,7 +75,7 @@ func TestFlagsAreCorrected(t *testing.T) {
 	f("a SYN", sent(1, syn, 1, 60), syn, syn)
 	f("its retries", sent(1, syn, 7, 420), syn, syn)
 	f("the retries of Windows", slow, syn, syn)
-	f("a flood from one socket", sent(1, syn, 500, 500*44), syn, syn)
+	f("a flood from one socket", sent(1, syn, 500, 500*44), syn, syn|flow.TCPUnseen)
 	f("one large sampled SYN", sampled, syn, syn)
 	f("14,000 SYNs of 1,480 bytes", sent(1, syn, 14_000, 14_000*1480), 0, 0)
 	f("a page view", sent(1, syn, 12, 1351), 0, syn|ack|psh)

@@ -39,7 +39,7 @@ func (g *Reading) Apply(records []flow.Record) {
 		readAllFlags(records)
 		return
 	}
-	readFirstFlags(records)
+	readFirstFlags(records, g.Flags)
 	if !g.SeesInbound {
 		each(records, assumeReset)
 	}
