@@ -162,3 +162,20 @@ func TestRetryStorm(t *testing.T) {
 	f("fast, at the server of another", true, uses(2), fast)
 	f("the same, sampled", false, sampled, uses(2), fast)
 }
+
+// Two gaps of an export leave a part of each stream between them, and these parts are in step.
+func TestStreamsBetweenGaps(t *testing.T) {
+	part := func(minutes, gapSlices int) func(*network) {
+		return func(n *network) {
+			for i := range 3 {
+				n.send(subject+i, crowdVictim, udp, 5004, bursts(180_000*minutes, 1316, 60*minutes, 1), from(uint16(40_000+i)))
+			}
+			n.slice += flow.Slice(minutes/5 + gapSlices)
+		}
+	}
+	f := floodVerdict(t)
+	f("short gaps", false, beginExport, part(20, 4), part(60, 4), part(50, 4))
+	f("long gaps", false, part(20, 50), part(60, 50), part(50, 4))
+	f("three long attacks", true, beginExport, part(20, 50), part(25, 50), part(20, 4))
+	f("three short ones in a row", true, beginExport, part(5, 1), part(10, 1), part(5, 4))
+}

@@ -52,6 +52,9 @@ func TestFlood(t *testing.T) {
 	acks := func(c *flow.Contact) { c.Flags = ack }
 	f("SYN", false, tcp, 80, of(bursts(60_000, 44, 60, 32)), "flood: sent 60,000 TCP SYN packets (2.6 MB) to port 80 of one address in 60 s")
 	f("a download's ACKs under the flags of its SYN", false, tcp, 80, of(bursts(16_764, 40, 30, 1), func(c *flow.Contact) { c.Out.Bytes += 8 }))
+	const oneRecord = "flood: sent 600,000 TCP SYN packets (24 MB) to port 80 of one address in 60 s"
+	f("one record of SYNs", false, tcp, 80, of(bursts(600_000, 40, 60, 1)), oneRecord)
+	f("the same with the flags of the first packet", false, tcp, 80, of(bursts(600_000, 40, 60, 1), func(c *flow.Contact) { c.Flags |= flow.TCPUnseen }))
 	f("SYNs from one socket", false, tcp, 80, of(inFlows(3), bursts(600_000, 60, 180, 1)), "flood: sent 600,000 TCP SYN packets (36 MB) to port 80 of one address in 3.0 min")
 	f("retries", false, tcp, 80, of(bursts(60_000, 44, 3600, 32)))
 	f("ACK", false, tcp, 80, of(acks, bursts(600_000, 40, 60, 32)), "flood: sent 600,000 TCP ACK packets (24 MB) to port 80 of one address in 60 s")

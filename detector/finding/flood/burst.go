@@ -1,7 +1,9 @@
 package flood
 
 import (
+	"iter"
 	"math/bits"
+	"time"
 
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -23,21 +25,33 @@ type burst struct {
 	w       *finding.Window
 	sender  graph.Vertex
 	link    finding.Link
-	isOnly  bool // the link has no other burst
+	sent    *graph.Sent // all bursts of the link
 	company *company
 }
 
 // burstOf returns one of the bursts of a host to a peer.
 func (c *company) burstOf(w *finding.Window, x graph.Vertex, sent *graph.Sent, i int) burst {
-	return burst{Burst: &sent.Bursts[i], w: w, sender: x, link: w.LinkOf(x, sent), isOnly: len(sent.Bursts) == 1, company: c}
+	return burst{Burst: &sent.Bursts[i], w: w, sender: x, link: w.LinkOf(x, sent), sent: sent, company: c}
+}
+
+// bursts yields all those of a host.
+func (c *company) bursts(w *finding.Window, x graph.Vertex) iter.Seq[burst] {
+	return func(yield func(burst) bool) {
+		all := w.Activity.Sent(x)
+		for i := range all {
+			for j := range all[i].Bursts {
+				if !yield(c.burstOf(w, x, &all[i], j)) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // judge returns what a burst is made of, and what it amounts to without the others of a crowd.
 func (b *burst) judge() (what string, v verdict) {
 	switch {
-	case b.Amplifier != 0: // see package reflector
-		return "", harmless
-	case b.Proto == 0: // the export does not tell the protocol
+	case !b.isJudged():
 		return "", harmless
 	case b.Proto == finding.TCP:
 		return b.judgeTCP()
@@ -51,9 +65,25 @@ func (b *burst) judge() (what string, v verdict) {
 	return nameOf(b.Proto), v
 }
 
+// isJudged reports whether a burst is judged as traffic to one address.
+func (b *burst) isJudged() bool {
+	switch {
+	case b.Amplifier != 0: // see package reflector
+		return false
+	case b.Sprayed > 0: // see [spray]
+		return false
+	}
+	return b.Proto != 0 // else the export does not tell the protocol
+}
+
+// hasDatagrams reports whether [burst.judgeDatagrams] applies.
+func (b *burst) hasDatagrams() bool {
+	return b.isJudged() && b.Proto != finding.TCP && b.Proto != finding.ICMP && b.Proto != finding.ICMP6
+}
+
 // mayBeFlood reports whether a burst is large enough for any verdict. It reads nothing but the burst itself.
 func (b *burst) mayBeFlood() bool {
-	return b.reaches(leastPackets, slow) || finding.SureConnections(b.Burst) >= fewConnections
+	return b.Sprayed > 0 || b.reaches(leastPackets, slow) || finding.SureConnections(b.Burst) >= fewConnections
 }
 
 // nameOf returns the name of an IP protocol.
@@ -99,10 +129,25 @@ func (b *burst) samples() uint64 { return b.Packets / b.Rate.N() }
 
 func (b *burst) size() finding.PacketSize { return finding.SizeOf(b.Bytes, b.Packets) }
 
+// hasOneSize reports whether all packets seem to have the same size. The mean of different ones is hardly ever whole.
+func (b *burst) hasOneSize() bool { return b.Bytes%b.Packets == 0 }
+
 // earliestSlice returns the earliest slice in which the burst can have begun.
 func (b *burst) earliestSlice() flow.Slice {
 	took := flow.Slice(b.Took() / sliceLength(b.w, b.Slice))
 	return b.Slice - min(b.Slice, took+1)
+}
+
+// beginsLink reports whether the two hosts had no traffic in a slice before the burst.
+func (b *burst) beginsLink() bool {
+	return b.w.End != nil && b.w.End(b.link.First()).After(time.UnixMilli(b.FirstMS))
+}
+
+func (b *burst) perSecond() float64 { return float64(b.Packets) / b.Took().Seconds() }
+
+// sendingTime returns how long all packets of the link took, if they had the burst's rate.
+func (b *burst) sendingTime() time.Duration {
+	return time.Duration(float64(b.sent.Packets) / b.perSecond() * float64(time.Second))
 }
 
 // hasFeedback reports whether as many packets came back as a transfer gets.
@@ -117,6 +162,8 @@ func (b *burst) isMostlyUnanswered() bool { return 2*b.Replies < b.Packets && b.
 func (b *burst) isFast() bool { return b.reaches(leastPackets, fast) }
 
 func (b *burst) isLarge() bool { return b.reaches(leastStream, fast) }
+
+func (b *burst) isFasterThanStreams() bool { return b.perSecond() >= fastestStream }
 
 // reaches reports whether a burst surely has so many packets, at such a rate.
 func (b *burst) reaches(packets, perSecond float64) bool {

@@ -18,6 +18,8 @@ const (
 	manyTargets = 100
 )
 
+const answeredOneIn = 4 // the victim's network has some live hosts, and the household its own traffic
+
 // carpet is a flood that is spread over many addresses, so that each may get too little for a burst (carpet
 // bombing). Pseudonyms do not show that the addresses are neighbours. But a scan sends an address one or two
 // packets, and a flood sends it many.
@@ -116,7 +118,6 @@ func (c *carpet) mayBeScan() bool {
 // isWanted reports whether the sender is a P2P program or a relay: other peers that get as much answer
 // meanwhile, or it is sent much itself.
 func (c *carpet) isWanted() bool {
-	const answeredOneIn = 4 // the victim's network has some live hosts, and the household its own traffic
 	answered := 0
 	for _, l := range c.answered {
 		if l.First() <= c.until && l.Last() >= c.from {

@@ -28,6 +28,8 @@ type sighting struct {
 	IsRetry         bool // it has requests to a server that the sender has used before
 }
 
+func (s sighting) overlaps(o sighting) bool { return o.FirstMS <= s.LastMS && s.FirstMS <= o.LastMS }
+
 // company has the large bursts of all customers. It is immutable, and the zero value has none.
 type company struct {
 	victims map[flow.Host]*victim
@@ -63,14 +65,11 @@ func gatherCompany(w *finding.Window) (*company, error) {
 
 func ownSightings(w *finding.Window) (own []sighting) {
 	for x := range w.View.OwnedVertices() {
-		all := w.Activity.Sent(x)
-		for i := range all {
-			for j := range all[i].Bursts {
-				if b := nobody.burstOf(w, x, &all[i], j); b.concernsOthers() {
-					s := b.sighting()
-					s.IsSuspect = b.isSuspect()
-					own = append(own, s)
-				}
+		for b := range nobody.bursts(w, x) {
+			if b.concernsOthers() {
+				s := b.sighting()
+				s.IsSuspect = b.isSuspect()
+				own = append(own, s)
 			}
 		}
 	}
@@ -116,9 +115,20 @@ func (c *company) sharesPort(s sighting) bool {
 
 // hasRetries reports whether a customer that has used the victim before sent it many requests meanwhile.
 func (c *company) hasRetries(s sighting) bool {
-	overlaps := func(o sighting) bool { return o.FirstMS <= s.LastMS && s.FirstMS <= o.LastMS }
 	v := c.victims[s.Victim]
-	return v != nil && slices.ContainsFunc(v.retries, overlaps)
+	return v != nil && slices.ContainsFunc(v.retries, s.overlaps)
+}
+
+// sendersDuring returns how many customers had a burst to the victim at the time of one.
+func (c *company) sendersDuring(s sighting) (senders int) {
+	if v := c.victims[s.Victim]; v != nil {
+		for _, o := range v.sightings[:v.begunUntil(s.LastMS)] {
+			if s.overlaps(o) {
+				senders++
+			}
+		}
+	}
+	return senders
 }
 
 // crowd returns how many customers flooded the victim together in the time of a burst, 0 if too few did.

@@ -96,7 +96,6 @@ func (b *burst) getsStrayReplies() bool {
 
 // outrunsStreams reports whether a burst gets no reply, and is faster than a program that needs none.
 func (b *burst) outrunsStreams() bool {
-	const fastestStream = 6000 // packets a second: 60 Mbit/s of video
 	// A speed test has any rate, and sampling hides its control connection.
 	mayTestLine := b.InSession || b.Proto == finding.UDP && b.Rate != 0
 	mayBeTunnel := !flow.HasPorts(b.Proto) && b.mayCarryBulk() // or a port mirror

@@ -7,7 +7,8 @@
 //   - the sender passes on what its own clients send it.
 //
 // Where the flows show none of these but could hide one, the finding is a hint. That doubt ends when
-// several customers send such traffic to one victim in step.
+// several customers send such traffic to one victim in step, or one sends it to one new address after another, or
+// to whole networks.
 package flood
 
 import (
@@ -34,10 +35,11 @@ const weight, hintWeight = 85, 30
 
 // The least size of a flood, in packets or connections, and in these per second.
 const (
-	leastPackets = 10_000  // twice the worst retries of a benign host in public captures
-	leastStream  = 100_000 // where a benign program sends the same packets for some seconds
-	slow         = 150     // more than a game, a telephone call, or a client that waits for each answer
-	fast         = 1500    // more than an audio stream, or a client that waits for each refusal
+	leastPackets  = 10_000  // twice the worst retries of a benign host in public captures
+	leastStream   = 100_000 // where a benign program sends the same packets for some seconds
+	slow          = 150     // more than a game, a telephone call, or a client that waits for each answer
+	fast          = 1500    // more than an audio stream, or a client that waits for each refusal
+	fastestStream = 6000    // 60 Mbit/s of video
 )
 
 // briefPackets are those of a probe with all its retries, or of a client for a TLS handshake, a request and
@@ -97,8 +99,9 @@ func prepare(w *finding.Window) (func(*finding.Window, graph.Vertex) finding.Hit
 
 func (c *company) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 	all := w.Activity.Sent(x)
+	inSeries := c.seriesOf(w, x)
 	for i := range all {
-		if found := c.checkVictim(w, x, &all[i]); w.Outranks(x, &found, &hit) {
+		if found := c.checkVictim(w, x, &all[i], inSeries); w.Outranks(x, &found, &hit) {
 			hit = found
 		}
 	}
@@ -107,21 +110,26 @@ func (c *company) check(w *finding.Window, x graph.Vertex) (hit finding.Hit) {
 			hit = found
 		}
 	}
+	for _, spray := range sprays(w, x) {
+		if found := spray.hit(); spray.isAttack() && w.Outranks(x, &found, &hit) {
+			hit = found
+		}
+	}
 	return hit
 }
 
 // checkVictim returns the largest flood of one peer, with the newest flow of all its floods.
-func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent) (hit finding.Hit) {
+func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sent, inSeries series) (hit finding.Hit) {
 	var newest [attack + 1]flow.OwnFlow
 	best := harmless
 	for i := range sent.Bursts {
 		b := c.burstOf(w, x, sent, i)
 		what, v := b.judge()
-		crowd := 0
-		if v < attack && b.concernsOthers() && b.isSuspect() {
-			crowd = c.crowd(b.sighting())
+		var support string
+		if v < attack {
+			support = b.support(inSeries)
 		}
-		if crowd > 0 {
+		if support != "" {
 			v = attack
 		}
 		if v == harmless {
@@ -129,10 +137,7 @@ func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sen
 		}
 		newest[v] = newest[v].Newer(b.Flow)
 		count, text := b.say(what)
-		if crowd > 0 {
-			text += ", in step with " + finding.Plural(crowd-1, "other customer")
-		}
-		found := v.hit(oneVictim, count, text)
+		found := v.hit(oneVictim, count, text+support)
 		found.Target = sent.Peer
 		found.Last = b.Slice
 		if w.Outranks(x, &found, &hit) {
@@ -141,6 +146,19 @@ func (c *company) checkVictim(w *finding.Window, x graph.Vertex, sent *graph.Sen
 	}
 	hit.Flow = newest[best]
 	return hit
+}
+
+// support returns the words for other floods that end the doubt about a burst, "" if there are none.
+func (b *burst) support(inSeries series) string {
+	if b.concernsOthers() && b.isSuspect() {
+		if crowd := b.company.crowd(b.sighting()); crowd > 0 {
+			return ", in step with " + finding.Plural(crowd-1, "other customer")
+		}
+	}
+	if victims := inSeries[b.Burst]; victims > 0 {
+		return ", and flooded " + finding.Plural(victims-1, "other victim") + " within a day"
+	}
+	return ""
 }
 
 // A host is a relay if its clients' links have one byte for so many that it sends. The share is small, because

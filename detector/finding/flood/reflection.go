@@ -1,8 +1,6 @@
 package flood
 
 import (
-	"slices"
-
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -13,12 +11,6 @@ func (b *burst) hasFixedSource() bool {
 	return b.Proto == finding.UDP && !sourcesVary && !b.isIgnored()
 }
 
-// Nearly all services that are abused for reflection have a port below highestService. The others are those of
-// VxWorks, Call of Duty, Steam, FiveM, Lantronix, Plex, Jenkins and Dahua.
-const highestService = 12_000
-
-var highServices = []uint16{17185, 20800, 27015, 30120, 30718, 32414, 33848, 37810}
-
 // mayReflect reports whether a burst may be the replies to forged requests: resets, ICMP that is no echo
 // request, or those of an open service. A service keeps its port, while a bot gets another one for each attack.
 func (b *burst) mayReflect() bool {
@@ -28,7 +20,6 @@ func (b *burst) mayReflect() bool {
 	case finding.ICMP, finding.ICMP6:
 		return !b.Opened
 	}
-	port := b.Flow.SrcPort
-	isServicePort := port < highestService || slices.Contains(highServices, port) || b.company.sharesPort(b.sighting())
+	isServicePort := flow.IsReflectorPort(b.Flow.SrcPort) || b.company.sharesPort(b.sighting())
 	return b.hasFixedSource() && isServicePort
 }

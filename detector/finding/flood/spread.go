@@ -79,7 +79,7 @@ func isHeavyFailure(l finding.Glance) bool { return !l.IsAnswered() && l.SurePac
 func (s *spread) add(l finding.Link) {
 	packets, isAgreed := l.SurePackets(), false
 	for _, b := range s.burstsOf(l) {
-		if b.Proto == s.proto {
+		if b.Proto == s.proto && b.Sprayed == 0 {
 			packets = max(packets, uint64(finding.SurePackets(b.Burst)))
 			isAgreed = isAgreed || b.InSession || b.mayBeVideo() || b.Amplifier != 0
 		}

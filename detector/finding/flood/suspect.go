@@ -21,7 +21,7 @@ func (b *burst) sighting() sighting {
 // concernsOthers reports whether a burst can change how those of other customers are judged.
 func (b *burst) concernsOthers() bool {
 	switch {
-	case b.Amplifier != 0, b.Proto == 0:
+	case !b.isJudged():
 		return false
 	case b.hasRequests():
 		return b.reaches(leastPackets, slow)
@@ -54,17 +54,33 @@ func (b *burst) isSeenWhole() bool {
 	}
 	complete := w.End(w.Slice - 1) // a file may end early in its last slice
 	isOver := time.UnixMilli(b.LastMS).Add(pause).Before(complete)
-	return isOver && !time.UnixMilli(b.FirstMS).Before(w.End(w.Began()))
+	return isOver && !time.UnixMilli(b.FirstMS).Before(w.End(w.Began())) && !b.resumesStream()
+}
+
+// resumesStream reports whether a burst is a later part of a steady stream. Gaps in an export cut all streams
+// into parts that are in step.
+func (b *burst) resumesStream() bool {
+	const steady = 30 * time.Minute
+	if b.beginsLink() || b.sendingTime() < steady {
+		return false
+	}
+	isOlderThanExport := b.link.First() <= b.w.Began()
+	sendsMostOfTheTime := 2*b.sendingTime() >= b.link.Lasted()
+	return isOlderThanExport || sendsMostOfTheTime
 }
 
 // mayBeClient reports whether the sender has sent the victim datagrams before, as an exporter of logs has. Where
 // replies may be missing, any earlier traffic counts, and so does a service that takes transfers, such as a VPN.
 func (b *burst) mayBeClient() bool {
-	hasEarlierTraffic := b.isOnly && b.link.First() < b.earliestSlice()
+	hasEarlierTraffic := len(b.sent.Bursts) == 1 && b.link.First() < b.earliestSlice()
 	if b.seesReplies() {
 		return hasEarlierTraffic && b.link.Handshake() == finding.AnswerUnknown
 	}
+	return hasEarlierTraffic || b.takesTransfers()
+}
+
+// takesTransfers reports whether the service is a VPN, a speed test or another widely used program.
+func (b *burst) takesTransfers() bool {
 	s := b.service()
-	takesTransfers := b.Proto == esp || s.IsProgram() && !s.Swarm()
-	return hasEarlierTraffic || takesTransfers
+	return b.Proto == esp || s.IsProgram() && !s.Swarm()
 }

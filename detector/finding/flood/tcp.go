@@ -31,6 +31,9 @@ func (b *burst) isSYN() bool {
 	}
 	isMostlySYNs := 4*uint64(b.Syns) >= b.samples()
 	if neverACKs := b.Flags&flow.TCPAck == 0; neverACKs {
+		if !b.mayLackFlags() {
+			return true
+		}
 		// With the flags of the first packet only, a download's ACKs look like SYNs. They come from few
 		// sockets, in one record each, and get more packets back.
 		repeatsSYNs := !b.severalSockets() && int(b.Syns) > 2*bits.OnesCount32(b.Sockets)
@@ -41,6 +44,15 @@ func (b *burst) isSYN() bool {
 	hasData := b.PairFlags&(flow.TCPPsh|flow.TCPFin) != 0
 	outnumbersReplies := b.Replies > 0 && 2*b.Replies < b.Packets && !hasData
 	return (outnumbersReplies || isMostlySYNs) && b.size() <= finding.Header
+}
+
+// mayLackFlags reports whether the export may have only the flags of each flow's first packet. The collector knows that
+// of each exporter. In a file that mixes exporters, only the sizes tell: those of bare ACKs, with a request among them.
+func (b *burst) mayLackFlags() bool {
+	const plainACK, stampedACK = 40, 52
+	size := b.Bytes / b.Packets &^ 3 // headers grow by words
+	looksLikeDownload := !b.hasOneSize() && (size == plainACK || size == stampedACK)
+	return b.Flags&flow.TCPUnseen != 0 || looksLikeDownload
 }
 
 // isBare reports whether an exporter without TCP flags shows SYNs: packets without data from more
