@@ -7,7 +7,8 @@ import (
 	"github.com/flowhound/flowhound/testbench/subscriber"
 )
 
-// In sampled outbound flows, a lone sender may be an upload at any rate. Three in step are a flood.
+// In sampled outbound flows, a lone sender may be an upload at any rate. Three in step are a flood, and so are
+// many victims.
 func TestLeastFlood(t *testing.T) {
 	f := func(name string, want int) {
 		t.Helper()
@@ -19,4 +20,8 @@ func TestLeastFlood(t *testing.T) {
 	}
 	f("UDP from one socket to another port", 0)
 	f("the same, by three customers", 3000)
+	f("TCP SYN from one socket", 3000)
+	f("UDP from one socket, at five victims", 10_000)
+	f("GRE, 578 bytes, at three victims", 3000)
+	f("UDP carpet bombing of a /24", 3000)
 }

@@ -116,6 +116,15 @@ var Situations = slices.Concat([]Kind{
 	{Name: "dns-forwarder", play: forwarder},
 	{Name: "radio-relay", play: radioRelay},
 	{Name: "block-relay", play: blockRelay},
+	{Name: "udp-flood-series", Right: Infected, Finding: "flood", play: hourly(90, loneFlood(udp, 1428))},
+	{Name: "gre-flood-series", Right: Infected, Finding: "flood", play: hourly(90, loneFlood(gre, 1400))},
+	{Name: "cloud-uploads", play: hourly(90, cloudUpload)},
+	{Name: "capacity-tests", play: hourly(10, capacityTest)},
+	{Name: "file-deliveries", play: hourly(5*minute, fileDelivery)},
+	{Name: "vpn-hops", play: hourly(5*minute, vpnHop)},
+	{Name: "mesh-copies", play: hourly(90, meshCopy)},
+	{Name: "gateway-calls", play: gatewayCalls},
+	{Name: "carpet-reflector", play: carpetReflector},
 
 	// Clients of one service.
 	{Name: "random-visits", Right: Unlisted, Together: 20, play: randomVisits},
