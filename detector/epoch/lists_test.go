@@ -36,6 +36,23 @@ func portsFrom(first uint16, count int) (ports []uint16) {
 	return ports
 }
 
+func peerPorts(count int) (ports []uint16) {
+	for i := range count {
+		ports = append(ports, scatteredPort(i))
+	}
+	return ports
+}
+
+// withDeadPeers returns a shape in which a quarter of the peerPorts do not answer.
+func withDeadPeers(shape func(*flow.Contact)) func(*flow.Contact) {
+	return func(c *flow.Contact) {
+		shape(c)
+		if c.Port%4 == 0 {
+			dropReply(c)
+		}
+	}
+}
+
 // One node and three find the same lists. Each client has a fan of its own, and only some raise an alert.
 func TestListsOfRing(t *testing.T) {
 	const tcp, udp = finding.TCP, finding.UDP
@@ -43,7 +60,7 @@ func TestListsOfRing(t *testing.T) {
 	n.walk(300, listServers, 700, tcp, replyOf(2000), 443, 4143, 4443)
 	n.walk(301, listServers, 700, tcp, replyOf(2000), 443, 4143, 4443)
 	n.walk(302, listServers+10, 200, tcp, replyOf(2000), 443, 443, 443)
-	n.walk(303, listServers+100, 1900, udp, replyOf(400), portsFrom(12_000, 40)...)
+	n.walk(303, listServers+100, 1900, udp, withDeadPeers(replyOf(400)), peerPorts(40)...)
 	// These requests add up to as many bytes as a shared file has.
 	n.walk(304, listServers+20, 200, tcp, replyOf(20_000), 1443, 3443, 44_443)
 	// Many customers use these servers, on different nodes.
@@ -106,7 +123,7 @@ func TestListsNeedKnownFacts(t *testing.T) {
 			t.Errorf("%s: got a fan %v, want %v", what, got, want)
 		}
 	}
-	servers, peers := []uint16{443, 4143, 4443}, portsFrom(12_000, 40)
+	servers, peers := []uint16{443, 4143, 4443}, peerPorts(40)
 	sampled := func(c *flow.Contact) {
 		c.Rate = flow.RateOf(4)
 		c.In.Bytes = 2000
@@ -143,8 +160,8 @@ func TestListsNeedKnownFacts(t *testing.T) {
 	f("servers whose replies take another way", tcp, servers, oneWay, false)
 	f("a server that ignores SYNs", tcp, servers, lastSilent(flow.TCPSyn), true)
 	f("a server whose answer is unknown", tcp, servers, lastSilent(0), false)
-	f("peers", udp, peers, replyOf(400), true)
-	f("sampled peers", udp, peers, sampled, false)
-	f("peers without counters", udp, peers, uncounted, false)
+	f("peers", udp, peers, withDeadPeers(replyOf(400)), true)
+	f("sampled peers", udp, peers, withDeadPeers(sampled), false)
+	f("peers without counters", udp, peers, withDeadPeers(uncounted), false)
 	f("peers whose replies take another way", udp, peers, oneWay, false)
 }

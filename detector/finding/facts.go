@@ -77,10 +77,16 @@ type Facts struct {
 	Callers, Scanners, Mailers, Movers int
 	// ClientServer says that hardly any host both calls and is called, as with a game's server browser.
 	ClientServer bool `json:",omitzero"`
-	// Sides are set if it is so, or if that holds for the outside hosts, and the customers are linked only with these.
+	// Sides are set if it is so, if that holds for the outside hosts and the customers are linked only with these,
+	// or if hardly any link is between two peers.
 	Sides Sides `json:",omitzero"`
 	// FixedPorts says that most pairs use one of a few services. The peers of many overlays each have their own.
 	FixedPorts bool `json:",omitzero"`
+	// PortRanges says that the ports are not fixed, but lie in a few narrow ranges, as those of a vendor's relays do.
+	PortRanges bool `json:",omitzero"`
+	// LiveServers says that the clients are not known to have more dead peers than a vendor has relays down.
+	// It means something only for a P2P group.
+	LiveServers bool `json:",omitzero"`
 	// Discovery says that the links look like those of hosts that find each other by broadcast or multicast.
 	// It means something only if the hosts are in one network.
 	Discovery bool `json:",omitzero"`
@@ -147,6 +153,7 @@ type Pair struct {
 // Host is what is known of one host.
 type Host struct {
 	Partners            int // others of the group that it is linked with
+	DeadPeers           int // in the group or not, see [Window.DeadPeers]
 	Scans, Mails, Moves bool
 	Seed, Customer      bool
 	Talks, Inside       int // see [Facts]
@@ -189,8 +196,10 @@ func (f *Facts) Add(hosts map[uint32]Host, pairs []Pair) {
 	f.FixedPorts = len(directed) > 0 && 2*onFixedPorts(services) >= len(directed)
 	settled := settledCalls(directed)
 	f.ClientServer = clientServer(settled)
-	f.addSides(hosts, settled)
+	f.LiveServers = f.ClientServer && !haveStaleLists(hosts, settled)
+	f.addSides(hosts, settled, directed)
 	known := slices.DeleteFunc(slices.Clone(pairs), func(p Pair) bool { return p.Flows == 0 })
+	f.PortRanges = !f.FixedPorts && usePortRanges(hosts, known)
 	f.Discovery = isDiscovery(known, f.Links)
 	f.Transfers = f.Most(f.Main) && f.Most(pairsOfMovers(known, f.Service))
 	isBeacon := f.Period > 0 // uploads on a timer are a backup's

@@ -21,12 +21,12 @@ func SidesOf(s *group.Shared) Sides {
 	return Sides{Clients: s.Customers, Servers: s.Peers, Partners: s.Partners}
 }
 
-// addSides sets the Sides of a group from a sample of its hosts. calls says whom each host connects to.
-func (f *Facts) addSides(hosts map[uint32]Host, calls map[uint32][]uint32) {
+// addSides sets the Sides of a group from a sample of its hosts and pairs. calls says whom each host connects to.
+func (f *Facts) addSides(hosts map[uint32]Host, calls map[uint32][]uint32, pairs []Pair) {
 	called := calledHosts(calls)
 	isClient := func(place uint32) bool { return len(calls[place]) > 0 }
 	if !f.ClientServer {
-		if !outsideHasOneRole(hosts, calls) {
+		if !outsideHasOneRole(hosts, calls) && f.hasPeerLinks(pairs) {
 			return
 		}
 		// Customers who share servers can also share a visitor, which takes a server's place.
@@ -95,6 +95,43 @@ func outsideHasOneRole(hosts map[uint32]Host, calls map[uint32][]uint32) bool {
 		}
 	}
 	return 10*across >= 9*links && 10*both < len(outside)
+}
+
+// leastPeerLinks are an overlay however many links to servers its hosts have too.
+const leastPeerLinks = 10
+
+// hasPeerLinks reports whether hosts that both listen and connect are linked with each other, as in any overlay.
+// A proxy has both roles too, and so has a PC with a visitor, but on different services.
+func (f *Facts) hasPeerLinks(pairs []Pair) bool {
+	// Where each peer has a port of its own, any service has one server. Without ports, the roles are unknown.
+	if !f.FixedPorts || f.Service.Port == 0 {
+		return true
+	}
+	calls := settledCalls(withoutServerPorts(pairs))
+	called, links := calledHosts(calls), 0
+	for caller, servers := range calls {
+		for _, server := range servers {
+			if called[caller] && len(calls[server]) > 0 {
+				links++
+			}
+		}
+	}
+	return links >= leastPeerLinks || 10*links >= len(pairs)
+}
+
+// withoutServerPorts returns the pairs without those of the most frequent services whose servers are not their clients too.
+func withoutServerPorts(pairs []Pair) (rest []Pair) {
+	pairsOf := map[Service][]Pair{}
+	for _, p := range pairs {
+		pairsOf[p.Service] = append(pairsOf[p.Service], p)
+	}
+	byUse := func(a, b Service) int { return cmp.Or(len(pairsOf[b])-len(pairsOf[a]), a.Compare(b)) }
+	for rank, s := range slices.SortedFunc(maps.Keys(pairsOf), byUse) {
+		if rank >= fixedPorts || !clientServer(settledCalls(pairsOf[s])) {
+			rest = append(rest, pairsOf[s]...)
+		}
+	}
+	return rest
 }
 
 // fixedPorts is the number of services that a vendor's servers offer, or that the same PCs have in common.

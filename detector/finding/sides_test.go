@@ -80,3 +80,18 @@ func TestFixedPorts(t *testing.T) {
 	mostlyUnknown.pairs = append(mostlyUnknown.pairs, make([]Pair, 400)...)
 	f("most pairs without flows", true, mostlyUnknown)
 }
+
+// Peers are an overlay, however many links to servers they also have.
+func TestPeersBesideServers(t *testing.T) {
+	g := sampledPool(func(uint16) uint16 { return 8883 })
+	for customer := range uint32(6) {
+		g.link(customer, (customer+1)%6, 7871)
+		g.link(customer, (customer+2)%6, 7871)
+	}
+	for customer := range uint32(20) {
+		g.link(customer, 50, 3128) // a proxy within the network
+	}
+	if got := g.facts(len(g.pairs)).Sides; got != (Sides{}) {
+		t.Errorf("got %+v, want no sides", got)
+	}
+}

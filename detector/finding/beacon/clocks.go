@@ -110,29 +110,42 @@ func (s *Search) inRange(paces *chain.Paces, of *chains, width int, order []uint
 	// Most hosts have too few pairs to be a centre.
 	order = slices.DeleteFunc(order, func(c uint64) bool { return pairs[place(c)] < leastPaced })
 	slices.Sort(order)
+	var all []graph.Chain // of one centre
 	for len(order) > 0 {
 		n := pairs[place(order[0])]
-		if g, ok := s.centre(paces, of, order[:n]); ok {
+		all = all[:0]
+		for _, at := range order[:n] {
+			all = append(all, of.all[uint32(at)])
+		}
+		if g, ok := s.centre(paces, of, all); ok {
 			found = append(found, g)
+			if of.kind == Fan {
+				found = append(found, s.hiddenPeerLists(paces, of, all)...)
+			}
 		}
 		order = order[n:]
 	}
 	return found
 }
 
-// centre returns the group of one host, whose chains have their places in the lower half.
-func (s *Search) centre(paces *chain.Paces, of *chains, order []uint64) (x group.Group, ok bool) {
-	states := make([]chain.State, len(order))
-	for i, at := range order {
-		states[i] = of.all[uint32(at)].State
+// samePace returns those of a centre's pairs whose common pace stands out most.
+func samePace(paces *chain.Paces, all []graph.Chain) (g chain.Group, pairs []graph.Chain) {
+	states := make([]chain.State, len(all))
+	for i := range all {
+		states[i] = all[i].State
 	}
-	g := paces.Group(states)
+	g = paces.Group(states)
+	for _, i := range g.Members {
+		pairs = append(pairs, all[i])
+	}
+	return g, pairs
+}
+
+// centre returns the group of one host, given all its chains.
+func (s *Search) centre(paces *chain.Paces, of *chains, all []graph.Chain) (x group.Group, ok bool) {
+	g, pairs := samePace(paces, all)
 	if !g.Alarming() {
 		return x, false
-	}
-	var pairs []graph.Chain
-	for _, i := range g.Members {
-		pairs = append(pairs, of.all[uint32(order[i])])
 	}
 	if isRandom(of.shape, &g, pairs) || of.kind == Star && isBroadcast(s.View, pairs) {
 		return x, false
@@ -142,9 +155,9 @@ func (s *Search) centre(paces *chain.Paces, of *chains, order []uint64) (x group
 		return x, false
 	}
 	x = s.paced(of, &g, pairs)
-	x.Expected = g.Share * float64(len(order))
+	x.Expected = g.Share * float64(len(all))
 	if of.kind == Fan {
-		x.Clock.List = listOf(pairs, x.Clock, of.seesReplies(s.View, pairs[0].Caller))
+		x.Clock.List = listOf(pairs, all, x.Clock, of.seesReplies(s.View, pairs[0].Caller))
 		if len(pairs) >= leastSwept || x.Clock.List == group.NoList && looksLikeProbes(pairs) {
 			s.noteProbes(of, pairs, false)
 		}

@@ -32,9 +32,10 @@ const popular = 20
 const largestMessage = 50_000
 
 // listOf returns the list that the pairs of a fan are, as far as their services and their interval tell.
-func listOf(pairs []graph.Chain, c *group.Clock, seesReplies bool) group.List {
+// all are the pairs of its client, at any pace.
+func listOf(pairs, all []graph.Chain, c *group.Clock, seesReplies bool) group.List {
 	switch {
-	case isPeerList(pairs, c):
+	case isPeerList(pairs, all, c, seesReplies):
 		return group.PeerList
 	case isLongList(pairs, c, seesReplies):
 		return group.LongList
@@ -66,45 +67,6 @@ func isLongList(pairs []graph.Chain, c *group.Clock, seesReplies bool) bool {
 		return failing || !polls
 	}
 	return most(web+own) && failing && !polls
-}
-
-// What a list of peers takes.
-const (
-	leastPeers  = 10
-	leastRounds = 6 // pauses with each peer: those of a call or a download do not stay so long
-	// peerSeconds is the shortest interval. VPNs, VoIP and games keep NAT bindings open, which takes a packet
-	// every few minutes (RFC 4787 §4.3).
-	peerSeconds = 600
-	// swarmOneIn is the share of peers on a program's default port from which they are that program's DHT.
-	swarmOneIn = 20
-)
-
-// isPeerList reports whether a fan is a P2P bot that asks the same peers for news in each round.
-func isPeerList(pairs []graph.Chain, c *group.Clock) bool {
-	peers, answering, inSwarm := 0, 0, 0
-	ports := map[uint16]bool{}
-	for i := range pairs {
-		p := &pairs[i]
-		service := finding.Service{Proto: p.Proto, Port: p.Port}
-		if service.Swarm() {
-			inSwarm++
-		}
-		isLasting := p.SampledBytes == 0 && p.Pauses() >= leastRounds
-		if p.Proto != finding.UDP || !service.Unusual() || !isLasting {
-			continue
-		}
-		peers++
-		ports[p.Port] = true
-		isSmall := finding.ChainVolume(p.State).AtMost(largestMessage) == finding.AnswerYes
-		if isAnswered(p.State) && isSmall {
-			answering++
-		}
-	}
-	arePeers := peers >= leastPeers && 2*peers > len(pairs) && answering >= leastServers
-	haveOwnPorts := 2*len(ports) > peers && swarmOneIn*inSwarm < len(pairs)
-	round := interval{c.Period(), c.Jitter}
-	isBotsRound := round.seconds >= peerSeconds && round.jitter <= evenJitter && !round.isTimer()
-	return arePeers && haveOwnPorts && isBotsRound
 }
 
 // splitLists returns the best list of each client, and the other groups. A second list of small messages

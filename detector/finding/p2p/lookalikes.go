@@ -20,7 +20,7 @@ var (
 
 // isOverlay reports whether nothing in the structure of a group speaks against an overlay.
 func isOverlay(f *finding.Facts) bool {
-	return !isLocalDiscovery(f) && !IsPool(f) && !isFullMesh(f)
+	return !isLocalDiscovery(f) && !ServerPool.Holds(f) && !isFullMesh(f)
 }
 
 // isLocal reports whether most links of a group are between two customers, even if each outside host is

@@ -33,6 +33,7 @@ func TestNoPool(t *testing.T) {
 	f("one sampled packet of each connection", func(f *finding.Facts) { f.Service.Proto, f.Rate = finding.TCP, flow.RateOf(100) })
 	f("a few links on a game's port", func(f *finding.Facts) { f.Service.Port, f.Main = 27015, 10 })
 	f("a swarm", func(f *finding.Facts) { f.Service.Port, f.Sharing = 6881, 100 })
+	f("more hosts in a range of ports than a vendor has", func(f *finding.Facts) { f.PortRanges = true })
 	f("unknown sides", func(f *finding.Facts) { f.Sides = finding.Sides{} })
 	f("sessions between peers", func(f *finding.Facts) { f.ClientServer, f.Sides, f.Flow = false, finding.Sides{}, 500_000 })
 	f("most servers have one client", func(f *finding.Facts) { *f = twoSided(20, 1000, 30) })

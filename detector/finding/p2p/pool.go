@@ -19,10 +19,11 @@ const (
 	serversEach = 5
 )
 
-// ServerPool is the indicator of a group that [IsPool].
+// ServerPool is the indicator of a group that [IsPool], or whose servers are all up.
 var ServerPool = finding.Indicator{
 	ID: "server-pool", Topic: finding.AboutCompany, Hint: true,
-	Always: "the customers use a pool of servers", Holds: IsPool,
+	Always: "the customers use a pool of servers",
+	Holds:  func(f *finding.Facts) bool { return IsPool(f) || hasLiveRelays(f) },
 }
 
 // IsPool reports whether a group is a pool of servers with its clients. What the clients do elsewhere then
@@ -32,7 +33,27 @@ func IsPool(f *finding.Facts) bool {
 		return false
 	}
 	onlyConnect := f.ClientServer || f.Shared != nil
-	return hasPoolSize(f) || onlyConnect && hasPoolTraffic(f)
+	return hasPoolSize(f) || hasRelayPorts(f) || onlyConnect && hasPoolTraffic(f)
+}
+
+// mayBeRelays reports whether the clients of a group only connect, and to no more servers than a vendor has.
+func mayBeRelays(f *finding.Facts) bool {
+	onlyConnect := f.ClientServer || f.Shared != nil
+	isBounded := sides(f).Servers < largePool && !isMostlyElsewhere(f)
+	return onlyConnect && isBounded && !f.Most(f.Sharing)
+}
+
+// hasRelayPorts reports whether one operator has assigned the ports of a group's servers. Any export shows that.
+func hasRelayPorts(f *finding.Facts) bool { return mayBeRelays(f) && f.PortRanges }
+
+// hasLiveRelays reports whether one operator seems to keep the servers of a group up. Outbound flows cannot show
+// that, and must not accuse more. So such a group gets what shared peers get in those: its clients stay on the
+// watch list, and it takes known bots or a single port to raise an alert.
+func hasLiveRelays(f *finding.Facts) bool {
+	if !peers(f) || f.Shares() || isLocalDiscovery(f) { // it has another explanation
+		return false
+	}
+	return mayBeRelays(f) && f.LiveServers && !f.Most(f.Main)
 }
 
 // MayBePool is [IsPool] with the margin that a conviction needs. It also holds for any number of clients

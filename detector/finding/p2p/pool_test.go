@@ -72,9 +72,9 @@ func TestListedServer(t *testing.T) {
 	}
 }
 
-// Customers with both roles are the clients of a pool if each outside host has one role, as no peer has.
+// Customers with both roles are the clients of a pool if each outside host has one role on a service, as no peer has.
 func TestVisitedCustomers(t *testing.T) {
-	f := func(name string, visitor func(pc uint32) uint32, want bool) {
+	f := func(name string, visitor func(pc uint32) uint32, port uint16, want bool) {
 		t.Helper()
 		const pcs, servers = 18, 10
 		hosts := map[uint32]finding.Host{}
@@ -89,7 +89,7 @@ func TestVisitedCustomers(t *testing.T) {
 			for i := range uint32(3) {
 				link(pc, pcs+(pc+i)%servers, 1863)
 			}
-			link(visitor(pc), pc, 3389)
+			link(visitor(pc), pc, port)
 		}
 		facts := finding.Facts{Group: finding.Group{Hosts: len(hosts), Links: len(pairs)}}
 		facts.Add(hosts, pairs)
@@ -97,7 +97,9 @@ func TestVisitedCustomers(t *testing.T) {
 			t.Errorf("%s: got %t, want %t, for %+v", name, got, want, facts)
 		}
 	}
-	f("one visitor", func(uint32) uint32 { return 99 }, true)
-	f("the servers connect too", func(pc uint32) uint32 { return 18 + (pc+5)%10 }, false)
-	f("the customers connect to each other", func(pc uint32) uint32 { return (pc + 1) % 18 }, false)
+	f("one visitor", func(uint32) uint32 { return 99 }, 3389, true)
+	f("the servers connect too", func(pc uint32) uint32 { return 18 + (pc+5)%10 }, 1863, false)
+	f("the servers call back on another service", func(pc uint32) uint32 { return 18 + (pc+5)%10 }, 3544, true)
+	f("one customer connects to all", func(uint32) uint32 { return 0 }, 3389, true)
+	f("the customers connect to each other", func(pc uint32) uint32 { return (pc + 1) % 18 }, 3389, false)
 }
