@@ -26,6 +26,7 @@ type program struct {
 	request uint64  // bytes, 0 for 900
 	replies uint64  // bytes that each server answers more than the one before
 	visits  int     // to other servers, by the rest of the household
+	probes  int     // SYNs that nobody answers
 }
 
 // order says when in a round a program asks a server, as a share of the round, and whether it does.
@@ -40,7 +41,7 @@ func oneByOne(i, n int, progress float64) (float64, bool) { return 0, i == int(p
 // run lets a customer run a program.
 func (n *edge) run(customer int, p program, isOutbound bool) {
 	call := func(server int, at float64, request, reply uint64) {
-		c := n.call(customer, listServers+200*customer+server, at, finding.TCP, 443)
+		c := n.call(customer, listServers+1000*customer+server, at, finding.TCP, 443)
 		c.Flags = flow.TCPSyn | flow.TCPAck | flow.TCPPsh
 		c.Out.Bytes = request
 		c.In.Bytes = reply
@@ -67,6 +68,12 @@ func (n *edge) run(customer int, p program, isOutbound bool) {
 	for i := range p.visits {
 		call(p.servers+i, n.anyTime(), 3000, 90_000)
 	}
+	for i := range p.probes {
+		c := n.call(customer, 40_000+i, n.anyTime(), finding.TCP, 23)
+		c.Bits = flow.BitOut
+		c.Flags = flow.TCPSyn
+		c.In = flow.Counters{}
+	}
 }
 
 // hasServerList reports whether a customer has a fan with the sign server-list, and that alerts.
@@ -74,7 +81,7 @@ func hasServerList(e *Epoch, customer int) bool {
 	for i, g := range e.Groups {
 		summary := e.Group(i + 1).Summary
 		if g.Centre == clockHost(customer).Pseudonym && summary.Has("server-list") {
-			return summary.Alarm() == finding.Maybe
+			return summary.Alarm() != finding.Harmless
 		}
 	}
 	return false
@@ -90,6 +97,7 @@ func TestSteadyLists(t *testing.T) {
 		{"bot in turn", program{seconds: 137, servers: 3, order: oneByOne, strays: .25}, true, true},
 		{"bot in a household", program{seconds: 800, servers: 25, order: roundRobin, strays: .05, visits: 150}, true, true},
 		{"bot in round robin", program{seconds: 411, servers: 3, order: roundRobin, strays: .15}, true, true},
+		{"bot that also scans", program{seconds: 800, servers: 12, order: roundRobin, probes: 500}, true, true},
 		{"bot that asks all", program{seconds: 201, servers: 4, order: atOnce, strays: .3}, true, false},
 		{"bot with a long list", program{seconds: 490, servers: 20, order: roundRobin}, true, true},
 
@@ -104,7 +112,7 @@ func TestSteadyLists(t *testing.T) {
 		{name: "rotating addresses", program: program{seconds: 7 * 30, servers: 7, order: roundRobin}},
 		{name: "live ticker", program: program{seconds: 137, servers: 3, order: oneByOne, hours: 3}},
 		{name: "camera", program: program{seconds: 201, servers: 3, order: oneByOne, request: 30_000}},
-		{name: "few rounds", program: program{seconds: 2500, servers: 3, order: roundRobin}},
+		{name: "few rounds", program: program{seconds: 2130, servers: 3, order: roundRobin}},
 		{name: "two servers", program: program{seconds: 201, servers: 2, order: oneByOne}},
 	}
 	for _, isOutbound := range []bool{false, true} {

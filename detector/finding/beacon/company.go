@@ -116,8 +116,8 @@ func (s *Search) companyOf(g *group.Group) company {
 			}
 		case g.Kind == Fan && centre:
 			c.ask(s.AbuseOf(g, x, s.subjects))
-			// Without replies, a busy household looks like a sweep. The servers of this list accept its requests.
-			if g.Clock.List != group.SteadyList || c.Scan > 0 {
+			// The servers of a steady list accept its requests, so they are no targets of a sweep.
+			if g.Clock.List != group.SteadyList {
 				c.Swept = min(len(s.swept(x)), 1)
 			}
 		case g.Kind == Fan && s.Peers(x) >= popular:
