@@ -17,8 +17,8 @@ import (
 func (n *node) isAttack(x graph.Vertex, l finding.Link) bool {
 	return slices.ContainsFunc(n.bots[x].attacks, func(f finding.Finding) bool {
 		switch {
-		case f.Kind == flood.Rule.Name: // the finding names only one of its victims
-			return slices.ContainsFunc(n.Activity.Sent(x), func(s graph.Sent) bool { return s.Peer == l.Peer() && len(s.Bursts) > 0 })
+		case f.Kind == flood.Rule.Name:
+			return flood.MayBeVictim(n.Window, x, l)
 		case f.Kind == spam.Rule.Name:
 			return graph.IsSMTP(l.Service().Port)
 		case f.Kind == bruteforce.Rule.Name:

@@ -227,6 +227,26 @@ func TestServersThatProveNothing(t *testing.T) {
 		e.scan(0, 8)
 		e.attack(8, func(c *flow.Contact) { c.Port = 2323 })
 	})
+	f("a network that all bomb three times", func(e *edge) {
+		const network = 90_000
+		for attack := range 3 {
+			first := len(e.contacts)
+			for i := range 40 {
+				e.attack(8, func(c *flow.Contact) {
+					*c = flow.Contact{Local: c.Local, Remote: host(network + i), Proto: finding.UDP, Port: 7777}
+					c.Out = flow.Counters{Flows: 2, Packets: 4000, Bytes: 4000 * 1200}
+					if i == 0 {
+						c.Port, c.Traits.Sprayed = 0, 256
+						c.Out = flow.Counters{Packets: 1_000_000, Bytes: 1_000_000 * 1200}
+						c.FirstMS, c.LastMS = int64(attack)*3_600_000, int64(attack)*3_600_000+60_000
+					}
+				})
+			}
+			for i := first; i < len(e.contacts); i++ {
+				e.contacts[i].Slice -= flow.Slice(12 * (2 - attack))
+			}
+		}
+	})
 	f("a server of a customer", func(e *edge) {
 		e.scan(0, 8)
 		e.attack(40, func(c *flow.Contact) {

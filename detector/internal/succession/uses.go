@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/flood"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/internal/serveruse"
 	"github.com/flowhound/flowhound/internal/bitset"
@@ -102,8 +103,7 @@ func (r *reader) answered(x graph.Vertex, l finding.Link) flow.Slice {
 // isUse reports whether a link is on one of the listed ports. Without any, it must be neither a probe nor a flood.
 func (r *reader) isUse(x graph.Vertex, l finding.Link, listed []uint16) bool {
 	if listed == nil {
-		isFlood := func(s graph.Sent) bool { return s.Peer == l.Peer() && len(s.Bursts) > 0 }
-		return mayBeControl(r.View, l.Peer(), l.Service().Layer()) && l.Reply() != finding.AnswerNo && !slices.ContainsFunc(r.Activity.Sent(x), isFlood)
+		return mayBeControl(r.View, l.Peer(), l.Service().Layer()) && l.Reply() != finding.AnswerNo && !flood.MayBeVictim(r.Window, x, l)
 	}
 	for earlier := range l.Uses() {
 		if slices.Contains(listed, earlier.Service().Port) {
