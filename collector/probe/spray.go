@@ -100,7 +100,7 @@ func (ss *sprays) add(from, to *flow.Addr, c *flow.Contact) {
 // maySpray reports whether Local sent datagrams to the Internet that are not the replies of a reflector.
 func maySpray(c *flow.Contact) bool {
 	switch {
-	case c.Out.Packets < sprayPackets, c.Traits.Private, c.Traits.Amplifier != 0:
+	case c.Out.Packets == 0, c.Traits.Private:
 		return false
 	case c.Proto == udp:
 		return !flow.IsReflectorPort(c.OutFlow.SrcPort)

@@ -71,6 +71,9 @@ func TestNoSpray(t *testing.T) {
 	f("answers", newEdge(), func(i uint32) []flow.Record {
 		return []flow.Record{datagrams(i), record(outside(512+i), customer(7), udp, 0, 7777, 40_000, 5, 400)}
 	})
+	f("a reflector that replies from another port", newEdge(), func(i uint32) []flow.Record {
+		return []flow.Record{datagrams(i), record(outside(512+i), customer(7), udp, 0, 7777, 1900, 5, 400)}
+	})
 	listed := newEdge()
 	listed.listed = outside(512)
 	f("the first address is a C2 server", listed, unchanged)

@@ -24,7 +24,7 @@ import (
 )
 
 // Version is the version of the format that Write writes. Read also reads version 9, whose chains had no
-// period, version 8, whose pairs had neither a surplus nor a duration, version 7, which had no
+// period and whose bursts no sprays, version 8, whose pairs had neither a surplus nor a duration, version 7, which had no
 // folded visits, version 6, which had neither
 // the marks of a pair nor the replies of a burst, version 5, which had no flows,
 // version 4, which had no openings, rates and details, version 3, which had neither customers nor

@@ -6,7 +6,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-const gre = 47
+const gre, esp = 47, 50
 
 const doubt = "; a benign program may do the same"
 

@@ -3,6 +3,7 @@ package all
 import (
 	"cmp"
 	"testing"
+	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -61,7 +62,7 @@ func touch(first, customers int, proto uint8, options ...option) func(*network) 
 
 func TestSeries(t *testing.T) {
 	expect(t, "words", tour{victims: 4, size: 1428}.play,
-		"flood: sent 1.2 million UDP packets (1.7 GB) to port 20000 of one address in 60 s, and flooded 3 other victims within a day")
+		"flood: sent 1.2 million UDP packets (1.7 GB) to port 20000 of one address in 60 s, and flooded at least 3 other victims within a day")
 	f := floodVerdict(t)
 	least := func(name string, r tour) {
 		t.Helper()
@@ -73,6 +74,8 @@ func TestSeries(t *testing.T) {
 	least("the same, fast and to one port", tour{victims: 3, size: 540, port: 443})
 	least("random sizes", tour{victims: 3, size: 650, options: of(ragged)})
 	least("pulses", tour{victims: 8, size: 540, seconds: 10})
+	least("smaller pulses of random sizes", tour{victims: 8, size: 760, seconds: 10, perSecond: 8000, options: of(ragged)})
+	least("few packets each", tour{victims: 8, size: 540, seconds: 30, perSecond: 2000})
 	least("GRE", tour{victims: 3, size: 578, perSecond: 2000, proto: gre})
 	least("GRE with a tunnel's mix", tour{victims: 8, size: 578, proto: gre, options: of(ragged)})
 	least("full packets", tour{victims: 4, size: 1428})
@@ -92,9 +95,23 @@ func TestSeriesWithMoreTraffic(t *testing.T) {
 	f("beside a stream", true, func(n *network) { n.spread(1, udp, 9000, bursts(200_000_000, 1344, 9000, 1), from(50_000)) }, floods)
 }
 
+func TestSeriesAfterCleanup(t *testing.T) {
+	f := func(victims int, want bool) {
+		t.Helper()
+		n := newNetwork()
+		cleanedAt := time.Unix(300*int64(n.slice+20), 0) // after four attacks
+		n.verdicts.Cleaned = map[flow.Pseudonym]time.Time{host(subject).Pseudonym: cleanedAt}
+		tour{victims: 4 + victims, size: 1428}.play(n)
+		if got := n.apply(t).Subjects[0].Findings[0].Flow.Time().After(cleanedAt); got != want {
+			t.Errorf("%d more victims: got a return %v, want %v", victims, got, want)
+		}
+	}
+	f(1, false)
+	f(4, true)
+}
+
 // Without the way back, only the guard of each case tells it from a series.
 func TestSeriesOrProgram(t *testing.T) {
-	const esp = 50
 	verdict, floods := floodVerdict(t), tour{victims: 4, size: 1428}.play
 	f := func(name string, steps ...func(*network)) { t.Helper(); verdict(name, false, steps...) }
 	f("the same two receivers again", tour{victims: 2, size: 578, proto: gre}.play, tour{victims: 2, size: 578, proto: gre}.play)
@@ -103,6 +120,8 @@ func TestSeriesOrProgram(t *testing.T) {
 	f("a tunnel that moves", tour{victims: 8, size: 1428, seconds: 1800}.play)
 	f("video feeds", tour{victims: 8, size: 1344, perSecond: 4000}.play)
 	f("calls", tour{victims: 8, size: 540, perSecond: 500}.play)
+	f("uploads, and later calls", tour{victims: 8, size: 1428, perSecond: 2000}.play, tour{victims: 8, size: 540, perSecond: 500}.play)
+	f("calls, and later uploads", tour{victims: 4, size: 540, perSecond: 100}.play, floods)
 	f("a relay of calls", tour{victims: 8, size: 650, perSecond: 2500, options: of(ragged)}.play)
 	f("speed tests", tour{victims: 8, size: 1428, seconds: 12}.play)
 	f("servers of one program", tour{victims: 8, size: 1492, port: 33_001}.play)

@@ -46,9 +46,10 @@ func TestSpray(t *testing.T) {
 	f("a monitor", sprayed{addresses: 256, size: 90, port: 161}, false, false)
 	f("a few relays", sprayed{addresses: 40, size: 650}, false, false)
 	f("slow", sprayed{addresses: 256, size: 650, perSecond: 500}, false, false)
-	f("an export without bytes", sprayed{addresses: 256}, false, false)
-	few, later := sprayed{addresses: 40, size: 650}.play, func(n *network) { n.slice += 5 }
-	verdict("a few relays at a time", false, beginExport, few, later, few, later, few, later)
+	f("an export without bytes", sprayed{addresses: 256, proto: gre}, false, false)
+	f("IPsec to many sites", sprayed{addresses: 256, size: 650, proto: esp, seconds: 3600}, false, false)
+	few, later := sprayed{addresses: 40, size: 650}.play, func(n *network) { n.slice++ }
+	verdict("a few relays at a time", false, beginExport, few, later, few, later, few, later, later)
 	flood := sprayed{addresses: 256, size: 650}.play
 	verdict("answers through another collector", false, flood, func(n *network) { n.spread(100, udp, 9000, sends(2000, 650), replied) })
 	verdict("the sender's own clients", false, flood, func(n *network) { n.spread(100, udp, 9000, sends(2000, 650), replied, inbound) })

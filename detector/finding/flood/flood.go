@@ -156,7 +156,7 @@ func (b *burst) support(inSeries series) string {
 		}
 	}
 	if victims := inSeries[b.Burst]; victims > 0 {
-		return ", and flooded " + finding.Plural(victims-1, "other victim") + " within a day"
+		return ", and flooded at least " + finding.Plural(victims-1, "other victim") + " within a day"
 	}
 	return ""
 }

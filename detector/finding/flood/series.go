@@ -29,14 +29,25 @@ func (c *company) seriesOf(w *finding.Window, x graph.Vertex) series {
 		return nil
 	}
 	slices.SortStableFunc(strikes, func(a, b strike) int { return cmp.Compare(a.LastMS, b.LastMS) })
+	// Old attacks must not make a return of one upload after the cleanup.
+	cleanup := slices.IndexFunc(strikes, func(s strike) bool { return w.IsAfterCleanup(x, s.Flow) })
+	if cleanup < 0 {
+		cleanup = len(strikes)
+	}
 	found := series{}
+	found.search(strikes[:cleanup])
+	found.search(strikes[cleanup:])
+	return found
+}
+
+// search adds the series among strikes that are ordered by their ends.
+func (s series) search(strikes []strike) {
 	for _, least := range []int{fewVictims, severalVictims, mostVictims} {
 		fitting := slices.DeleteFunc(slices.Clone(strikes), func(s strike) bool { return s.needs > least })
 		for first := range fitting {
-			found.add(firstDay(fitting[first:]), least)
+			s.add(firstDay(fitting[first:]), least)
 		}
 	}
-	return found
 }
 
 // add adds some strikes if they have enough victims.

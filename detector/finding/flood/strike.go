@@ -9,7 +9,7 @@ import (
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
-// strike is a large burst of datagrams at a new address. It may be one of a [series].
+// strike is a fast burst of datagrams at a new address. It may be one of a [series].
 type strike struct {
 	burst
 	needs int // victims of such bursts
@@ -37,7 +37,7 @@ func (c *company) strikesOf(w *finding.Window, x graph.Vertex) (strikes []strike
 // mayBeStrike reports whether a burst has many datagrams, and nothing shows that its receiver wants them.
 func (b *burst) mayBeStrike() bool {
 	switch {
-	case !b.hasDatagrams(), !b.isLarge(), b.link.IsPrivate():
+	case !b.hasDatagrams(), !b.isFast(), b.link.IsPrivate():
 		return false
 	case b.hasFeedback(), b.InSession:
 		return false
@@ -49,12 +49,12 @@ func (b *burst) mayBeStrike() bool {
 
 // neededVictims returns how many victims of such bursts convict. ok is false if no number does.
 func (b *burst) neededVictims() (n int, ok bool) {
-	mayTestLine := b.Proto == finding.UDP && b.Took() < longestTest
+	isPulse := !b.isLarge() || b.Proto == finding.UDP && b.Took() < longestTest
 	switch {
 	case b.size() == finding.UnknownSize, b.takesTransfers():
 		return 0, false
-	case mayTestLine:
-		return mostVictims, b.fitsNoTransfer()
+	case isPulse:
+		return mostVictims, b.fitsNoTest()
 	case b.fitsNoTransfer(), b.Proto != finding.UDP && b.isIgnored():
 		return fewVictims, true
 	case b.takesNoBulk():
@@ -74,6 +74,12 @@ func (b *burst) neededVictims() (n int, ok bool) {
 func (b *burst) fitsNoTransfer() bool {
 	mayBeMix := !b.hasOneSize() && (b.Proto != finding.UDP || !b.isFasterThanStreams())
 	return b.size() == finding.Odd && !b.mayCarryBulk() && !mayBeMix
+}
+
+// fitsNoTest reports whether a short burst is neither a speed test nor a small upload, which fill their packets.
+func (b *burst) fitsNoTest() bool {
+	isFastAndOdd := b.Proto == finding.UDP && b.size() == finding.Odd && b.isFasterThanStreams()
+	return isFastAndOdd || b.fitsNoTransfer()
 }
 
 // isLikeTransfer reports whether a burst is like those that a VPN or a file sharer commonly has.
