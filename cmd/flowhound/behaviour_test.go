@@ -18,24 +18,30 @@ import (
 // the marks that the collector sends through the log.
 func TestBotsAndPrograms(t *testing.T) {
 	t.Parallel()
+	wantSituations(t, subscriber.View{Sampling: 1},
+		"printer-search", "private-worm", "ansible", "guess-ssh", "iperf-udp", "udp-flood-27015", "ntp-reflector", "memcached-reflector",
+		"stale-peers", "scan-8444", "office-mail", "slow-spam")
+}
+
+func wantSituations(t *testing.T, view subscriber.View, names ...string) {
 	dir, log := t.TempDir(), peer.FreeTCP(t)
 	a := startConfigured(t, dir, func(config string) string {
 		return config + fmt.Sprintf("  customers: [%s]\n", subscriber.Network) +
 			fmt.Sprintf("log: {listen: %q}\ndetector: {name: box1, listen: %q}\n", log, peer.FreeTCP(t))
 	})
-	names := []string{
-		"printer-search", "private-worm", "ansible", "guess-ssh", "iperf-udp", "udp-flood-27015", "ntp-reflector", "memcached-reflector",
-		"stale-peers", "scan-8444", "office-mail", "slow-spam",
-	}
 	var records []flow.Record
-	router := subscriber.NewRouter(subscriber.View{Sampling: 1}, 1, func(r *flow.Record) { records = append(records, *r) })
+	router := subscriber.NewRouter(view, 1, func(r *flow.Record) { records = append(records, *r) })
 	end := time.Now().Add(-time.Minute)
 	for i, name := range names {
 		kind, _ := subscriber.Named(name)
 		kind.Play(router, subscriber.Address(i), end.Add(-subscriber.Span), end, uint64(i))
 	}
 	slices.SortStableFunc(records, func(a, b flow.Record) int { return int(a.EndMS - b.EndMS) })
-	a.deliver(records)
+	fresh := flow.Record{ // with only old flows, the exporter's clock would not be trusted
+		Src: flow.AddrFrom(subscriber.Address(len(names))), Dst: flow.AddrFrom(netip.MustParseAddr("203.0.113.1")),
+		Proto: 17, SrcPort: 50_000, DstPort: 123, Packets: 1, Bytes: 76, Sampling: 1, StartMS: end.UnixMilli(), EndMS: end.UnixMilli(),
+	}
+	a.deliver(slices.Insert(records, 0, fresh))
 	a.awaitRanked() // an alert takes two epochs
 
 	d := a.desk(dir)
@@ -57,4 +63,11 @@ func TestBotsAndPrograms(t *testing.T) {
 		})
 	}
 	t.Run("rings of one and three have the same lists", func(t *testing.T) { sameListsInRing(t, a, log) })
+}
+
+// The usual export of an ISP has no replies, and one packet in 1,000.
+func TestFloodsInOutboundFlows(t *testing.T) {
+	t.Parallel()
+	wantSituations(t, subscriber.View{Sampling: 1000, Outbound: true},
+		"udp-flood-series", "gre-flood-series", "udp-carpet", "cloud-uploads", "vpn-hops", "mesh-copies", "carpet-reflector")
 }

@@ -30,6 +30,9 @@ func Service(proto uint8, port uint16) string {
 	if !ok {
 		return "IP protocol " + strconv.Itoa(int(proto))
 	}
+	if port == 0 { // several, or fragments
+		return name
+	}
 	return name + " port " + strconv.Itoa(int(port))
 }
 
