@@ -37,6 +37,9 @@ func (f *File) flow(v *values) error {
 		r.InIf, r.OutIf = interfaceOf(v[input]), interfaceOf(v[output])
 	}
 	f.repeats.subtract(v, &r, &x)
+	if f.program == zeek && x.lingers(&r) {
+		f.trimIdle(&r)
+	}
 	r.LooseEnd = endsSession(v[event])
 	r.Direction = meteringOf(v[metering])
 	return f.addExchange(from, r, &x)

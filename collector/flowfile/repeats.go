@@ -94,6 +94,18 @@ func (p *Repeats) part(key uint64, r *flow.Record, open bool) {
 	}
 }
 
+// notePorts notes the addresses and ports of a record, and reports whether another line had them within a day.
+// Zeek begins a new line whenever a connection wakes from five minutes of silence.
+func (p *Repeats) notePorts(r *flow.Record) (isKnown bool) {
+	const dayMS = 24 * 3600_000
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := connection(r)
+	last, seen := p.get(key)
+	p.put(key, report{endMS: r.EndMS})
+	return seen && r.StartMS-last.endMS <= dayMS
+}
+
 func (p *Repeats) get(key uint64) (r report, ok bool) {
 	if r, ok = p.newer[key]; !ok {
 		r, ok = p.older[key]
