@@ -52,7 +52,7 @@ func (c Config) Validate() error {
 // in twelve has one, which takes 26 bytes in the store and 20 in [Flows].
 const (
 	hostBytes = 165
-	pairBytes = 124
+	pairBytes = 127
 )
 
 // Bounds of every graph, whatever its memory: with roomWithinSlice, a view can still number it.

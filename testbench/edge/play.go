@@ -23,7 +23,7 @@ const (
 	generation = 1
 
 	// What the graph counts for a host and a pair, and its half of an appliance with 8 GB.
-	hostBytes, pairBytes = 165, 124
+	hostBytes, pairBytes = 165, 127
 	graphMemory          = 4e9
 )
 
