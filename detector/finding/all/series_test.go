@@ -136,7 +136,7 @@ func TestSeriesOrProgram(t *testing.T) {
 	f("a session", tour{victims: 4, size: 1428, options: of(func(c *flow.Contact) { c.Traits.LoggedIn = true })}.play)
 	f("an export without bytes", tour{victims: 8}.play)
 	f("receivers that it used before", touch(subject, 1, udp), floods)
-	f("and much, between two uploads", touch(subject, 1, udp, sends(60, 100)), floods, floods)
+	f("and much, before three uploads", touch(subject, 1, udp, sends(60, 100)), floods, floods, floods)
 	f("servers of other customers", touch(50, 5, udp), floods)
 	f("an upload to a cloud, and three others", tour{victims: 3, size: 1428}.play, func(n *network) {
 		n.spread(1, udp, 443, bursts(1_200_000, 1278, 60, 1), from(50_000))

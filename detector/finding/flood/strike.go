@@ -114,16 +114,18 @@ func (b *burst) comesFromService() bool {
 
 // hasNewReceiver reports whether the sender's link to the address began with a flood. A VPN or a call is set up first.
 func (b *burst) hasNewReceiver() bool {
+	forgotten := b.sent.Packets
 	for i := range b.sent.Bursts {
 		first := b.company.burstOf(b.w, b.sender, b.sent, i)
 		if first.isFast() && first.beginsLink() {
 			return true
 		}
+		forgotten -= min(forgotten, first.Packets)
 	}
 	// A link keeps two bursts, so the first may be forgotten. Then it must have too few records for anything else.
 	const shortestTimeout = 15 * time.Second
 	hasOnlyFloods := time.Duration(b.link.Flows())*shortestTimeout <= b.sendingTime()
-	return len(b.sent.Bursts) > 1 && hasOnlyFloods
+	return len(b.sent.Bursts) > 1 && forgotten >= leastStream && hasOnlyFloods
 }
 
 // hasOtherClients reports whether the receiver is a server that several customers use at other times.
