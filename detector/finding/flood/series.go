@@ -24,10 +24,10 @@ type series map[*graph.Burst]int
 
 // seriesOf returns the series of a host.
 func (c *company) seriesOf(w *finding.Window, x graph.Vertex) series {
-	strikes := c.strikesOf(w, x)
-	if len(strikes) < fewVictims {
+	if len(w.Activity.Sent(x)) < fewVictims { // most hosts
 		return nil
 	}
+	strikes := c.strikesOf(w, x)
 	slices.SortStableFunc(strikes, func(a, b strike) int { return cmp.Compare(a.LastMS, b.LastMS) })
 	// Old attacks must not make a return of one upload after the cleanup.
 	cleanup := slices.IndexFunc(strikes, func(s strike) bool { return w.IsAfterCleanup(x, s.Flow) })

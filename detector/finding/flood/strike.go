@@ -24,10 +24,7 @@ const (
 // strikesOf returns those of a host.
 func (c *company) strikesOf(w *finding.Window, x graph.Vertex) (strikes []strike) {
 	for b := range c.bursts(w, x) {
-		if !b.mayBeStrike() {
-			continue
-		}
-		if needs, ok := b.neededVictims(); ok {
+		if needs, ok := b.neededVictims(); ok && b.mayBeStrike() {
 			strikes = append(strikes, strike{b, needs})
 		}
 	}
