@@ -15,6 +15,9 @@ const leastOwnPeers = 10
 // It reads this node's part of the host's row, and stops at [relay.ManyDead].
 func (w *Window) DeadPeers(x graph.Vertex) (dead int) {
 	for _, peer := range w.View.Of(x) {
+		if !w.mayBeDeadPeer(peer) {
+			continue
+		}
 		l, calls := w.Link(x, peer.Vertex())
 		service := Service{l.Proto, l.Port}
 		isUnknownProgram := service.Unusual() && !service.Swarm()
@@ -29,6 +32,15 @@ func (w *Window) DeadPeers(x graph.Vertex) (dead int) {
 		}
 	}
 	return dead
+}
+
+// mayBeDeadPeer tells by a host's row alone, which spares most peers the look-up of their link.
+func (w *Window) mayBeDeadPeer(p graph.Peer) bool {
+	if p.Layer() != graph.Open || !p.Has(graph.Out) {
+		return false
+	}
+	isUp := p.Has(graph.In) && w.servers != nil && w.Serves(p.Vertex())
+	return !isUp
 }
 
 // usePortRanges reports whether the outside servers of some pairs share the ports of a few narrow ranges.
