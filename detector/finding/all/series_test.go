@@ -119,6 +119,8 @@ func TestSeriesOrProgram(t *testing.T) {
 	f("copies of one stream", tour{victims: 4, size: 1344, seconds: 7200, apart: 1}.play)
 	f("a tunnel that moves", tour{victims: 8, size: 1428, seconds: 1800}.play)
 	f("video feeds", tour{victims: 8, size: 1344, perSecond: 4000}.play)
+	unstated := func(c *flow.Contact) { c.Rate = flow.UnknownRate }
+	f("the same at an assumed sampling rate", tour{victims: 8, size: 1344, perSecond: 2000 * int(flow.UnknownRate.N()), options: of(unstated)}.play)
 	f("calls", tour{victims: 8, size: 540, perSecond: 500}.play)
 	f("uploads, and later calls", tour{victims: 8, size: 1428, perSecond: 2000}.play, tour{victims: 8, size: 540, perSecond: 500}.play)
 	f("calls, and later uploads", tour{victims: 4, size: 540, perSecond: 100}.play, floods)

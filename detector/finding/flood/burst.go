@@ -163,7 +163,13 @@ func (b *burst) isFast() bool { return b.reaches(leastPackets, fast) }
 
 func (b *burst) isLarge() bool { return b.reaches(leastStream, fast) }
 
-func (b *burst) isFasterThanStreams() bool { return b.perSecond() >= fastestStream }
+func (b *burst) isFasterThanStreams() bool { return b.isAsFastAs(fastestStream) }
+
+// isAsFastAs reports whether a burst has about so many packets a second or more. A sampling rate that is only assumed
+// does not count.
+func (b *burst) isAsFastAs(perSecond float64) bool {
+	return float64(b.samples()*b.Rate.AtLeast()) >= perSecond*b.Took().Seconds()
+}
 
 // reaches reports whether a burst surely has so many packets, at such a rate.
 func (b *burst) reaches(packets, perSecond float64) bool {

@@ -84,7 +84,7 @@ func (b *burst) isLikeTransfer() bool {
 	switch {
 	case b.size() <= finding.Small: // the ACKs of a download
 		return true
-	case b.perSecond() < commonUpload:
+	case !b.isAsFastAs(commonUpload):
 		return true
 	case b.size() == finding.Full, b.Proto != finding.UDP: // a transfer has some shorter packets
 		return !b.hasOneSize()
