@@ -25,7 +25,7 @@ func newFiguresCommand() *cobra.Command {
 Each table is written between its markers as soon as it is measured. Without arguments it measures
 all tables but "regional", "million" and "trial", which takes over an hour on two cores. Each of
 those three takes up to half an hour more, and is measured only if it is named. Each needs 8 GiB
-of memory. Run it in the root of a checkout.
+of memory, and "trial" 12 GiB. Run it in the root of a checkout.
 
 Measure the page "performance" as root, which allows large receive buffers, on an idle machine.
 It needs nfcapd. The real captures are in the folder that FLOWHOUND_DATA names, by default in

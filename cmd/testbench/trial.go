@@ -15,12 +15,13 @@ func newTrialCommand() *cobra.Command {
 		Long: `Sends a day of the traffic of "testbench edge", sampled 1:100, to an nfcapd on loopback, which
 compresses its files with LZ4. It also writes the customer prefixes, a detail file with one
 session per subscriber, and a sinkhole report with half of the bots. Then it times
-"flowhound detect" on these files.
+"flowhound detect" on these files, and "nfdump -A srcip,dstip" for the ten largest pairs.
 
 With --piped, that program reads the same flows from "nfdump -o json", in turn with the first.
 Its figures include nfdump's. The table has the run with the median CPU time.
 
-It needs nfcapd and nfdump, and 70 bytes per flow in TMPDIR.`,
+It needs nfcapd and nfdump, and 70 bytes per flow in TMPDIR. nfdump needs about 200 bytes of
+memory per flow.`,
 		Example: "  testbench trial\n  testbench trial --flows 2000000 --runs 3 --piped old/flowhound",
 	}
 	c := edge.DefaultTrialConfig()

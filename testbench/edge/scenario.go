@@ -13,6 +13,7 @@ import (
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/publish"
 	"github.com/flowhound/flowhound/collector/seeds"
+	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/federation/wire"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -53,6 +54,8 @@ type Scenario struct {
 	planted []flow.Record // of the bots that the network does not have, in the order of their ends
 	labels  *truth.Truth
 	names   *pseudonym.Permuter
+
+	sessions *subscribers.Table // nil without accounting
 }
 
 // NewScenario draws the traffic of a number of slices. It ignores the hours and setups of c.
@@ -215,6 +218,7 @@ func (s *Scenario) Play(ctx context.Context, log publish.Log, mergeUntil flow.Sl
 		return 0, err
 	}
 	defer p.stop()
+	p.intake.Subscribers = s.sessions
 	if err := p.known.UseFeeds(ctx, feeds(), s.names); err != nil {
 		return 0, err
 	}
@@ -260,7 +264,7 @@ func (s *Scenario) Judge(scores map[string]int) (Listed, error) {
 		if err != nil {
 			return Listed{}, err
 		}
-		address, err := s.names.Reveal(name)
+		address, err := s.addressOf(name)
 		if err != nil {
 			return Listed{}, err
 		}

@@ -49,7 +49,8 @@ type Trial struct {
 	Subscribers int        `json:"subscribers"`
 	Sampling    int        `json:"sampling"`
 	Flows       uint64     `json:"flows"`
-	Ways        []TrialRun `json:"ways"` // of each, the run with the median CPU time
+	Ways        []TrialRun `json:"ways"`        // of each, the run with the median CPU time
+	Aggregation TrialRun   `json:"aggregation"` // by nfdump, of the same files; it has no scoreboard
 }
 
 // TrialRun is one run from the files to the scoreboard. Its figures include nfdump, if that takes part.
@@ -85,6 +86,7 @@ func MeasureTrial(ctx context.Context, c TrialConfig) (*Trial, error) {
 		return nil, err
 	}
 	runs := make([][]TrialRun, len(ways))
+	var aggregations []TrialRun
 	for range c.Runs {
 		for i, w := range ways {
 			run, err := w.run(ctx, dir, t.Flows)
@@ -94,12 +96,23 @@ func MeasureTrial(ctx context.Context, c TrialConfig) (*Trial, error) {
 			fmt.Fprintf(c.Progress, "%s: %.1f CPU-seconds\n", w.name, run.CPUSeconds)
 			runs[i] = append(runs[i], run)
 		}
+		run, err := aggregate(ctx, dir, t.Flows)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", aggregationWay, err)
+		}
+		aggregations = append(aggregations, run)
 	}
 	for _, all := range runs {
-		slices.SortFunc(all, func(a, b TrialRun) int { return cmp.Compare(a.CPUSeconds, b.CPUSeconds) })
-		t.Ways = append(t.Ways, all[len(all)/2])
+		t.Ways = append(t.Ways, medianRun(all))
 	}
+	t.Aggregation = medianRun(aggregations)
 	return t, nil
+}
+
+// medianRun sorts runs by their CPU time, and returns the middle one.
+func medianRun(runs []TrialRun) TrialRun {
+	slices.SortFunc(runs, func(a, b TrialRun) int { return cmp.Compare(a.CPUSeconds, b.CPUSeconds) })
+	return runs[len(runs)/2]
 }
 
 func (c TrialConfig) ways() ([]way, error) {
@@ -140,29 +153,37 @@ func (c TrialConfig) writeDay(ctx context.Context, dir string) (*Trial, error) {
 
 // run runs the trial once, and checks that it has read all flows.
 func (w way) run(ctx context.Context, dir string, flows uint64) (TrialRun, error) {
-	var out, said bytes.Buffer
 	cmd := exec.CommandContext(ctx, "sh", "-c", w.script, w.program,
 		"--customers", customersFile, "--subscribers", accountingFile, "--reports", reportFile)
+	run, output, err := timeRun(w.name, cmd, dir)
+	if err != nil {
+		return run, err
+	}
+	if !strings.Contains(output, fmt.Sprintf(", %d flow records", flows)) {
+		return run, fmt.Errorf("it has not read the %d flow records that were sent", flows)
+	}
+	run.Scoreboard, err = scoreboardIn(output)
+	return run, err
+}
+
+// timeRun runs a command in a directory, and returns what it took and what it printed.
+func timeRun(name string, cmd *exec.Cmd, dir string) (TrialRun, string, error) {
+	var out, said bytes.Buffer
 	cmd.Dir = dir
 	cmd.Stdout = &out
 	cmd.Stderr = &said
 	begun := time.Now()
 	if err := cmd.Run(); err != nil {
-		return TrialRun{}, fmt.Errorf("%w: %s", err, &said)
+		return TrialRun{}, "", fmt.Errorf("%w: %s", err, &said)
 	}
 	took := time.Since(begun)
-	if !strings.Contains(out.String(), fmt.Sprintf(", %d flow records", flows)) {
-		return TrialRun{}, fmt.Errorf("it has not read the %d flow records that were sent", flows)
-	}
-	board, err := scoreboardIn(out.String())
 	used := cmd.ProcessState
 	return TrialRun{
-		Way:        w.name,
+		Way:        name,
 		CPUSeconds: (used.UserTime() + used.SystemTime()).Seconds(),
 		Seconds:    took.Seconds(),
 		PeakBytes:  uint64(used.SysUsage().(*syscall.Rusage).Maxrss) << 10, // Linux counts in KiB
-		Scoreboard: board,
-	}, err
+	}, out.String(), nil
 }
 
 // scoreboardIn returns the counts in the first row of the scoreboard that detect has printed.
@@ -179,7 +200,7 @@ func scoreboardIn(output string) (string, error) {
 // WriteTable writes the figures in Markdown.
 func (t *Trial) WriteTable(w io.Writer) error {
 	table := [][]string{{"input", "flows", "CPU time", "elapsed", "peak memory", "reported only, found only, both"}}
-	for _, run := range t.Ways {
+	for _, run := range append(slices.Clone(t.Ways), t.Aggregation) {
 		table = append(table, []string{
 			run.Way,
 			strconv.FormatUint(t.Flows, 10),

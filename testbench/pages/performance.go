@@ -148,9 +148,12 @@ func measureTrial(ctx context.Context, s Setup) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	run := trial.Ways[0]
-	flows := float64(trial.Flows)
-	table := grid{{"flows", "subscribers", "CPU time", "elapsed", "peak memory"}}
-	table.add(millions(flows), number(trial.Subscribers), seconds(run.CPUSeconds), seconds(run.Seconds), megabytes(run.PeakBytes))
+	flows := millions(float64(trial.Flows))
+	table := grid{{"command", "flows", "subscribers", "CPU time", "elapsed", "peak memory"}}
+	add := func(command string, run edge.TrialRun) {
+		table.add("`"+command+"`", flows, number(trial.Subscribers), seconds(run.CPUSeconds), seconds(run.Seconds), megabytes(run.PeakBytes))
+	}
+	add("flowhound detect", trial.Ways[0])
+	add(trial.Aggregation.Way, trial.Aggregation)
 	return result{blocks: []string{table.String()}}, nil
 }

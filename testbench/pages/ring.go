@@ -25,10 +25,11 @@ func measureMillion(ctx context.Context, s Setup) (result, error) {
 	return s.measureDay(ctx, c)
 }
 
-// measureDay measures one detector that has 8 GiB for a full day of traffic, and for the log's server.
+// measureDay measures one detector that has 8 GiB for a full day of traffic with accounting, and for the log's server.
 func (s Setup) measureDay(ctx context.Context, c ring.CapacityConfig) (result, error) {
 	c.Nodes = []int{1}
 	c.Hours = 24
+	c.Accounting = true
 	c.Memory = "8GiB"
 	measured, err := s.measureCapacity(ctx, c)
 	if err != nil {

@@ -27,6 +27,8 @@ type CapacityConfig struct {
 	Sampling    int           `json:"sampling"`    // one packet of so many, default 1
 	Botnet      botnet.Family `json:"botnet"`      // of unsampled traffic, default Kademlia
 	Seed        uint64        `json:"seed"`        // default 1
+	// Accounting gives each subscriber a RADIUS session.
+	Accounting bool `json:"accounting,omitempty"`
 	// LogApart runs the log's server in this process instead of the first detector's.
 	LogApart bool `json:"log_apart"`
 	// Memory is the GOMEMLIMIT of each detector; "" leaves it the machine's memory.
@@ -82,7 +84,14 @@ func (c CapacityConfig) scenario() (*edge.Scenario, error) {
 	traffic.Sampling = c.Sampling
 	traffic.Botnet = c.Botnet
 	traffic.Seed = c.Seed
-	return edge.NewScenario(traffic, c.length())
+	scenario, err := edge.NewScenario(traffic, c.length())
+	if err != nil {
+		return nil, err
+	}
+	if c.Accounting {
+		scenario.StartSessions()
+	}
+	return scenario, nil
 }
 
 func (c CapacityConfig) tell(format string, args ...any) {

@@ -32,8 +32,9 @@ func TestCapacity(t *testing.T) {
 		})
 	}
 	f("unsampled", func(*CapacityConfig) {})
-	f("sampled with the log apart", func(c *CapacityConfig) {
+	f("sampled with accounting and the log apart", func(c *CapacityConfig) {
 		c.Sampling = 20
+		c.Accounting = true
 		c.LogApart = true
 	})
 }
