@@ -44,7 +44,7 @@ FULL     = $(TEST) $(CROWDED) -parallel 4 $(SLOW) ./testbench/lists ./testbench/
 # The components whose goroutines share state. A release runs the race detector on all packages.
 RACED   := ./federation/log ./cmd/flowhound ./detector ./cmd/flowhound/app ./cmd/internal/desk/report \
 	./collector ./collector/input/... ./collector/subscribers ./collector/subscribers/radius \
-	./detector/api ./federation/exchange ./internal/lifecycle
+	./detector/api ./federation/exchange ./internal/lifecycle ./cmd/flowhound/replay
 
 ifeq ($(CI),true)
 export FLOWHOUND_REQUIRE_TOOLS := 1
@@ -72,15 +72,18 @@ test-changed: ## the short tests of what changed since BASE (the upstream, or ma
 	@packages=$$(.ci/affected $(BASE)); \
 	if [ -z "$$packages" ]; then echo "no package is affected"; else $(TEST) $(CROWDED) -short $(ARGS) $$packages; fi
 
-test-long: deps ## at full size, the packages whose tests make test shrinks or leaves out
-	packages=$$(.ci/long); $(FULL) $$packages -skip '^TestStories$$'
+test-long: deps ## at full size, the tests that make test shrinks or leaves out; SKIP_RACED=1 without those that make race runs in full
+	tests=$$(.ci/long $(if $(SKIP_RACED),$(RACED))); $(FULL) $$tests
 
 test-all: deps ## every test at full size, with faults and real peers, which it installs
 	$(FULL) ./...
 
 # By default, each process with the race detector sleeps for a second when it exits.
+RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short
+
 race: ## the short tests and the fault tests under the race detector, where goroutines share state
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(TEST) -race -short $(RACED)
+	$(RACE) $(RACED)
+	$(RACE) -run '^TestCores' ./cmd/internal/files
 
 vet: ## go vet
 	$(GO) vet $(COMPILE) ./...
