@@ -2,6 +2,7 @@ package decode
 
 import (
 	"hash/maphash"
+	"net/netip"
 
 	"github.com/flowhound/flowhound/collector/template"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -26,21 +27,43 @@ func (s *dataSet) readCounters(flows []flow.Record) {
 	s.empty = true // counters may have become 0, or have been missing
 }
 
-// tellAnswers sorts out the counters OUT_BYTES and OUT_PKTS of a chunk, which stand in
-// the columns of the other direction. They should tell the same packets behind the router,
-// and some exporters repeat those of IN_, or count there alone. Others tell the answer in
-// them. Where more packets went out than came in, they must be that.
+// Out is what the counters OUT_BYTES and OUT_PKTS of a record show. They should tell the same packets behind
+// the router, and some exporters repeat those of IN_, or count there alone. Others tell the answer in them.
+type Out uint8
+
+// What they can show.
+const (
+	OutAlone Out = iota // the record has no other counters
+	OutMore             // more packets than came in, so the exporter tells answers in them
+	OutAlike            // the same packets or some of them, unless the exporter tells answers
+	OutOther            // packets of another size: an answer
+)
+
+// ReadOut compares the IN and OUT counters of a record.
+func ReadOut(packets, octets, outPackets, outOctets uint64) Out {
+	switch {
+	case packets|octets == 0:
+		return OutAlone
+	case outPackets > packets:
+		return OutMore
+	case outPackets*octets == packets*outOctets:
+		return OutAlike
+	}
+	return OutOther
+}
+
+// tellAnswers sorts out the OUT counters of a chunk, which stand in the columns of the other direction.
 func (s *dataSet) tellAnswers(flows []flow.Record) {
 	octets, packets := s.columns.of(template.ReverseBytes), s.columns.of(template.ReversePackets)
 	for i := range flows {
 		r := &flows[i]
-		switch {
-		case r.Packets|r.Bytes == 0:
+		switch out := ReadOut(r.Packets, r.Bytes, packets[i], octets[i]); {
+		case out == OutAlone:
 			r.Packets, r.Bytes = packets[i], octets[i]
 			packets[i], octets[i] = 0, 0
-		case packets[i] > r.Packets:
+		case out == OutMore:
 			s.exporter.answers = true
-		case !s.exporter.answers && packets[i]*r.Bytes == r.Packets*octets[i]: // the same, or some of them
+		case out == OutAlike && !s.exporter.answers:
 			packets[i], octets[i] = 0, 0
 		}
 	}
@@ -63,6 +86,53 @@ func (c *counted) continues(last *counted, withTimes bool) bool {
 	return (!withTimes || c.startMS <= last.endMS) && c.values[0] >= last.values[0] && c.values[1] >= last.values[1]
 }
 
+func (c *counted) addTo(values *[4]uint64) {
+	for i := range values {
+		values[i] += c.values[i]
+	}
+}
+
+func (c *counted) takeFrom(values *[4]uint64) {
+	for i := range values {
+		values[i] -= min(c.values[i], values[i])
+	}
+}
+
+// Totals count stored records by [template.TotalAtEnd]. The zero value is ready. It is not safe for
+// concurrent use.
+type Totals struct {
+	updated recent[counted]
+	ended   recent[int64] // when
+}
+
+// CountNew returns what other records of a connection have not counted yet, in whatever order they come.
+// values are the packets and bytes of the initiator, then those of the responder.
+func (t *Totals) CountNew(from netip.Addr, r *flow.Record, values [4]uint64, isEnd bool) [4]uint64 {
+	type connection struct {
+		from             netip.Addr
+		src, dst         flow.Addr
+		startMS          int64
+		srcPort, dstPort uint16
+		proto            uint8
+	}
+	key := maphash.Comparable(flowSeed, connection{from, r.Src, r.Dst, r.StartMS, r.SrcPort, r.DstPort, r.Proto})
+	last, _ := t.updated.get(key)
+	now := counted{values: values}
+	if isEnd {
+		t.ended.put(key, r.EndMS)
+		if now.continues(&last, false) {
+			last.takeFrom(&values)
+		}
+		return values
+	}
+	if endMS, hasEnded := t.ended.get(key); hasEnded && r.EndMS <= endMS {
+		return [4]uint64{}
+	}
+	last.addTo(&now.values)
+	t.updated.put(key, now)
+	return values
+}
+
 // countNew turns the totals of a chunk into what is new since the last record of the same
 // flow at the same observation point.
 func (s *dataSet) countNew(flows []flow.Record) {
@@ -79,13 +149,9 @@ func (s *dataSet) countNew(flows []flow.Record) {
 		}
 		switch {
 		case !total && withTimes && now.startMS <= last.endMS:
-			for j := range fresh {
-				now.values[j] += last.values[j]
-			}
+			last.addTo(&now.values)
 		case total && now.continues(&last, withTimes):
-			for j := range fresh {
-				fresh[j] -= min(last.values[j], fresh[j])
-			}
+			last.takeFrom(&fresh)
 		}
 		s.totals.put(key, now)
 		r.Packets, r.Bytes = fresh[0], fresh[1]

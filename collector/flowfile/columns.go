@@ -22,8 +22,8 @@ type columns struct {
 	quoted    unquoter
 }
 
-// optionalColumns tell where a flow was observed, and how it was translated. A line is a flow without them.
-var optionalColumns = []column{exporter, input, output, metering, natSource, natDestination, natSourcePort, natDestinationPort}
+// optionalColumns tell where and when a flow was observed, and how it was translated. A line is a flow without them.
+var optionalColumns = []column{received, eventTime, merged, exporter, input, output, metering, natSource, natDestination, natSourcePort, natDestinationPort}
 
 // values are the fields of one line, nil for those that it lacks.
 type values [numColumns][]byte
@@ -66,7 +66,8 @@ func columnsOf(m meaning, separator byte, line []byte) columns {
 	c.of = c.of[:used]
 	for _, of := range slices.Backward(c.of) {
 		unused := of == ignored || of == other && !otherLog
-		if !unused && !slices.Contains(optionalColumns, of) {
+		isOnlyTime := of == received && !m.has[begin] && !m.has[end]
+		if isOnlyTime || !unused && !slices.Contains(optionalColumns, of) {
 			break
 		}
 		c.optional++

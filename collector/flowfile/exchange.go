@@ -20,6 +20,8 @@ type exchange struct {
 	uncounted      bool     // see [flow.Marks]
 	reset          bool     // the answer is one, and all that came
 	open           bool     // a later line will go on with the connection
+	roles          [2]role
+	facts          facts // of both directions
 }
 
 // Sizes of packets, in bytes.

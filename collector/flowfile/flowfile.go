@@ -48,13 +48,17 @@ type Emit func([]flow.Record) error
 // exporter is the zero address if the file names none.
 type EmitFrom func(exporter netip.Addr, records []flow.Record) error
 
+// Admit reports whether some records of an exporter are wanted. It sees them before their repair.
+type Admit func(exporter netip.Addr, records []flow.Record) bool
+
 // File is a file that is open. It is not safe for concurrent use.
 type File struct {
-	name   string
-	format string // as people call it
-	in     *bufio.Reader
-	tree   *tree // nil unless it is a directory
-	emit   EmitFrom
+	name    string
+	format  string // as people call it
+	in      *bufio.Reader
+	tree    *tree // nil unless it is a directory
+	repairs *Repairs
+	admit   Admit
 
 	transition      *transition.Rules
 	rates           capture.Rates // nil for none
@@ -86,6 +90,7 @@ type File struct {
 	timeless  int64         // those of them without a time
 	uncounted int64         // and without counters
 	records   []flow.Record // not yet emitted
+	facts     []facts       // of each
 	from      netip.Addr    // their exporter
 	faults    faults
 	bots      map[flow.Addr]bool
@@ -125,10 +130,19 @@ func (f *File) Read(emit Emit) error {
 
 // ReadByExporter is [File.Read] with the exporter of the records.
 func (f *File) ReadByExporter(emit EmitFrom) error {
-	f.emit = func(from netip.Addr, records []flow.Record) error {
-		f.flows += int64(len(records))
-		return emit(from, records)
+	repairs := NewRepairs(emit)
+	unread := f.ReadInto(repairs, func(netip.Addr, []flow.Record) bool { return true })
+	_, err := repairs.Finish()
+	if errors.Is(unread, err) { // emit has failed
+		err = nil
 	}
+	return errors.Join(unread, err, repairs.Close())
+}
+
+// ReadInto is [File.ReadByExporter] for one of several files that share their repairs.
+func (f *File) ReadInto(repairs *Repairs, admit Admit) error {
+	f.repairs = repairs
+	f.admit = admit
 	if f.tree != nil {
 		return errors.Join(f.readTree(), f.releaseBlocks(), f.flush())
 	}
@@ -169,14 +183,15 @@ func (f *File) Bots() map[flow.Addr]bool { return f.bots }
 // batch is how many records are emitted at a time.
 const batch = 1 << 10
 
-func (f *File) add(from netip.Addr, r flow.Record) error {
+func (f *File) add(from netip.Addr, r *flow.Record, about facts) error {
 	if from != f.from {
 		if err := f.flush(); err != nil {
 			return err
 		}
 		f.from = from
 	}
-	f.records = append(f.records, r)
+	f.records = append(f.records, *r)
+	f.facts = append(f.facts, about)
 	if len(f.records) < batch {
 		return nil
 	}
@@ -187,7 +202,22 @@ func (f *File) flush() error {
 	if len(f.records) == 0 {
 		return nil
 	}
-	err := f.emit(f.from, f.records)
+	err := f.emit(f.from, f.records, f.facts)
 	f.records = f.records[:0]
+	f.facts = f.facts[:0]
 	return err
+}
+
+// emit passes records on. about is nil for those that the decoder has repaired.
+func (f *File) emit(from netip.Addr, records []flow.Record, about []facts) error {
+	f.flows += int64(len(records))
+	p := f.repairs
+	switch {
+	case p.err != nil, !f.admit(from, records):
+	case about == nil:
+		p.err = p.emit(from, records)
+	default:
+		p.err = p.add(from, records, about)
+	}
+	return p.err
 }

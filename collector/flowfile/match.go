@@ -37,6 +37,7 @@ func index() (words map[*program]map[string]column, shared map[string]column, ob
 			}
 		}
 	}
+	delete(shared, "received") // elsewhere it counts bytes
 	return words, shared, objects
 }
 
@@ -94,7 +95,7 @@ func (m *meaning) missing() string {
 		{"source port", m.has[sourcePort]},
 		{"destination port", m.has[destinationPort]},
 		{"protocol", m.has[protocol]},
-		{"time", m.has[begin] || m.has[end] || m.has[logged]},
+		{"time", m.has[begin] || m.has[end] || m.has[logged] || m.has[received] || m.has[eventTime]},
 	} {
 		if !need.has {
 			all = append(all, need.what)

@@ -13,7 +13,7 @@ import (
 // whether its counts are already multiplied. Each block is judged alone, because nfcapd begins to
 // multiply only when the router has told its rate.
 type blocks struct {
-	of   map[netip.Addr][]flow.Record
+	of   map[netip.Addr][]heldRecord
 	held int // records in all blocks
 }
 
@@ -28,16 +28,16 @@ const (
 )
 
 // addLine adds a record of a text file or of nfcapd, and holds it back if it needs the given rate.
-func (f *File) addLine(from netip.Addr, r flow.Record) error {
+func (f *File) addLine(from netip.Addr, r *flow.Record, about facts) error {
 	needsRate := r.RateUnknown && !f.program.biflow && f.rule(from).Rate > 0
 	if !needsRate {
-		return f.add(from, r)
+		return f.add(from, r, about)
 	}
 	b := &f.blocks
 	if b.of == nil {
-		b.of = make(map[netip.Addr][]flow.Record)
+		b.of = make(map[netip.Addr][]heldRecord)
 	}
-	b.of[from] = append(b.of[from], r)
+	b.of[from] = append(b.of[from], heldRecord{Record: *r, facts: about})
 	b.held++
 	switch {
 	case len(b.of[from]) == blockSize:
@@ -65,9 +65,9 @@ func (f *File) releaseBlock(from netip.Addr) error {
 	f.blocks.held -= len(records)
 	block := readingOf(records, f.rule(from).Rate)
 	for i := range records {
-		r := &records[i]
+		r := &records[i].Record
 		f.apply(block, r)
-		if err := f.add(from, *r); err != nil {
+		if err := f.add(from, r, records[i].facts); err != nil {
 			return err
 		}
 	}
@@ -92,10 +92,10 @@ func (f *File) apply(block reading, r *flow.Record) {
 
 // readingOf tells from the counts of records whether they are already multiplied. If in doubt it
 // says so, because counts that are too low accuse nobody.
-func readingOf(records []flow.Record, rate uint32) reading {
+func readingOf(records []heldRecord, rate uint32) reading {
 	var multiples, factor uint64
 	for i := range records {
-		r := &records[i]
+		r := &records[i].Record
 		if isMultiple(r, rate) {
 			multiples++
 		}

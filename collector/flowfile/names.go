@@ -14,6 +14,8 @@ const (
 	begin         // when the flow began
 	end           // when it ended
 	logged        // when the line was written, for lack of these
+	received      // when a collector got the flow
+	eventTime     // of a NAT or a firewall
 	duration      // seconds
 	sentBytes     // by the source
 	answerBytes   // by the destination
@@ -53,6 +55,7 @@ const (
 	beginUptime  // the same when the flow began
 	endUptime    // and when it ended
 	icmpTypeCode // type × 256 + code, where the ports do not have them
+	merged       // how many flows the line sums up
 	numColumns
 
 	private = state
@@ -120,12 +123,13 @@ var (
 	nfdump = &program{name: "nfdump", names: names{
 		source: "sa,srcAddr,src4_addr,src6_addr", destination: "da,dstAddr,dst4_addr,dst6_addr",
 		sourcePort: "sp,srcPort", destinationPort: "dp,dstPort", protocol: "pr,proto", flags: "flg,flags,tcp_flags",
-		begin: "ts,firstSeen,first,t_first", end: "te,lastSeen,last,t_last", logged: "t_event", duration: "td,duration",
+		begin: "ts,firstSeen,first,t_first", end: "te,lastSeen,last,t_last", duration: "td,duration",
+		received: "tr,received", eventTime: "t_event,eventTime",
 		sentBytes: "ibyt,byt,bytes,inBytes", answerBytes: "obyt,outBytes", event: "nat_event,event",
-		sentPackets: "ipkt,pkt,packets,inPackets", answerPackets: "opkt,outPackets", ignored: "flows",
+		sentPackets: "ipkt,pkt,packets,inPackets", answerPackets: "opkt,outPackets", merged: "flows,aggr_flows",
 		exporter: "ra,routerIP,ip4_router,ip6_router", input: "in,input,input_snmp", output: "out,output,output_snmp",
 		metering:  "dir,direction",
-		natSource: "xsa,srcXIP,src4_xlt_ip,src6_xlt_ip", natDestination: "xda,dstXIP,dst4_xlt_ip,dst6_xlt_ip",
+		natSource: "xsa,srcXIP,src4_xlt_ip,src6_xlt_ip,src_xlate_ip", natDestination: "xda,dstXIP,dst4_xlt_ip,dst6_xlt_ip,dst_xlate_ip",
 		natSourcePort: "xsp,srcXPort,src_xlt_port", natDestinationPort: "xdp,dstXPort,dst_xlt_port",
 	}}
 	// Events of the types flow and netflow in eve.json.
@@ -140,14 +144,14 @@ var (
 	goflow2 = &program{name: "goflow2", names: names{
 		source: "src_addr", destination: "dst_addr", sourcePort: "src_port", destinationPort: "dst_port", protocol: "proto",
 		begin: "time_flow_start_ns,TimeFlowStart,TimeFlowStartMs", end: "time_flow_end_ns,TimeFlowEnd,TimeFlowEndMs",
-		logged: "time_received_ns,TimeReceived", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate", flags: "tcp_flags",
+		received: "time_received_ns,TimeReceived", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate", flags: "tcp_flags",
 		exporter: "sampler_address", input: "in_if", output: "out_if", metering: "FlowDirection",
 	}}
 	// The print plugin's CSV and JSON.
 	pmacct = &program{name: "pmacct", names: names{
 		source: "SRC_IP,ip_src", destination: "DST_IP,ip_dst", sourcePort: "SRC_PORT,port_src", destinationPort: "DST_PORT,port_dst",
 		protocol: "PROTOCOL,ip_proto", begin: "timestamp_start,timestamp_min", end: "timestamp_end,timestamp_max",
-		logged: "timestamp_arrival,stamp_inserted", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate",
+		received: "timestamp_arrival", logged: "stamp_inserted", sentBytes: "bytes", sentPackets: "packets", rate: "sampling_rate",
 		flags: "tcp_flags", event: "nat_event,fw_event", ignored: "event_type",
 		exporter: "PEER_SRC_IP,peer_ip_src", input: "IN_IFACE,iface_in", output: "OUT_IFACE,iface_out", metering: "sampling_direction",
 		natSource: "POST_NAT_SRC_IP,post_nat_ip_src", natDestination: "POST_NAT_DST_IP,post_nat_ip_dst",
@@ -162,7 +166,7 @@ var (
 	// The table flows in ClickHouse.
 	akvorado = &program{name: "Akvorado", names: names{
 		source: "SrcAddr", destination: "DstAddr", sourcePort: "SrcPort", destinationPort: "DstPort", protocol: "Proto",
-		logged: "TimeReceived", sentBytes: "Bytes", sentPackets: "Packets", rate: "SamplingRate", flags: "TCPFlags",
+		received: "TimeReceived", sentBytes: "Bytes", sentPackets: "Packets", rate: "SamplingRate", flags: "TCPFlags",
 		exporter: "ExporterAddress", metering: "FlowDirection", ignored: "ExporterName",
 		natSource: "SrcAddrNAT", natDestination: "DstAddrNAT", natSourcePort: "SrcPortNAT", natDestinationPort: "DstPortNAT",
 	}}
@@ -248,6 +252,7 @@ var layouts = []struct {
 	{nfdump.name, "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt,in,out,sas,das,smk,dmk,dtos,dir,nh,nhb,svln,dvln," +
 		"ismc,odmc,idmc,osmc,mpls1,mpls2,mpls3,mpls4,mpls5,mpls6,mpls7,mpls8,mpls9,mpls10,cl,sl,al,ra,eng,exid,tr", false},
 	{nfdump.name, "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt", true},
+	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flags,routerIP,input,direction,received", false},
 	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flags,routerIP,input,direction", false},
 	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flags", false},
 	{nfdump.name, "firstSeen,duration,proto,srcAddr,srcPort,dstAddr,dstPort,packets,bytes,flows", false},

@@ -59,7 +59,7 @@ func (f *File) addStored(s *nffile.Flow) error {
 	from := f.orDefault(s.Exporter)
 	r := flow.Record{Src: s.Src, Dst: s.Dst, Proto: s.Proto, InIf: s.InIf, OutIf: s.OutIf, Direction: s.Direction, Sampling: 1}
 	x := storedExchange(s)
-	if x.uncounted && s.EndsSession || !f.storedTimes(s, &r) {
+	if x.uncounted && s.EndsSession || !f.storedTimes(s, &r, &x.facts) {
 		return nil
 	}
 	r.LooseEnd = s.EndsSession
@@ -79,12 +79,18 @@ func (f *File) addStored(s *nffile.Flow) error {
 	if !x.uncounted {
 		f.applyStoredRate(from, s.Rate, &r, &x)
 	}
-	return f.addExchange(from, r, &x)
+	t := traces{flows: s.Flows, firewall: s.FirewallEvent, isNATEvent: s.IsNATEvent, endsSession: s.EndsSession, hasOut: s.HasOut}
+	t.lacksTime = r.Untimed || s.StartMS == 0 || s.EndMS|s.EventMS == 0
+	return f.addNfdump(from, &r, &x, &t)
 }
 
 // storedExchange returns what a flow of nfcapd tells of both directions.
 func storedExchange(s *nffile.Flow) exchange {
 	x := exchange{packets: s.Packets, bytes: s.Bytes, direction: flow.DirectionUnknown}
+	if s.IsSFlow { // sfcapd counts whole frames
+		const ethernetBytes = 18 // header and checksum
+		x.bytes[0] -= min(x.bytes[0], ethernetBytes*x.packets[0])
+	}
 	x.flags[0] = s.TCPFlags
 	x.uncounted = s.Packets == [2]uint64{} && s.Bytes == [2]uint64{}
 	x.answered = s.Bytes[1] > 0
@@ -96,20 +102,26 @@ func storedExchange(s *nffile.Flow) exchange {
 }
 
 // storedTimes sets the times of a record, and reports whether they are possible.
-func (f *File) storedTimes(s *nffile.Flow, r *flow.Record) bool {
-	startMS := cmp.Or(s.StartMS, s.EventMS, s.EndMS)
-	endMS := cmp.Or(s.EndMS, startMS)
-	if later := max(startMS, endMS); later >= latestMS {
-		f.fault(impossibleTime, strconv.AppendUint(nil, later, 10))
+func (f *File) storedTimes(s *nffile.Flow, r *flow.Record, about *facts) bool {
+	endMS := cmp.Or(s.EndMS, s.EventMS, s.StartMS)
+	startMS := cmp.Or(s.StartMS, s.EventMS, endMS)
+	laterMS := max(startMS, endMS)
+	hasReceipt := s.ReceivedMS >= earliest && s.ReceivedMS < latestMS
+	switch {
+	case hasReceipt && (laterMS == 0 || laterMS >= latestMS):
+		dateByReceipt(r, int64(s.ReceivedMS))
+		return true
+	case laterMS >= latestMS:
+		f.fault(impossibleTime, strconv.AppendUint(nil, laterMS, 10))
 		return false
+	case hasReceipt:
+		about.receivedMS = int64(s.ReceivedMS)
 	}
+	about.isByRouter = true
 	r.StartMS = int64(startMS)
 	r.EndMS = int64(endMS)
-	switch {
-	case r.StartMS < earliest:
-		f.fault(unsetClock, timeText(r.StartMS))
-	case r.EndMS < r.StartMS:
-		f.fault(backwards, timeText(r.StartMS))
+	if why, isOdd := oddTimes(r, about); isOdd {
+		f.fault(why, timeText(r.StartMS))
 	}
 	return true
 }

@@ -62,7 +62,7 @@ func (f *File) exports() error {
 		from = f.orDefault(from)
 		f.counters.addRecords(records)
 		f.noteDecoded(from, records)
-		return f.emit(from, records)
+		return f.emit(from, records, nil)
 	})
 	for _, reason := range slices.Sorted(maps.Keys(count.Errors)) {
 		f.faults.all = append(f.faults.all, Fault{File: f.name, Reason: fmt.Sprintf("export packets or sets that could not be used: %s %d", reason, count.Errors[reason])})
@@ -72,7 +72,7 @@ func (f *File) exports() error {
 
 // packets assembles the packets of a capture into flows. Of a tunnel's packets the innermost counts.
 func (f *File) packets() error {
-	flows := meter.New(func(r flow.Record) error { return f.add(netip.Addr{}, r) })
+	flows := meter.New(func(r flow.Record) error { return f.add(netip.Addr{}, &r, facts{}) })
 	var stopped error // by emit
 	err := capture.Frames(f.in, f.name, func(link packet.Link, frame []byte, ms int64) error {
 		if h, ok := packet.ParseInner(link, frame, 0, f.transition); ok {

@@ -22,7 +22,7 @@ func (f *File) flow(v *values) error {
 		return nil
 	}
 	f.undoNAT(v, &r, from)
-	repeatMS, err := f.times(v, &r)
+	repeatMS, err := f.times(v, &r, &x.facts)
 	if err != nil {
 		return err
 	}
@@ -42,34 +42,40 @@ func (f *File) flow(v *values) error {
 	}
 	r.LooseEnd = endsSession(v[event])
 	r.Direction = meteringOf(v[metering])
-	return f.addExchange(from, r, &x)
+	if f.program == nfdump {
+		t := tracesOf(v)
+		return f.addNfdump(from, &r, &x, &t)
+	}
+	return f.addExchange(from, &r, &x)
 }
 
 // addExchange adds a record for each direction in which something was sent. The Direction of r is where
 // the exporter saw the source's packets.
-func (f *File) addExchange(from netip.Addr, r flow.Record, x *exchange) error {
+func (f *File) addExchange(from netip.Addr, r *flow.Record, x *exchange) error {
 	if x.uncounted {
 		r.Uncounted = true
 		f.uncounted++
 	}
 	isBiflow := x.answered && !x.silent
-	r.LooseEnd = r.LooseEnd || isBiflow
+	r.LooseEnd = r.LooseEnd || isBiflow && !x.roles[0].isOpen()
 	if !x.silent {
 		r.Packets, r.Bytes, r.TCPFlags = x.packets[0], x.bytes[0], x.flags[0]
 		if x.direction != flow.DirectionUnknown {
 			r.Direction = x.direction
 		}
-		if err := f.addLine(from, r); err != nil {
+		x.facts.role = x.roles[0]
+		if err := f.addLine(from, r, x.facts); err != nil {
 			return err
 		}
 	}
 	if !x.answered {
 		return nil
 	}
-	r.Src, r.Dst, r.SrcPort, r.DstPort = r.Dst, r.Src, r.DstPort, r.SrcPort
-	r.InIf, r.OutIf = r.OutIf, r.InIf
+	turn(r)
+	r.LooseEnd = r.LooseEnd || isBiflow
 	r.Packets, r.Bytes, r.TCPFlags, r.Direction = x.packets[1], x.bytes[1], x.flags[1], opposite(x.direction)
-	return f.addLine(from, r)
+	x.facts.role = x.roles[1]
+	return f.addLine(from, r, x.facts)
 }
 
 // isConnection reports whether a line tells of a connection, and not of something that
@@ -173,14 +179,8 @@ const earliest = 631_152_000_000
 
 // times finds when the flow began and ended. It counts whatever its clock says, but not
 // if its date can be read in two ways. repeatMS is how much later the flow may also have been.
-func (f *File) times(v *values, r *flow.Record) (repeatMS int64, err error) {
-	from, to := v[begin], v[end]
-	if isUnset(to) && from != nil {
-		to = nil
-	}
-	if v[logged] != nil && isUnset(from) && isUnset(to) {
-		from, to = v[logged], nil
-	}
+func (f *File) times(v *values, r *flow.Record, about *facts) (repeatMS int64, err error) {
+	from, to, isReceipt := v.span()
 	var known, ok bool
 	if from != nil {
 		r.StartMS, known, err = f.dates.parse(from)
@@ -210,7 +210,14 @@ func (f *File) times(v *values, r *flow.Record) (repeatMS int64, err error) {
 	if known && v[uptime] != nil {
 		v.applyUptimes(r)
 	}
-	f.doubtTimes(r, from, known, to != nil && !ok)
+	switch {
+	case !known, f.program.biflow:
+	case !isReceipt:
+		f.readReceipt(v, about, repeatMS)
+	case v[begin] != nil || v[end] != nil: // else the collector keeps no others, as Akvorado
+		dateByReceipt(r, r.StartMS)
+	}
+	f.doubtTimes(r, about, from, known, to != nil && !ok)
 	return repeatMS, nil
 }
 
@@ -233,28 +240,20 @@ func (v *values) applyUptimes(r *flow.Record) {
 
 // doubtTimes notes what is wrong with the times of a record, which its line has as text, unless
 // that is noted already.
-func (f *File) doubtTimes(r *flow.Record, text []byte, known, noted bool) {
+func (f *File) doubtTimes(r *flow.Record, about *facts, text []byte, known, noted bool) {
 	if f.dates.guessed != 0 {
 		f.fault(f.dates.guessed, text)
 		f.dates.guessed = 0
 	}
-	switch {
+	switch why, isOdd := oddTimes(r, about); {
 	case noted:
 	case text == nil:
 		f.fault(noTime, nil)
 	case !known:
 		f.fault(badTime, text)
-	case r.StartMS < earliest:
-		f.fault(unsetClock, text)
-	case r.EndMS < r.StartMS:
-		f.fault(backwards, text)
+	case isOdd:
+		f.fault(why, text)
 	}
-}
-
-// isUnset reports whether a time is missing, or what programs write for one that they lack.
-func isUnset(b []byte) bool {
-	return len(b) == 0 || (b[0] == '0' || b[0] == '-') && len(bytes.Trim(b, "0-:. ")) == 0 ||
-		len(b) >= 19 && string(b[:10]) == "1970-01-01" && len(bytes.Trim(b[14:], "0:.Z")) == 0 // in any time zone
 }
 
 // lasted returns the duration of a line in milliseconds, 0 if it has none.

@@ -26,12 +26,13 @@ var ErrDates = errors.New("the order of day and month is ambiguous: pass --dates
 
 // dates read the times of a file.
 type dates struct {
-	order   DateOrder
-	excel   bool   // a small number counts days, as spreadsheets do
-	halfDay bool   // hours go to 12, without AM or PM
-	guessed reason // noHalf or noDate, if the last time needed a guess
-	undated int64  // the last time that had no date
-	zone    zone
+	order    DateOrder
+	excel    bool   // a small number counts days, as spreadsheets do
+	halfDay  bool   // hours go to 12, without AM or PM
+	guessed  reason // noHalf or noDate, if the last time needed a guess
+	undated  int64  // the last time that had no date
+	zone     zone
+	anyLocal bool // a time has stated no zone
 	// repeatMS is how much later the last time may also be, because clocks were changed; usually 0.
 	repeatMS int64
 }

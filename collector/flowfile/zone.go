@@ -31,6 +31,7 @@ func (d *dates) instant(clockMS int64, stated string) int64 {
 	if offsetMS, ok := offsetOf(stated); ok {
 		return clockMS - offsetMS
 	}
+	d.anyLocal = true
 	z := &d.zone
 	if z.ask == nil || clockMS < earliest { // a clock that nobody has set has no zone
 		return clockMS

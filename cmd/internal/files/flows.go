@@ -1,7 +1,6 @@
 package files
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/collector/probe"
 	"github.com/flowhound/flowhound/collector/seeds"
@@ -34,6 +34,7 @@ type flowFiles struct {
 	sources    *sources
 	weaknesses []weakness
 	notes      []string
+	doubts     []clock.Doubt
 
 	said    []string           // what each was taken for
 	labeled map[flow.Addr]bool // bots
@@ -46,16 +47,20 @@ type flowFiles struct {
 
 // read is a [replay.Exports]. A damaged file counts up to the damage, and does not keep the others
 // from being read.
-func (f *flowFiles) read(add func(netip.Addr, []flow.Record) error) error {
+func (f *flowFiles) read(add func(netip.Addr, []flow.Record) error) (err error) {
+	repairs := flowfile.NewRepairs(add)
+	defer func() { err = errors.Join(err, repairs.Close()) }()
 	for _, path := range f.paths {
-		if err := f.readFile(path, add); err != nil {
+		if err := f.readFile(path, repairs); err != nil {
 			return err
 		}
 	}
-	return nil
+	routers, err := repairs.Finish()
+	f.noteRepairs(routers)
+	return err
 }
 
-func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) {
+func (f *flowFiles) readFile(path string, repairs *flowfile.Repairs) error {
 	in, err := openInput(f.cmd, path)
 	if err != nil {
 		return err
@@ -81,12 +86,7 @@ func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) 
 	file.SetRepeats(&f.repeats)
 	file.SetSender(f.names.sender)
 	f.sources.configure(file, path)
-	err = file.ReadByExporter(func(exporter netip.Addr, records []flow.Record) error {
-		if f.sources.admit(exporter, records) {
-			failed = cmp.Or(failed, add(exporter, records))
-		}
-		return failed
-	})
+	err = file.ReadInto(repairs, f.sources.admit)
 	progress.Done()
 	for _, fault := range file.Faults() {
 		fmt.Fprintln(f.cmd.ErrOrStderr(), fault)
@@ -100,7 +100,7 @@ func (f *flowFiles) readFile(path string, add flowfile.EmitFrom) (failed error) 
 	}
 	maps.Copy(f.labeled, file.Bots())
 	f.said, f.damaged = append(f.said, file.String()), errors.Join(f.damaged, err)
-	return failed
+	return repairs.Err()
 }
 
 // newFlowFile returns the flows of a file or of a directory, and a meter of how far they have been read.
@@ -175,7 +175,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		members = members.withHolders(&r.Holders, files.note)
 	}
 	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said, notes: files.notes}
-	g.names = names{table: held.table, holders: r.Holders}
+	g.names = names{table: held.table, holders: r.Holders, doubts: files.doubts}
 	g.scoreboard = board
 	g.weaknesses = files.sources.addWeaknesses(files.weaknesses, r.Weaknesses)
 	if w, ok := unprovenReplies(g); ok {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/graph"
@@ -38,6 +39,7 @@ type names struct {
 	table    *subscribers.Table // nil without subscribers
 	holders  replay.Holders
 	evidence map[flow.Addr]*flow.Evidence // by subscriber
+	doubts   []clock.Doubt                // about the routers' clocks
 }
 
 // takeEvidence finds each subscriber's evidence flow: that of its heaviest finding, or else that of its
@@ -100,6 +102,9 @@ func (n *names) account(host flow.Addr) account {
 		answer := holder.Check(n.table, host.NetIP(), a.NetIP(), f, time.Time{})
 		found.Session = answer.Session
 		found.Attribution = answer.Verdict
+		if answer.Verdict == holder.Confirmed && n.dependsOnClock(host, a, f) {
+			found.Attribution = holder.Unconfirmed
+		}
 	}
 	return found
 }

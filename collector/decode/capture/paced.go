@@ -9,11 +9,7 @@ import (
 )
 
 const (
-	// pacedMS is for how long an exporter's clock must run at the pace of the capture's timestamps,
-	// and paceToleranceMS by how much the two may differ then.
-	pacedMS         = 5000
-	paceToleranceMS = 2000
-	// mostHeldBytes bounds the datagrams that wait for that decision; heldOverhead is what each
+	// mostHeldBytes bounds the datagrams that wait until the pace is known; heldOverhead is what each
 	// counts for besides its payload.
 	mostHeldBytes = 64 << 20
 	heldOverhead  = 128
@@ -56,7 +52,7 @@ func (p *pace) hold(d captured) (isPaced, isDecided bool) {
 	}
 	elapsedMS := now.capturedMS - first.capturedMS
 	driftMS := now.exportMS - first.exportMS - elapsedMS
-	return max(driftMS, -driftMS) <= paceToleranceMS, elapsedMS >= pacedMS
+	return clock.Pace(elapsedMS, driftMS)
 }
 
 // take decodes a datagram, or holds it back until the pace is known.

@@ -6,7 +6,8 @@
 // Delay only lowers such a sample, so the offset is the highest recent one.
 //
 // [Clock.Read] takes each message's export time, and [Clock.Correct] then takes its records. [Own]
-// says when the collector's clock is itself in doubt. All times are in milliseconds.
+// says when the collector's clock is itself in doubt. [Survey] measures a clock by stored flows, which
+// have no export time. All times are in milliseconds.
 package clock
 
 import "math"
@@ -89,8 +90,7 @@ func (c *Clock) measure(r *Reading) (skewMS int64, fault Fault) {
 		r.exportMS = r.receivedMS
 		return 0, faultOfReceiveTime(r.receipt)
 	}
-	isReplay := r.receipt.Recorded && !within(r.apparentSkewMS(), mostSkew)
-	if isReplay {
+	if r.receipt.Recorded && IsReplay(r.exportMS, r.receivedMS) {
 		return 0, None
 	}
 	if fault = c.offset.take(r); fault != None {

@@ -13,17 +13,23 @@ type Flow struct {
 	Translated Ends // what a NAT made of the ends
 	// StartMS, EndMS and EventMS are Unix milliseconds. Events of a NAT or a firewall may have only the last.
 	StartMS, EndMS, EventMS uint64
-	// Packets and Bytes are what the source sent, and what came back. nfcapd has multiplied them by Rate.
+	ReceivedMS              uint64 // by the collector
+	// Packets and Bytes are the IN and the OUT counters. nfcapd has multiplied them by Rate.
 	Packets, Bytes [2]uint64
 	// Rate is the sampling rate 1:Rate, 0 if the file does not tell it.
-	Rate        uint32
-	Exporter    netip.Addr // the sender of the export packet
-	InIf, OutIf uint32
-	Direction   uint8 // [flow.Ingress], [flow.Egress] or [flow.DirectionUnknown]
-	Proto       uint8
-	TCPFlags    uint8
+	Rate          uint32
+	Exporter      netip.Addr // the sender of the export packet
+	InIf, OutIf   uint32
+	Direction     uint8 // [flow.Ingress], [flow.Egress] or [flow.DirectionUnknown]
+	Proto         uint8
+	TCPFlags      uint8
+	FirewallEvent uint8  // IPFIX element 233
+	Flows         uint64 // that the record sums up; only one with OUT counters tells
 
 	HasAddresses bool
+	HasOut       bool // the record has OUT counters, which may be 0
+	IsNATEvent   bool
+	IsSFlow      bool
 	IsTranslated bool // the record has some part of Translated
 	EndsSession  bool // it is the event of a NAT or a firewall that deletes a session
 }
@@ -59,7 +65,8 @@ var leastSizes = [...]int{
 
 const (
 	flowHeaderSize = 8
-	flagSampled    = 2 // nfcapd has applied a sampler to the counts
+	flagSampled    = 2    // nfcapd has applied a sampler to the counts
+	versionSFlow   = 0x80 // a bit of the version
 	// natWithVRFsSize is the size of natExtension in early files, which have two VRFs before the pool.
 	natWithVRFsSize = 24
 	// firewallDeleted is a value of IPFIX element 233.
@@ -75,6 +82,7 @@ func (f *Flow) decode(body []byte, known samplers) error {
 	count := le.Uint16(body)
 	exporter := le.Uint16(body[4:])
 	isSampled := body[6]&flagSampled != 0
+	f.IsSFlow = body[7]&versionSFlow != 0
 	extensions := body[flowHeaderSize:]
 	for range count {
 		kind, b, rest, ok := cut(extensions)
@@ -107,6 +115,8 @@ func (f *Flow) decodeExtension(kind uint16, b []byte) {
 		f.OutIf = le.Uint32(b[4:])
 		f.Direction = directionOf(b[10])
 	case replyExtension:
+		f.HasOut = true
+		f.Flows = le.Uint64(b)
 		f.Packets[1] = le.Uint64(b[8:])
 		f.Bytes[1] = le.Uint64(b[16:])
 	case exporter4Extension:
@@ -114,8 +124,10 @@ func (f *Flow) decodeExtension(kind uint16, b []byte) {
 	case exporter6Extension:
 		f.Exporter = address6(b).NetIP()
 	case firewallExtension:
+		f.FirewallEvent = b[14]
 		f.decodeEvent(b, b[14] == firewallDeleted)
 	case natExtension:
+		f.IsNATEvent = true
 		f.decodeEvent(b, isNATDeletion(b))
 	case translated4Extension:
 		f.Translated.setAddresses(address4(b), address4(b[4:]))
@@ -133,6 +145,7 @@ func (f *Flow) decodeExtension(kind uint16, b []byte) {
 func (f *Flow) decodeGeneric(b []byte) {
 	f.StartMS = le.Uint64(b)
 	f.EndMS = le.Uint64(b[8:])
+	f.ReceivedMS = le.Uint64(b[16:])
 	f.Packets[0] = le.Uint64(b[24:])
 	f.Bytes[0] = le.Uint64(b[32:])
 	f.SrcPort = le.Uint16(b[40:])

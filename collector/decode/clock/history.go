@@ -1,0 +1,171 @@
+package clock
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/flowhound/flowhound/internal/flow"
+)
+
+// History is what a [Survey] shows of an exporter's clock.
+type History struct {
+	// Settings are in the order of time. There is none if the flows never kept pace with their receipt.
+	Settings []Setting
+	Doubts   []Doubt
+	// IsFastReplay says that the receive times tell nothing about the flows.
+	IsFastReplay bool
+}
+
+// Setting is the error of a clock from one step to the next.
+type Setting struct {
+	SinceMS int64 // receive time; the first setting holds before it too
+	SkewMS  int64 // to subtract from flow times
+}
+
+// Doubt says that the flows which end between two corrected times may have been OffMS later.
+type Doubt struct {
+	FromMS, ToMS, OffMS int64
+	Cause               Cause
+}
+
+// Cause is the reason for a [Doubt].
+type Cause uint8
+
+// The causes.
+const (
+	Imprecise Cause = iota // the skew is known only up to the age of the flows
+	Late                   // a slow clock, or long timeouts or a backlog
+	Replayed               // a wrong clock, or a replay
+)
+
+// History judges the flows so far.
+func (s *Survey) History() History {
+	minutes := slices.SortedFunc(maps.Values(s.minutes), func(a, b *arrivals) int { return cmp.Compare(a.minute, b.minute) })
+	of, levels := levelsOf(minutes)
+	highestMS := int64(math.MinInt64)
+	for _, l := range levels {
+		if l.isPaced && !l.isReplay() {
+			highestMS = max(highestMS, l.leadMS)
+		}
+	}
+	var h History
+	var set *level    // of the last setting
+	var wentBack bool // the flow times have, since the last minute of set
+	for i, l := range of {
+		if i > 0 && minutes[i].newestMS() < minutes[i-1].newestMS()-mostAge {
+			wentBack = true
+		}
+		if l.isSetting(highestMS) && l.replaces(set, wentBack) {
+			set = l
+			wentBack = false
+			h.set(minutes[i].minute*minute, l.skewMS())
+		}
+	}
+	h.IsFastReplay = len(h.Settings) == 0 && slices.ContainsFunc(levels, (*level).isFastReplay)
+	if h.IsFastReplay {
+		return h
+	}
+	for _, l := range levels {
+		h.doubt(l)
+	}
+	return h
+}
+
+// newestMS returns about when the newest flows ended, by their own clock.
+func (a *arrivals) newestMS() int64 { return a.last.second*second + a.leadMS() }
+
+// isSetting reports whether a level can be that of a clock. highestMS is the highest lead of all that can.
+func (l *level) isSetting(highestMS int64) bool {
+	switch {
+	case !l.isPaced, l.isReplay():
+		return false
+	case IsOnTime(l.leadMS, 0), !within(l.leadMS, mostSkew): // no timeout gives these
+		return true
+	}
+	return l.leadMS == highestMS || !l.isFleeting()
+}
+
+// replaces reports whether a level that follows a setting, which may be nil, is a step and no delay.
+func (l *level) replaces(set *level, wentBack bool) bool {
+	if set == nil || l.leadMS >= set.leadMS || IsOnTime(l.leadMS, 0) {
+		return true
+	}
+	// A queue keeps the order of flows, however long it gets.
+	return wentBack && set.skewMS()-l.leadMS >= mostDelay
+}
+
+func (h *History) set(sinceMS, skewMS int64) {
+	if n := len(h.Settings); n == 0 || h.Settings[n-1].SkewMS != skewMS {
+		h.Settings = append(h.Settings, Setting{SinceMS: sinceMS, SkewMS: skewMS})
+	}
+}
+
+// at returns the index of the setting at a receive time.
+func (h *History) at(receivedMS int64) int {
+	next := sort.Search(len(h.Settings), func(i int) bool { return h.Settings[i].SinceMS > receivedMS })
+	return max(next-1, 0)
+}
+
+// doubt notes what the settings leave open about the flows of a level.
+func (h *History) doubt(l *level) {
+	fromMS, toMS := l.minutes[0].minute*minute, (l.minutes[len(l.minutes)-1].minute+1)*minute
+	isCorrected := len(h.Settings) > 0 && !l.isReplay()
+	var skewMS int64
+	if isCorrected {
+		skewMS = h.Settings[h.at(fromMS)].SkewMS
+	}
+	restMS := l.leadMS - skewMS
+	d := Doubt{FromMS: fromMS + restMS - mostAge, ToMS: toMS + restMS, OffMS: -restMS}
+	switch {
+	case skewMS == 0 && isFresh(restMS, 0):
+		return
+	case restMS == 0: // as if the newest flows had been exported at once
+		d.OffMS = -usualAge
+	case IsOnTime(restMS, 0):
+	case isCorrected && l.isFleeting() && fromMS != h.Settings[0].SinceMS: // the minutes around it vouch for the clock
+		return
+	case isCorrected && restMS < 0:
+		d.Cause = Late
+	default:
+		d.Cause = Replayed
+	}
+	h.Doubts = append(h.Doubts, d)
+}
+
+// Correct moves a stored flow to the collector's clock, and sets [flow.Marks.Untimed] if its time cannot be
+// trusted, as [Clock.Correct] does. It returns what it has subtracted.
+func (h *History) Correct(r *flow.Record, receivedMS int64) (skewMS int64) {
+	if len(h.Settings) == 0 || IsReplay(r.EndMS, receivedMS) {
+		return 0
+	}
+	skewMS, isSure := h.skewOf(r.EndMS, receivedMS)
+	r.StartMS -= skewMS
+	r.EndMS -= skewMS
+	isTooFar := !within(skewMS, mostSkew) && skewMS%wrap != 0
+	if !isSure || isTooFar {
+		r.Untimed = true
+	}
+	return skewMS
+}
+
+// skewOf returns the error of the clock that has dated a flow.
+func (h *History) skewOf(endMS, receivedMS int64) (skewMS int64, isSure bool) {
+	skewMS = h.Settings[h.at(receivedMS)].SkewMS
+	if IsOnTime(endMS-skewMS, receivedMS) {
+		return skewMS, true
+	}
+	// Around a step, flows of both clocks arrive.
+	near := h.Settings[h.at(receivedMS-mostDelay) : h.at(receivedMS+mostAge)+1]
+	for _, s := range near {
+		if IsOnTime(endMS-s.SkewMS, receivedMS) {
+			return s.SkewMS, true
+		}
+	}
+	if IsOnTime(endMS, receivedMS) { // several clocks can share an exporter's address
+		return 0, true
+	}
+	return skewMS, len(near) == 1 && !IsAhead(endMS-skewMS, receivedMS)
+}
