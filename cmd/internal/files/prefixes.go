@@ -1,11 +1,14 @@
 package files
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/netip"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/flowhound/flowhound/internal/config"
@@ -54,8 +57,62 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// parsePrefixes returns the prefixes of a list, which must have at least one.
-func parsePrefixes(list string) ([]netip.Prefix, error) {
+// The beginnings of the two outputs of flowhound customers.
+var (
+	yamlProposal = regexp.MustCompile(`(?m)^collector:`)
+	jsonProposal = regexp.MustCompile(`^\s*\{`)
+)
+
+// parsePrefixes returns the prefixes of a list or of the output of flowhound customers. There must be at least one.
+func parsePrefixes(text string) ([]netip.Prefix, error) {
+	parse := parseList
+	switch {
+	case jsonProposal.MatchString(text):
+		parse = parseJSONProposal
+	case yamlProposal.MatchString(text):
+		parse = parseYAMLProposal
+	}
+	prefixes, err := parse(text)
+	if err != nil {
+		return nil, cmp.Or(textfile.WhyNotText([]byte(text)), err)
+	}
+	if len(prefixes) == 0 {
+		return nil, errors.New("no prefix in the list")
+	}
+	return prefixes, nil
+}
+
+func parseYAMLProposal(text string) ([]netip.Prefix, error) {
+	var proposal struct {
+		Collector struct {
+			Customers []config.Prefix `yaml:"customers"`
+		} `yaml:"collector"`
+	}
+	if err := config.Parse("YAML", []byte(text), &proposal); err != nil {
+		return nil, fmt.Errorf("want only collector.customers, as flowhound customers prints it (a whole configuration needs --config): %w", err)
+	}
+	return plainPrefixes(proposal.Collector.Customers), nil
+}
+
+func parseJSONProposal(text string) ([]netip.Prefix, error) {
+	var proposal struct {
+		Prefixes []struct {
+			Prefix string `json:"prefix"`
+		} `json:"prefixes"`
+	}
+	if err := json.Unmarshal([]byte(text), &proposal); err != nil {
+		return nil, fmt.Errorf("want JSON as flowhound customers prints it: %w", err)
+	}
+	prefixes := make([]config.Prefix, len(proposal.Prefixes))
+	for i, proposed := range proposal.Prefixes {
+		if err := prefixes[i].UnmarshalText([]byte(proposed.Prefix)); err != nil {
+			return nil, err
+		}
+	}
+	return plainPrefixes(prefixes), nil
+}
+
+func parseList(list string) ([]netip.Prefix, error) {
 	var prefixes []netip.Prefix
 	for _, item := range listItems(list) {
 		for text := range strings.FieldsSeq(item) {
@@ -65,9 +122,6 @@ func parsePrefixes(list string) ([]netip.Prefix, error) {
 			}
 			prefixes = append(prefixes, p.Prefix)
 		}
-	}
-	if len(prefixes) == 0 {
-		return nil, errors.New("no prefix in the list")
 	}
 	return prefixes, nil
 }
