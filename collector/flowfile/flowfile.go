@@ -162,7 +162,7 @@ func (f *File) ReadInto(repairs *Repairs, admit Admit) error {
 	if len(begin) == 0 {
 		return fmt.Errorf("%s: the file is empty", f.name)
 	}
-	return errors.Join(f.text(), f.releaseBlocks(), f.flush())
+	return errors.Join(f.textOrBinary(), f.releaseBlocks(), f.flush())
 }
 
 // String says what the file was taken for and how much was in it.

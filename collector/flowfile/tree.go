@@ -3,13 +3,14 @@ package flowfile
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"github.com/flowhound/flowhound/collector/flowfile/internal/nffile"
+	"github.com/flowhound/flowhound/internal/filetree"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -25,14 +26,29 @@ type tree struct {
 // NewTree returns all of nfcapd's files in a directory and below it as one file. Like nfdump -R, it follows
 // symbolic links, and leaves out nfcapd.current.*, which nfcapd still writes.
 func NewTree(dir string) (*File, error) {
+	paths, err := filesBelow(dir)
+	if err != nil {
+		return nil, err
+	}
+	return treeOf(dir, paths)
+}
+
+// filesBelow returns the files of a directory that may have finished flows.
+func filesBelow(dir string) ([]string, error) {
+	if _, err := os.Stat(dir); err != nil {
+		return nil, err
+	}
+	paths, err := filetree.Walk(dir)
+	return slices.DeleteFunc(paths, isUnfinished), err
+}
+
+// treeOf returns some files of a directory as one file.
+func treeOf(dir string, paths []string) (*File, error) {
 	f, err := New(strings.NewReader(""), dir)
 	if err != nil {
 		return nil, err
 	}
-	f.tree = new(tree)
-	if err := f.tree.add(dir, map[string]bool{}); err != nil {
-		return nil, err
-	}
+	f.tree = &tree{paths: paths}
 	return f, nil
 }
 
@@ -43,55 +59,6 @@ func (f *File) Progress() (done, total int64) {
 		return 0, 0
 	}
 	return f.tree.done.Load(), int64(len(f.tree.paths))
-}
-
-// add adds a file, or those below a directory. seen has the real paths so far, so that links neither
-// loop nor count a file twice.
-func (t *tree) add(path string, seen map[string]bool) error {
-	target, err := realPath(path)
-	if err != nil || seen[target] {
-		return err
-	}
-	seen[target] = true
-	info, err := os.Stat(path)
-	if err != nil {
-		return err
-	}
-	if info.Mode().IsRegular() {
-		t.paths = append(t.paths, path)
-	}
-	if !info.IsDir() {
-		return nil
-	}
-	entries, err := os.ReadDir(path)
-	if err != nil {
-		return err
-	}
-	for _, entry := range entries {
-		if isLeftOut(entry) {
-			continue
-		}
-		if err := t.add(filepath.Join(path, entry.Name()), seen); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func realPath(path string) (string, error) {
-	absolute, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	return filepath.EvalSymlinks(absolute)
-}
-
-// isLeftOut reports whether an entry of a directory has no finished flows.
-func isLeftOut(entry fs.DirEntry) bool {
-	name := entry.Name()
-	isHidden := strings.HasPrefix(name, ".") // as nfcapd's .nfstat, and the parts of rsync
-	isOpen := strings.HasPrefix(name, "nfcapd.current")
-	return isHidden || isOpen || name == "lost+found"
 }
 
 // readTree reads all files. A damaged one counts up to the damage, and does not keep the others from being read.
@@ -120,6 +87,10 @@ func (f *File) readTree() error {
 }
 
 func (f *File) readTreeFile(path string) error {
+	if !mayBeNfcapds(path) {
+		f.fault(otherFile, []byte(filepath.Base(path)))
+		return nil
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("%w: %w", nffile.ErrUnreadable, err)
@@ -128,12 +99,6 @@ func (f *File) readTreeFile(path string) error {
 	in, err := textfile.Open(file)
 	if err != nil {
 		return fmt.Errorf("%s: %w: %w", path, nffile.ErrUnreadable, err)
-	}
-	begin, _ := in.Peek(2) // an error comes again when the file is read
-	hasNfcapdName := strings.HasPrefix(filepath.Base(path), "nfcapd.")
-	if !nffile.Is(begin) && !hasNfcapdName {
-		f.fault(otherFile, []byte(filepath.Base(path)))
-		return nil
 	}
 	f.tree.found++
 	return f.readNfcapd(&f.tree.reader, in, path)

@@ -31,6 +31,7 @@ type flowFiles struct {
 	cmd   *cobra.Command
 	paths []string
 
+	selection  *flowfile.Selection
 	sources    *sources
 	weaknesses []weakness
 	notes      []string
@@ -50,7 +51,11 @@ type flowFiles struct {
 func (f *flowFiles) read(add func(netip.Addr, []flow.Record) error) (err error) {
 	repairs := flowfile.NewRepairs(add)
 	defer func() { err = errors.Join(err, repairs.Close()) }()
-	for _, path := range f.paths {
+	f.selection = flowfile.Select(f.paths)
+	for _, note := range f.selection.Notes {
+		f.note(note)
+	}
+	for _, path := range f.selection.Paths {
 		if err := f.readFile(path, repairs); err != nil {
 			return err
 		}
@@ -66,7 +71,7 @@ func (f *flowFiles) readFile(path string, repairs *flowfile.Repairs) error {
 		return err
 	}
 	defer in.Close()
-	file, meter, err := newFlowFile(in, path)
+	file, meter, err := f.newFlowFile(in, path)
 	if err != nil {
 		f.damaged = errors.Join(f.damaged, err)
 		return nil
@@ -104,9 +109,9 @@ func (f *flowFiles) readFile(path string, repairs *flowfile.Repairs) error {
 }
 
 // newFlowFile returns the flows of a file or of a directory, and a meter of how far they have been read.
-func newFlowFile(in io.Reader, path string) (*flowfile.File, cli.Meter, error) {
+func (f *flowFiles) newFlowFile(in io.Reader, path string) (*flowfile.File, cli.Meter, error) {
 	if info, err := os.Stat(path); path != "-" && err == nil && info.IsDir() {
-		file, err := flowfile.NewTree(path)
+		file, err := f.selection.Tree(path)
 		return file, file.Progress, err
 	}
 	file, err := flowfile.New(in, path)
