@@ -49,6 +49,9 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
                    protocol, packets, bytes, tcp_flags
   edge list        "src dst" on each line, numbers or addresses; must be the only file
 
+Beside nfcapd's files, checksums, copies and unfinished files are skipped. Of NfSen's
+profiles-data, only the profile "live" is read. Extract a tar archive first.
+
 The flows of all files are merged into one graph in time order. There is no learning period.
 Invalid lines are skipped and reported with their line number. If the files label their
 bots, the output ends with the detection accuracy.
@@ -68,7 +71,8 @@ are kept, and belong to the only entry if there is just one.
 address of its evidence flow, with its name; JSON and CSV have the fields "subscriber" and
 "session". The name is RADIUS's User-Name or DHCP's hardware address, unless --config chooses
 another. Flows that two holders fit are dropped. nfdump, pmacct and others print local times
-without a zone: give it with --timezone, or only static lines are applied.
+without a zone: give it with --timezone, or only static lines are applied. A directory such as
+FreeRADIUS's radacct, or a pattern in quotes, stands for all detail files in it, in time order.
 
 --reports compares the findings with the reports of Shadowserver or a CERT. The scoreboard counts
 the hosts that only the reports have, those that only FlowHound finds, and both. It says how many
@@ -106,6 +110,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
   nfdump -R /var/cache/nfdump -o json | flowhound detect - --sampling 1000 --customers prefixes.txt
   flowhound detect conn.log --c2 feodo.csv --exempt spam=192.0.2.25
   flowhound detect export.pcap --subscribers detail-20260114.gz --subscribers lines.csv
+  flowhound detect export.pcap --subscribers 'radacct/*/detail-2026011[345]*'
   flowhound detect flows.json --customers prefixes.txt --reports event4_sinkhole.csv
   flowhound detect conn.log --families known.txt
   flowhound detect --edges links.txt --top 20`,
@@ -115,12 +120,12 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 	families := cmd.Flags().String("families", "", "`file` of bots with a known malware family, \"address family\" on each line; lists the hosts that behave like them")
 	dates := cmd.Flags().String("dates", "", "how to read dates such as 01/02/2024: `day-first|month-first`")
 	zone := cmd.Flags().String("timezone", "", "`zone` of the flows' times that state none, such as Europe/Berlin, UTC, Local or +05:30; accounting and leases need it")
-	customers := cmd.Flags().StringArray("customers", nil, "your subscribers' `prefixes`, separated by commas or one per line, or a file of them: drops inbound probes, as collector.customers does")
+	customers := cmd.Flags().StringArray("customers", nil, "your subscribers' `prefixes`, separated by commas or one per line, or a file of them, such as the output of flowhound customers: drops inbound probes, as collector.customers does")
 	configFile := cmd.Flags().StringP("config", "c", "", "apply the settings of an appliance's configuration `file` (YAML)")
 	sampling := cmd.Flags().Int("sampling", 0, "the routers sample 1 in `N` packets, where the files state no rate; 1 means unsampled")
 	cmd.Flags().StringArrayVar(&f.c2, "c2", nil, "`file` of C2 servers, read like a feed with the role c2; flags the hosts that connect to them; may be repeated")
 	cmd.Flags().StringArrayVar(&f.reports, "reports", nil, "`file` or folder of abuse reports, read like a feed with the role infected; adds the scoreboard; may be repeated")
-	cmd.Flags().StringArrayVar(&f.subscribers, "subscribers", nil, "`file` that says who held which address: FreeRADIUS's detail file, leases of Kea or ISC dhcpd, or a CSV of prefix and name; may be repeated")
+	cmd.Flags().StringArrayVar(&f.subscribers, "subscribers", nil, "`file` that says who held which address: FreeRADIUS's detail file or a directory of them, leases of Kea or ISC dhcpd, or a CSV of prefix and name; may be repeated")
 	exempt := cmd.Flags().StringArray("exempt", nil, "`kind=prefixes`: hosts to exempt from one kind of finding, as in spam=192.0.2.25,192.0.2.26 or spam=subscriber:alice; may be repeated")
 	cmd.Flags().DurationVar(&f.slice, "slice", 0, "`length` of a slice, as in the configuration (default 5m; 10s for files that cover less than 15 minutes)")
 	transitionRules := addTransitionFlags(cmd)

@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
+	"github.com/flowhound/flowhound/cmd/internal/radacct"
 	"github.com/flowhound/flowhound/collector/pseudonym"
 	"github.com/flowhound/flowhound/collector/subscribers"
 	"github.com/flowhound/flowhound/collector/subscribers/kea"
 	"github.com/flowhound/flowhound/collector/subscribers/lines"
 	"github.com/flowhound/flowhound/collector/subscribers/radius"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/internal/filetree"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -47,16 +50,11 @@ func (f *graphFlags) readSubscribers(notes io.Writer) (a accounts, missing, err 
 		return accounts{}, nil, nil
 	}
 	a = accounts{table: subscribers.New(pseudonym.Namer{}, replay.HostBits), radiusName: cfg.RADIUS.Name, keaName: cfg.Kea.Name, notes: notes}
-	for _, path := range f.subscribers {
-		if path == "" {
-			return accounts{}, nil, errors.New("--subscribers: want a file")
-		}
-		if err := a.readFile(path); err != nil {
-			return accounts{}, nil, fmt.Errorf("--subscribers: %w", err)
-		}
+	if err := a.readAll(f.subscribers); err != nil {
+		return accounts{}, nil, fmt.Errorf("--subscribers: %w", err)
 	}
 	if cfg.Lines != "" {
-		missing = a.readFile(cfg.Lines)
+		missing = a.readAll([]string{cfg.Lines})
 	}
 	for _, path := range cfg.Kea.Files {
 		missing = errors.Join(missing, a.readKea(path))
@@ -71,15 +69,68 @@ func (f *graphFlags) readSubscribers(notes io.Writer) (a accounts, missing, err 
 	return a, missing, nil
 }
 
-func (a *accounts) readFile(path string) error {
+// readAll reads files, directories and patterns. The detail files among them are read together, at the end.
+func (a *accounts) readAll(paths []string) error {
+	var details radacct.Set
+	defer details.Close()
+	var toSearch []string
+	for _, path := range paths {
+		if path == "" {
+			return errors.New("want a file")
+		}
+		if places := placesToSearch(path); places != nil {
+			toSearch = append(toSearch, places...)
+			continue
+		}
+		if err := a.readFile(path, &details); err != nil {
+			return err
+		}
+	}
+	if err := details.AddFound(toSearch); err != nil {
+		return err
+	}
+	return a.readDetails(&details)
+}
+
+// placesToSearch returns a directory, or the matches of a pattern. For a file it returns nil.
+func placesToSearch(path string) []string {
+	switch {
+	case filetree.IsDir(path):
+		return []string{path}
+	case exists(path):
+		return nil
+	}
+	matches, _ := filepath.Glob(path) // a bad pattern is a file that is missing
+	return matches
+}
+
+func (a *accounts) readDetails(details *radacct.Set) error {
+	if err := details.Read(a.radiusName, a.add); err != nil {
+		return err
+	}
+	for _, warning := range details.Warnings() {
+		fmt.Fprintln(a.notes, warning)
+	}
+	if paths := details.Paths(); len(paths) > 0 {
+		a.endFile(filetree.Names(paths), nil)
+	}
+	return nil
+}
+
+// readFile reads leases or static lines. A detail file is only added to details.
+func (a *accounts) readFile(path string, details *radacct.Set) error {
 	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
+	text, head, err := openWithHead(file)
+	if err == nil && radius.IsDetail(head) {
+		details.Add(file, text)
+		return nil
+	}
 	defer file.Close()
-	text, err := textfile.Open(file)
 	if err == nil {
-		err = a.read(path, text)
+		err = a.read(path, text, head)
 	}
 	err = a.warnOfFaults(path, err)
 	a.endFile(path, err)
@@ -98,20 +149,29 @@ func (a *accounts) warnOfFaults(path string, err error) error {
 	return nil
 }
 
-func (a *accounts) read(path string, text *bufio.Reader) error {
-	head, err := text.Peek(headSize)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
+// openWithHead returns the content of a file, and its first bytes, which are valid until it is read.
+func openWithHead(file io.Reader) (text *bufio.Reader, head []byte, err error) {
+	if text, err = textfile.Open(file); err != nil {
+		return nil, nil, err
 	}
-	switch {
-	case kea.IsLeases(head):
+	head, err = text.Peek(headSize)
+	if errors.Is(err, io.EOF) {
+		return text, head, nil
+	}
+	return text, head, err
+}
+
+func (a *accounts) read(path string, text *bufio.Reader, head []byte) error {
+	if kea.IsLeases(head) {
 		return kea.ReadWithEarlier(path, text, a.keaName, a.add)
-	case radius.IsDetail(head):
-		return radius.ReadDetail(text, a.radiusName, a.add)
 	}
+	binary := textfile.WhyNotText(head)
 	wasLeases := kea.IsAltered(head) // reading overwrites head
 	more, err := lines.Read(text)
 	isUnusable := err != nil && len(more) == 0
+	if isUnusable && binary != nil {
+		return binary
+	}
 	if isUnusable && wasLeases {
 		return errors.New("a lease file that was edited: want it as Kea writes it, with its header in line 1 and unquoted cells between commas")
 	}

@@ -29,6 +29,9 @@ const maxLine = textfile.BufferSize
 
 var errLongLine = fmt.Errorf("longer than %d bytes", maxLine)
 
+// ErrNoName is in the error for a detail file in which no session has the attribute that names a subscriber.
+var ErrNoName = errors.New("no record has the attribute")
+
 // IsDetail reports whether a text that begins with head is a FreeRADIUS detail file of accounting.
 // head should hold the first record: 4 KiB or more.
 func IsDetail(head []byte) bool { return statusLine.Match(head) }
@@ -38,6 +41,17 @@ func IsDetail(head []byte) bool { return statusLine.Match(head) }
 // [DefaultName]. It is an error if the file has sessions and none has that attribute. Bad records are
 // skipped, and reported at the end as [*subscribers.Faults], which name the line and quote no value.
 func ReadDetail(r io.Reader, name string, add func(subscribers.Update)) error {
+	return ReadArrivals(r, name, func(a Arrival) { add(a.Update) })
+}
+
+// Arrival is an update with the time at which FreeRADIUS received it. A detail file is in the order of these times.
+type Arrival struct {
+	subscribers.Update
+	At time.Time
+}
+
+// ReadArrivals is [ReadDetail] for a caller that merges several files.
+func ReadArrivals(r io.Reader, name string, add func(Arrival)) error {
 	if name == "" {
 		name = DefaultName
 	}
@@ -53,7 +67,7 @@ func ReadDetail(r io.Reader, name string, add func(subscribers.Update)) error {
 	}
 	d.finish()
 	if d.sessions > 0 && d.named == 0 {
-		return fmt.Errorf("no record has the attribute %q: name the one that identifies a line, as the file spells it", name)
+		return fmt.Errorf("%w %q: name the one that identifies a line, as the file spells it", ErrNoName, name)
 	}
 	return d.faults.Err()
 }
@@ -63,7 +77,7 @@ type detailReader struct {
 	decoder   decoder
 	otherName string // in lower case
 	zones     zones
-	add       func(subscribers.Update)
+	add       func(Arrival)
 
 	line            int
 	entry           entry
@@ -228,7 +242,7 @@ func (d *detailReader) decodeEntry() error {
 		if u.Name != "" {
 			d.named++
 		}
-		d.add(u)
+		d.add(Arrival{u, e.arrival})
 	}
 	return nil
 }
