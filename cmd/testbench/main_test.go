@@ -18,7 +18,7 @@ func TestMain(m *testing.M) {
 
 // The scripts in testdata/script show commands as a user types them, beside those
 // of the flowhound that the tree builds.
-func TestScripts(t *testing.T) {
+func TestBenchScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("an end-to-end test")
 	}
