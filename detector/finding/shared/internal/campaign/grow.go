@@ -25,6 +25,9 @@ type tie struct {
 // The share of a server's clients that must use another server of a tight set, and of a loose one.
 const tight, loose = 0.7, 0.4
 
+// rounding is more than the error of a surprise.
+const rounding = 1e-9
+
 // tieOf returns the tie of a server, in the set or not.
 func (s *set) tieOf(server int32) tie {
 	own := s.own(server)
@@ -56,7 +59,11 @@ func (s *set) isBeyondChance(t tie) bool { return t.surprise >= s.rareTie }
 func (s *set) fill(leastShare float64, isUsable func(server int32) bool) bool {
 	for {
 		var joining []int32
+		mostForEach := max(0, -math.Log(s.coverage(s.size()))) // of the surprise, for a shared client
 		for _, server := range s.touched {
+			if isByChance := float64(s.shared[server])*mostForEach+rounding < s.rareTie; isByChance {
+				continue
+			}
 			hasShare := float64(s.shared[server]) >= leastShare*float64(s.clients(server))
 			if !hasShare || s.has[server] || !isUsable(server) {
 				continue
@@ -134,7 +141,6 @@ func (s *set) guess(isUsable func(server int32) bool, isProposed []bool) (best i
 		if isProposed[server] {
 			prior = withKnownBot
 		}
-		const rounding = 1e-9
 		if mayWin := float64(s.shared[server])*mostForEach+prior+rounding >= most; !mayWin {
 			continue
 		}
