@@ -110,26 +110,26 @@ func (l Layer) Everyday() bool { return l == Web || l == Names || l == Time || l
 type Flows struct {
 	hosts   *View
 	sent    [flow.Shards][]sentFlow // by the shard of the sender, ordered by sender and peer
-	publics map[[2]Vertex]public
+	publics []public                // of the translated flows
 }
 
 type sentFlow struct {
 	from, to Vertex
+	public   uint32 // in Flows.publics, if the flow is translated
 	flow.LastFlow
 }
 
 // freezeFlows returns the flows of a view that was just made.
 func (g *Graph) freezeFlows(v *View, n *numbers) *Flows {
-	fs := &Flows{hosts: v.Hosts(), publics: map[[2]Vertex]public{}}
+	fs := &Flows{hosts: v.Hosts()}
 	all := new([flow.Shards]dealt[sentFlow])
-	withOwn(flowSorter{}, func(by *flowSorter, s flow.Shard) { by.deal(&all[s], g, s, n) })
-	withOwn(flowSorter{}, func(by *flowSorter, s flow.Shard) { fs.sent[s] = by.sorted(all, v, s) })
+	var firstPublic [flow.Shards + 1]uint32 // by the shard of the pair
 	for s := range g.pairs {
-		for link, p := range g.pairs[s].flows.publics {
-			from, to := g.pairs[s].entries[link>>1].ordered(int(link & 1))
-			fs.publics[[2]Vertex{n.of(from), n.of(to)}] = p
-		}
+		firstPublic[s+1] = firstPublic[s] + uint32(len(g.pairs[s].flows.publics))
 	}
+	fs.publics = make([]public, firstPublic[flow.Shards])
+	withOwn(flowSorter{publics: fs.publics}, func(by *flowSorter, s flow.Shard) { by.deal(&all[s], g, s, n, firstPublic[s]) })
+	withOwn(flowSorter{}, func(by *flowSorter, s flow.Shard) { fs.sent[s] = by.sorted(all, v, s) })
 	return fs
 }
 
@@ -142,13 +142,15 @@ type storedFlow struct {
 
 // flowSorter is the memory in which one processor deals and sorts flows.
 type flowSorter struct {
+	publics  []public // of the Flows; each shard fills its own part
 	stored   []storedFlow
 	unsorted []sentFlow
 	radix    // has a key for each unsorted flow, with its index in the lower half
 }
 
 // deal deals the flows of a shard's pairs to their senders, but for those whose own node stores the pair.
-func (by *flowSorter) deal(d *dealt[sentFlow], g *Graph, s flow.Shard, n *numbers) {
+// Their public addresses get the places from nextPublic on.
+func (by *flowSorter) deal(d *dealt[sentFlow], g *Graph, s flow.Shard, n *numbers, nextPublic uint32) {
 	ps := &g.pairs[s]
 	if len(ps.flows.last) == 0 {
 		return
@@ -167,7 +169,11 @@ func (by *flowSorter) deal(d *dealt[sentFlow], g *Graph, s flow.Shard, n *number
 	}
 	d.makeRoom()
 	for _, f := range by.stored {
-		*d.place(f.from.shard()) = sentFlow{n.of(f.from), n.of(f.to), f.LastFlow}
+		*d.place(f.from.shard()) = sentFlow{n.of(f.from), n.of(f.to), nextPublic, f.LastFlow}
+		if f.Translated {
+			by.publics[nextPublic] = ps.flows.publics[f.link]
+			nextPublic++
+		}
 	}
 }
 
@@ -211,7 +217,7 @@ func (fs *Flows) from(h flow.Host) []sentFlow {
 func (fs *Flows) whole(s sentFlow) flow.OwnFlow {
 	f := flow.OwnFlow{LastFlow: s.LastFlow}
 	if f.Translated {
-		p := fs.publics[[2]Vertex{s.from, s.to}]
+		p := fs.publics[s.public]
 		f.Public, f.Generation = p.Pseudonym, p.gen
 	}
 	return f
