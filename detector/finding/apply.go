@@ -88,15 +88,14 @@ func (w *Window) prepare(rules []Rule) (prepared []Rule, err error) {
 
 // ownMatches returns the matches among this node's hosts.
 func (w *Window) ownMatches(rules []Rule) ([]match, error) {
-	var own [flow.Shards][]match
-	var errs [flow.Shards]error
+	const step = 1 << 9 // vertices; not a shard, since that of a replay can have all customers
+	own := make([][]match, w.View.Len()/step+1)
+	errs := make([]error, len(own))
 	exempt := w.exemptions()
-	parallel.For(flow.Shards, runtime.GOMAXPROCS(0), func(_, s int) {
-		if w.View.Owned(flow.Shard(s)) {
-			own[s], errs[s] = w.matches(rules, flow.Shard(s), exempt)
-		}
+	parallel.Ranges(w.View.Len(), step, runtime.GOMAXPROCS(0), func(lo, hi int) {
+		own[lo/step], errs[lo/step] = w.matches(rules, graph.Vertex(lo), graph.Vertex(hi), exempt)
 	})
-	return slices.Concat(own[:]...), cmp.Or(errs[:]...)
+	return slices.Concat(own...), cmp.Or(errs...)
 }
 
 // exemption says that a rule never accuses a host.
@@ -117,10 +116,13 @@ func (w *Window) exemptions() map[exemption]bool {
 	return exempt
 }
 
-// matches returns the matches among the hosts of a shard.
-func (w *Window) matches(rules []Rule, s flow.Shard, exempt map[exemption]bool) (found []match, err error) {
-	for x, end := w.View.Shard(s); x < end; x++ {
+// matches returns the matches among the hosts lo ≤ x < hi that are in this node's shards.
+func (w *Window) matches(rules []Rule, lo, hi graph.Vertex, exempt map[exemption]bool) (found []match, err error) {
+	for x := lo; x < hi; x++ {
 		if w.Customers() > 0 && !w.View.Has(x, graph.Customer) {
+			continue
+		}
+		if !w.View.Owned(w.View.ShardOf(x)) {
 			continue
 		}
 		isFlagged := w.Activity.IsFlagged(x)

@@ -2,10 +2,12 @@ package graph
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 
 	"github.com/flowhound/flowhound/internal/bitset"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/parallel"
 )
 
 // FreezeActivity is [Graph.FreezeChains] with the activity of the customers. watch returns the hosts of
@@ -85,10 +87,12 @@ func (a *Activity) visitedServers() bitset.Set[Vertex] {
 
 // gather gives an activity the records of its hosts. A thin one gets only those of the flagged hosts.
 func (a *Activity) gather(in gatherer, isThin bool) {
-	gatherers := withOwn(in, func(in *gatherer, s flow.Shard) {
-		for x, end := a.view.Shard(s); x < end; x++ {
+	const step = 1 << 9 // vertices; not a shard, since that of a replay can have all customers
+	gatherers := slices.Repeat([]gatherer{in}, runtime.GOMAXPROCS(0))
+	parallel.For((a.view.Len()+step-1)/step, len(gatherers), func(worker, part int) {
+		for x, end := Vertex(part*step), Vertex(min(a.view.Len(), (part+1)*step)); x < end; x++ {
 			if (!isThin || a.IsFlagged(x)) && a.Has(x) {
-				a.setRecord(x, in.recordOf(x))
+				a.setRecord(x, gatherers[worker].recordOf(x))
 			}
 		}
 	})
