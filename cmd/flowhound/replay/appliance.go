@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"errors"
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
@@ -29,8 +30,14 @@ const (
 	lastSlice = 16_000
 )
 
+// errStopped ends the run of an appliance that wants no more records.
+var errStopped = errors.New("the replay was stopped")
+
 // appliance is a collector's pipeline and a detector's graph, without the log between
 // them. Its hashes have fixed seeds, so that the same records always give the same result.
+//
+// The graph has a goroutine of its own. The collector's steps share one: a step on records changes what the table of
+// subscribers tells a step on contacts.
 type appliance struct {
 	flushMS, sliceMS int64
 	hosts            plain
@@ -38,18 +45,20 @@ type appliance struct {
 	observe          func([]flow.Record)
 	routers          *routers
 	witnesses        finding.Witnesses
-	ended            func() // is called at the end of each slice but the last; may be nil
+	ended            func()             // is called at the end of each slice but the last; may be nil
+	only             map[flow.Addr]bool // the hosts whose records count; nil for all
+	isStopped        bool               // ended wants no more records
 
 	pipeline *intake.Pipeline
 	lane     *intake.Lane
 	table    *contact.Table
-	graph    *graph.Graph
+	graph    *graph.Graph // the log owns it, except after a wait
+	log      *stage[flushes]
 
 	flushAtMS, closeAtMS int64       // when the open flush and the open slice end
 	slice                flow.Slice  // the open one; slices without records are not counted
 	ends                 []time.Time // of each slice so far
 	peak                 int         // most contacts that the table has held
-	contacts             []flow.Contact
 	spans                []flow.Span
 	observed             []flow.Record
 }
@@ -91,12 +100,25 @@ func newTable() *contact.Table {
 	return contact.New(contact.Config{IPv4: leastSlots, IPv6: leastSlots})
 }
 
+// run takes all records of a source, which has them in the order of their ends, and ends the last slice.
+func (a *appliance) run(source Source) error {
+	a.log = startStage(func(f *flushes) { f.moveInto(a.graph) })
+	err := overlap(source, a.receive)
+	a.flush()
+	a.endSlice()
+	a.log.stop()
+	return err
+}
+
 // receive takes the next records in the order of their ends, and may change them.
-func (a *appliance) receive(records []flow.Record) {
+func (a *appliance) receive(records []flow.Record) error {
 	for len(records) > 0 {
 		nowMS := records[0].EndMS
 		if nowMS >= a.flushAtMS {
 			a.advance(nowMS)
+		}
+		if a.isStopped {
+			return errStopped
 		}
 		n := 1
 		for n < len(records) && records[n].EndMS < a.flushAtMS {
@@ -106,13 +128,14 @@ func (a *appliance) receive(records []flow.Record) {
 		a.lane.Add(records[:n], a.spans, nowMS)
 		records = records[n:]
 	}
+	return nil
 }
 
 // advance moves the clock beyond the open flush, and ends the slice if that is over too.
 func (a *appliance) advance(nowMS int64) {
 	a.flush()
 	if nowMS >= a.closeAtMS {
-		a.graph.EndSlice()
+		a.endSlice()
 		if a.ended != nil {
 			a.ended()
 		}
@@ -122,8 +145,16 @@ func (a *appliance) advance(nowMS int64) {
 	a.flushAtMS = min((nowMS/a.flushMS+1)*a.flushMS, a.closeAtMS)
 }
 
+func (a *appliance) endSlice() {
+	a.log.open.endsSlice = true
+	a.log.send()
+}
+
 // Add implements [intake.Table]. It limits no exporter, and flushes early if the table is full.
 func (a *appliance) Add(records []flow.Record, slices []flow.Slice, _ []flow.Span, _ int64) {
+	if a.only != nil {
+		records, slices = ofHosts(a.only, records, slices)
+	}
 	if a.subscribers != nil {
 		a.hosts.noteShared(records)
 	}
@@ -139,6 +170,18 @@ func (a *appliance) Add(records []flow.Record, slices []flow.Slice, _ []flow.Spa
 	}
 }
 
+// ofHosts moves the records that have one of some hosts to the front, and returns them with their slices.
+func ofHosts(hosts map[flow.Addr]bool, records []flow.Record, slices []flow.Slice) ([]flow.Record, []flow.Slice) {
+	kept := 0
+	for i := range records {
+		if r := &records[i]; hosts[r.Src] || hosts[r.Dst] {
+			records[kept], slices[kept] = *r, slices[i]
+			kept++
+		}
+	}
+	return records[:kept], slices[:kept]
+}
+
 // show passes records to the observer, with the hosts that the graph will have.
 func (a *appliance) show(records []flow.Record) {
 	if a.subscribers != nil {
@@ -148,18 +191,17 @@ func (a *appliance) show(records []flow.Record) {
 	a.observe(records)
 }
 
-// flush moves the table's contacts into the graph.
+// flush moves the table's contacts into the log.
 func (a *appliance) flush() {
 	held := a.table.Len()
 	const split = false // there is no other collector
-	a.contacts = a.pipeline.Drain(a.contacts[:0], a.hosts, split, a.table)
-	for i := range a.contacts {
-		c := &a.contacts[i]
-		if c.Slice = a.slice; c.Remote.Less(&c.Local) { // an IPv4 and an IPv6 host: the log has the lesser one first
-			*c = c.Flip()
-		}
+	f := a.log.open
+	f.contacts = a.pipeline.Drain(f.contacts, a.hosts, split, a.table)
+	f.ends = append(f.ends, len(f.contacts))
+	f.slice = a.slice
+	if len(f.contacts) >= parcelSize {
+		a.log.send()
 	}
-	a.graph.Apply(0, a.contacts)
 	if a.peak = max(a.peak, held); a.peak > 64*max(held, leastSlots) { // a burst is over
 		a.table, a.peak = newTable(), 0
 	}
@@ -181,16 +223,14 @@ func (a *appliance) window() (r Result) {
 	return r
 }
 
-// result ends the open slice and freezes the graph.
-func (a *appliance) result() (r Result) {
-	a.flush()
-	a.graph.EndSlice()
-	a.table, a.contacts = nil, nil
-	r = a.window()
-	r.Unresolved = a.lane.Unresolved().Records
+// result freezes the graph after a run. It ends the appliance's use.
+func (a *appliance) result() Result {
+	unresolved := a.lane.Unresolved().Records
 	filtered, probes := a.lane.Counts()
-	r.Ambiguous = filtered.Dropped[filter.Ambiguous] + a.pipeline.Ambiguous()
-	r.Probes = probes
-	r.Probes.Add(a.pipeline.Counts())
+	probes.Add(a.pipeline.Counts())
+	ambiguous := filtered.Dropped[filter.Ambiguous] + a.pipeline.Ambiguous()
+	a.pipeline, a.lane, a.table, a.log = nil, nil, nil, nil // the freeze needs their memory
+	r := a.window()
+	r.Unresolved, r.Probes, r.Ambiguous = unresolved, probes, ambiguous
 	return r
 }

@@ -16,7 +16,6 @@ package replay
 import (
 	"errors"
 	"net/netip"
-	"sync/atomic"
 	"time"
 
 	"github.com/flowhound/flowhound/collector"
@@ -116,66 +115,13 @@ func Run(cfg Config, source Source) (Result, error) {
 
 // RunExports replays all records of a source. The result depends neither on the order of an exporter's
 // records nor on the number of processors.
-func RunExports(cfg Config, source Exports) (r Result, err error) {
-	records := newSorter(runBytes, fanIn)
-	defer func() { err = errors.Join(err, records.close()) }()
-	var covered survey
-	routers := newRouters(cfg)
-	var total int64
-	err = overlap(routers.numbered(source), func(list []flow.Record) error {
-		covered.add(list)
-		kept := routers.learn(list)
-		total += int64(len(kept))
-		return records.add(kept)
-	})
+func RunExports(cfg Config, source Exports) (Result, error) {
+	recording, err := Record(cfg, source)
 	if err != nil {
-		return r, err
+		return Result{}, err
 	}
-	routers.registry.Settle()
-	a := newAppliance(cfg, cfg.slice(covered), routers)
-	if cfg.Interim != nil {
-		a.ended = cfg.interims(a, covered)
-	}
-	var done atomic.Int64
-	if cfg.Started != nil {
-		cfg.Started(func() (int64, int64) { return done.Load(), total })
-	}
-	err = overlap(records.each, func(list []flow.Record) error {
-		covered.correct(list)
-		a.receive(list)
-		done.Add(int64(len(list)))
-		return nil
-	})
-	if err != nil {
-		return r, err
-	}
-	r = a.result()
-	if a.overflowed() {
-		return Result{}, errors.New("the input has more hosts or pairs than one graph can hold: analyse a shorter period")
-	}
-	r.Spoofed = routers.spoofed
-	r.Weaknesses = routers.weaknesses()
-	r.Rules = exemptions(&r, cfg.Exempt)
-	if covered.fromMS > 0 {
-		r.From, r.To = time.UnixMilli(covered.fromMS), time.UnixMilli(covered.toMS)
-	}
-	return r, nil
-}
-
-// interims returns the function that calls Interim at the end of a slice, if that is due.
-func (c Config) interims(a *appliance, covered survey) func() {
-	const mostInterims = 24
-	periodMS := max(time.Hour.Milliseconds(), (covered.toMS-covered.fromMS)/mostInterims)
-	dueMS := covered.fromMS + periodMS
-	return func() {
-		if a.closeAtMS < dueMS {
-			return
-		}
-		dueMS = a.closeAtMS + periodMS
-		r := a.window()
-		r.Rules = exemptions(&r, c.Exempt)
-		c.Interim(&r)
-	}
+	r, err := recording.Replay(cfg.Interim)
+	return r, errors.Join(err, recording.Close())
 }
 
 // slice returns the length of a slice for the records of a survey.
@@ -194,6 +140,7 @@ func (c Config) slice(covered survey) time.Duration {
 // survey is what only all records together show.
 type survey struct {
 	fromMS, toMS int64 // Unix milliseconds; 0 while no record has a time
+	firstEndMS   int64 // of the flows that have a time
 	flags        uint8 // of TCP, ORed
 }
 
@@ -202,6 +149,9 @@ func (s *survey) add(records []flow.Record) {
 		r := &records[i]
 		if r.StartMS > 0 && (s.fromMS == 0 || r.StartMS < s.fromMS) {
 			s.fromMS = r.StartMS
+		}
+		if r.EndMS > 0 && (s.firstEndMS == 0 || r.EndMS < s.firstEndMS) {
+			s.firstEndMS = r.EndMS
 		}
 		s.toMS, s.flags = max(s.toMS, r.EndMS), s.flags|r.TCPFlags
 	}

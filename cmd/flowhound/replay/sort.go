@@ -64,14 +64,14 @@ func (s *sorter) spillRun() error {
 	s.entries, s.keys, s.runs = s.entries[:0], s.keys[:0], append(s.runs, r)
 	for err == nil && len(s.runs) >= s.fanIn && s.runs[len(s.runs)-s.fanIn].level == r.level {
 		first, level := len(s.runs)-s.fanIn, r.level+1
-		r, err = s.spill.write(func(use func(entry)) error { return s.spill.merge(s.runs[first:], use) })
+		r, err = s.spill.write(func(use func(entry) bool) error { return s.spill.merge(s.runs[first:], use) })
 		r.level = level
 		s.runs = append(s.runs[:first], r)
 	}
 	return err
 }
 
-// each is a [Source] of all records in order. It ends the sorter's use.
+// each is a [Source] of all records in order. No record may be added after it.
 func (s *sorter) each(use func([]flow.Record) error) (failed error) {
 	all := s.sorted
 	if len(s.runs) > 0 {
@@ -79,21 +79,24 @@ func (s *sorter) each(use func([]flow.Record) error) (failed error) {
 			return err
 		}
 		s.entries, s.keys, s.spare = nil, nil, nil
-		all = func(use func(entry)) error { return s.spill.merge(s.runs, use) }
+		all = func(use func(entry) bool) error { return s.spill.merge(s.runs, use) }
 	}
 	records, n := make([]flow.Record, batch), 0
-	err := all(func(e entry) {
+	err := all(func(e entry) bool {
 		e.decode(&records[n])
 		if n++; n == batch {
-			failed, n = cmp.Or(failed, use(records)), 0
+			failed, n = use(records), 0
 		}
+		return failed == nil
 	})
-	s.entries, s.keys, s.spare = nil, nil, nil
-	return cmp.Or(err, failed, use(records[:n]))
+	if err = cmp.Or(err, failed); err != nil {
+		return err
+	}
+	return use(records[:n])
 }
 
-// sorted calls use with the entries in memory, in order. It never fails.
-func (s *sorter) sorted(use func(entry)) error {
+// sorted calls use with the entries in memory, in order, until it returns false. It never fails.
+func (s *sorter) sorted(use func(entry) bool) error {
 	const ahead = 16 // keys whose entries are on their way from memory
 	s.sortByEnd()
 	byContent := func(a, b key) int { return bytes.Compare(entryAt(s.entries[a.at:]), entryAt(s.entries[b.at:])) }
@@ -108,7 +111,9 @@ func (s *sorter) sorted(use func(entry)) error {
 		}
 		slices.SortFunc(keys[:n], byContent)
 		for _, k := range keys[:n] {
-			use(entryAt(s.entries[k.at:]))
+			if !use(entryAt(s.entries[k.at:])) {
+				return nil
+			}
 		}
 		keys = keys[n:]
 	}

@@ -70,7 +70,7 @@ func (s *spill) stream(from int64) cipher.Stream {
 }
 
 // write appends a run of the entries that each yields.
-func (s *spill) write(each func(use func(entry)) error) (r run, err error) {
+func (s *spill) write(each func(use func(entry) bool) error) (r run, err error) {
 	if s.file == nil {
 		if err := s.create(); err != nil {
 			return r, spillError(err)
@@ -85,11 +85,12 @@ func (s *spill) write(each func(use func(entry)) error) (r run, err error) {
 		}
 		s.size, buffer = s.size+int64(len(buffer)), buffer[:0]
 	}
-	unread := each(func(e entry) {
+	unread := each(func(e entry) bool {
 		if len(buffer)+1+len(e) > bufferBytes {
 			flush()
 		}
 		buffer = append(append(buffer, byte(len(e))), e...)
+		return err == nil
 	})
 	flush()
 	r.to = s.size
@@ -126,8 +127,9 @@ func (c *cursor) before(o *cursor) bool {
 	return c.endMS < o.endMS || c.endMS == o.endMS && bytes.Compare(c.head, o.head) < 0
 }
 
-// merge calls use with the entries of some runs, in order. An entry is valid during the call only.
-func (s *spill) merge(runs []run, use func(entry)) error {
+// merge calls use with the entries of some runs, in order, until it returns false. An entry is valid
+// during the call only.
+func (s *spill) merge(runs []run, use func(entry) bool) error {
 	var heap []*cursor
 	for _, r := range runs {
 		plain := cipher.StreamReader{S: s.stream(r.from), R: io.NewSectionReader(s.file, r.from, r.to-r.from)}
@@ -140,8 +142,7 @@ func (s *spill) merge(runs []run, use func(entry)) error {
 		}
 	}
 	slices.SortFunc(heap, func(a, b *cursor) int { return bytes.Compare(a.head, b.head) })
-	for len(heap) > 0 {
-		use(heap[0].head)
+	for len(heap) > 0 && use(heap[0].head) {
 		if err := heap[0].next(); err != nil {
 			return err
 		}
