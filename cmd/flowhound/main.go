@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/flowhound/flowhound/cmd/flowhound/app"
 	"github.com/flowhound/flowhound/cmd/internal/admin"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
 	"github.com/flowhound/flowhound/cmd/internal/files"
@@ -78,7 +79,7 @@ func addDailyCommands(root *cobra.Command) {
 	)
 	addGroup(root, "Try it without a router:",
 		newDemoCommand(),
-		files.NewDetectCommand(),
+		savingMemory(files.NewDetectCommand()),
 	)
 }
 
@@ -114,4 +115,10 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 		c.GroupID = title
 		root.AddCommand(c)
 	}
+}
+
+// savingMemory makes a command that holds a graph collect its garbage as a detector does.
+func savingMemory(cmd *cobra.Command) *cobra.Command {
+	cmd.PreRun = func(*cobra.Command, []string) { app.SaveMemory(app.DetectorOnly) }
+	return cmd
 }

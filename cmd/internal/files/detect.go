@@ -76,8 +76,8 @@ FreeRADIUS's radacct, or a pattern in quotes, stands for all detail files in it,
 
 --reports compares the findings with the reports of Shadowserver or a CERT. The scoreboard counts
 the hosts that only the reports have, those that only FlowHound finds, and both. It says how many
-hours before their first row FlowHound found these, for which the files are analysed hour by hour.
-A large graph is searched for groups only every sixth hour.
+hours before their first row FlowHound found these. Files of more than a day are analysed
+24 times for the scoreboard, which takes much longer.
 
 --sampling gives the rate for routers' flows that state none, as in nfdump's output. Counts
 that are already multiplied by the rate are not multiplied again. A note on standard error
@@ -187,6 +187,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		if err != nil {
 			return err
 		}
+		defer g.scoreboard.close()
 		if damaged != nil && g.view.Len() == 0 {
 			return damaged
 		}
@@ -194,14 +195,17 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 		cfg := epoch.DefaultConfig()
 		cfg.MaxSuspects = g.view.Len()
 		progress := cli.Follow(cmd.ErrOrStderr(), "finding groups", nil)
-		e, err := epoch.Compute(g.epochWindow(), cfg, time.Now)
+		e, err := epoch.Compute(g.takeWindow(), cfg, time.Now)
 		progress.Done()
 		if err != nil {
 			return err
 		}
 		g.cases = allowlisted(e, f.collector().Harmless, &g.names.holders)
 		g.takeEvidence(e)
-		if err := g.scoreboard.finish(e, g.cases); err != nil {
+		progress = cli.Follow(cmd.ErrOrStderr(), "comparing with the reports", nil)
+		err = g.scoreboard.finish(e, g.cases, &g.names.holders)
+		progress.Done()
+		if err != nil {
 			return err
 		}
 		if g.ids != nil && len(e.Groups) > 0 {

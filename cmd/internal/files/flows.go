@@ -143,7 +143,11 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	cfg, chains := f.replayConfig(feeds), family.NewChains()
 	cfg.Subscribers = held.table
 	board := f.newScoreboard(held.table)
-	board.follow(&cfg)
+	defer func() {
+		if g == nil || g.scoreboard == nil { // else the caller closes it
+			board.close()
+		}
+	}()
 	f.loaded = nil
 	if members != nil {
 		cfg.Observe = func(records []flow.Record) { chains.AddAll(records, 1) }
@@ -157,7 +161,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 	cfg.Started = func(meter func() (done, total int64)) {
 		progress = cli.Follow(cmd.ErrOrStderr(), "analysing flows", meter)
 	}
-	r, err := replay.RunExports(cfg, files.read)
+	r, err := board.run(cfg, files.read)
 	progress.Done()
 	switch {
 	case err != nil || files.edges != nil:

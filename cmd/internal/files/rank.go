@@ -77,9 +77,10 @@ type loadedGraph struct {
 	scoreboard *scoreboard  // of flows: nil without reports
 }
 
-// epochWindow returns what is to be ranked and searched.
-func (g *loadedGraph) epochWindow() epoch.Window {
+// takeWindow hands over what is to be ranked and searched. The epoch frees the activity once it has read it.
+func (g *loadedGraph) takeWindow() epoch.Window {
 	w := g.window
+	g.window.Activity = nil
 	w.View, w.Seeds = g.view, g.seeds
 	return w
 }

@@ -31,6 +31,9 @@ type scoreboard struct {
 	err      error       // of an epoch
 	// byAddress says that no subscribers are known.
 	byAddress bool
+
+	recording *replay.Recording // nil if no row names a host
+	isUndated bool              // the replay has not told when hosts were first found
 }
 
 // detectedScoreboard is a scoreboard in the JSON of detect.
@@ -79,38 +82,72 @@ func (f *graphFlags) newScoreboard(table *subscribers.Table) *scoreboard {
 	return s
 }
 
-// follow makes a replay tell the scoreboard, which may be nil, when each host is first found.
-func (s *scoreboard) follow(cfg *replay.Config) {
+// longestDay is the length of files that count as one window: a day with the hour that summer time gives back, and
+// one for the flows that routers export late.
+const longestDay = 26 * time.Hour
+
+// run is [replay.RunExports] for a scoreboard, which may be nil. The caller closes the scoreboard.
+//
+// The last epoch of one window has all the evidence that an appliance would have, so it says who is found. In longer
+// files, traffic of other days may hide a finding, and the whole network is analysed as the files go on.
+func (s *scoreboard) run(cfg replay.Config, source replay.Exports) (r replay.Result, err error) {
 	if s == nil || len(s.Hosts) == 0 {
-		return
+		return replay.RunExports(cfg, source)
 	}
 	cfg.Reports = s.Hosts
+	if s.recording, err = replay.Record(cfg, source); err != nil {
+		return r, err
+	}
+	s.isUndated = s.recording.Length() <= longestDay
+	if s.isUndated {
+		return s.recording.Replay(nil)
+	}
+	return s.recording.Replay(s.eachInterim(s.step))
+}
+
+// close removes the recording. s may be nil.
+func (s *scoreboard) close() {
+	if s != nil && s.recording != nil {
+		_ = s.recording.Close() // nothing more is read from it
+	}
+}
+
+// eachInterim returns a [replay.Config.Interim] that computes an epoch, and passes on its news.
+func (s *scoreboard) eachInterim(take func(now roster.Time, news []roster.News)) func(*replay.Result) {
 	var epochs interims
-	cfg.Interim = func(r *replay.Result) {
+	return func(r *replay.Result) {
 		e, err := epochs.compute(r.Window)
 		if err != nil {
 			s.err = err
 			return
 		}
-		s.step(e, allowlisted(e, s.harmless, &r.Holders))
+		take(s.newsOf(e, allowlisted(e, s.harmless, &r.Holders)))
 	}
 }
 
-// step takes an epoch. known is nil without allowlist rules.
-func (s *scoreboard) step(e *epoch.Epoch, known *cases.Cases) {
+// newsOf returns the end of an epoch, and who is found or reported then. known is nil without allowlist rules.
+func (s *scoreboard) newsOf(e *epoch.Epoch, known *cases.Cases) (roster.Time, []roster.News) {
 	r := e.Result
 	r.Reports = s.Hosts
-	now := roster.At(r.EndOf(r.At))
+	return roster.At(r.EndOf(r.At)), score.Compute(&r, known).News()
+}
+
+func (s *scoreboard) step(now roster.Time, news []roster.News) {
 	s.end = max(s.end, now)
-	s.board = s.board.Step(now, score.Compute(&r, known).News())
+	s.board = s.board.Step(now, news)
 }
 
 // finish takes the epoch of all flows. s may be nil.
-func (s *scoreboard) finish(e *epoch.Epoch, known *cases.Cases) error {
+func (s *scoreboard) finish(e *epoch.Epoch, known *cases.Cases, holders *replay.Holders) error {
 	if s == nil {
 		return nil
 	}
-	s.step(e, known)
+	s.step(s.newsOf(e, known))
+	if s.isUndated {
+		if err := s.date(e, holders); err != nil {
+			return err
+		}
+	}
 	return s.err
 }
 
