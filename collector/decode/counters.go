@@ -98,38 +98,36 @@ func (c *counted) takeFrom(values *[4]uint64) {
 	}
 }
 
-// Totals count stored records by [template.TotalAtEnd]. The zero value is ready. It is not safe for
-// concurrent use.
+// Totals count stored records by [template.Total] and [template.TotalAtEnd]. The zero value is ready. It is
+// not safe for concurrent use.
 type Totals struct {
-	updated recent[counted]
-	ended   recent[int64] // when
+	counted recent[counted] // with the end of the last total
 }
 
 // CountNew returns what other records of a connection have not counted yet, in whatever order they come.
 // values are the packets and bytes of the initiator, then those of the responder.
-func (t *Totals) CountNew(from netip.Addr, r *flow.Record, values [4]uint64, isEnd bool) [4]uint64 {
+func (t *Totals) CountNew(from netip.Addr, r *flow.Record, values [4]uint64, isTotal bool) [4]uint64 {
 	type connection struct {
 		from             netip.Addr
 		src, dst         flow.Addr
 		startMS          int64
+		inIf, outIf      uint32
 		srcPort, dstPort uint16
-		proto            uint8
+		proto, direction uint8
 	}
-	key := maphash.Comparable(flowSeed, connection{from, r.Src, r.Dst, r.StartMS, r.SrcPort, r.DstPort, r.Proto})
-	last, _ := t.updated.get(key)
-	now := counted{values: values}
-	if isEnd {
-		t.ended.put(key, r.EndMS)
-		if now.continues(&last, false) {
-			last.takeFrom(&values)
-		}
-		return values
-	}
-	if endMS, hasEnded := t.ended.get(key); hasEnded && r.EndMS <= endMS {
+	key := maphash.Comparable(flowSeed, connection{from, r.Src, r.Dst, r.StartMS, r.InIf, r.OutIf, r.SrcPort, r.DstPort, r.Proto, r.Direction})
+	last, _ := t.counted.get(key)
+	now := counted{endMS: last.endMS, values: values}
+	switch {
+	case r.EndMS < last.endMS: // a later total has it
 		return [4]uint64{}
+	case !isTotal:
+		last.addTo(&now.values)
+	case now.continues(&last, false):
+		now.endMS = r.EndMS
+		last.takeFrom(&values)
 	}
-	last.addTo(&now.values)
-	t.updated.put(key, now)
+	t.counted.put(key, now)
 	return values
 }
 

@@ -12,7 +12,7 @@ type role uint8
 
 const (
 	settled     role = iota // nothing, or the record is known to be of a biflow
-	moreOut                 // an answer by [decode.OutMore]
+	moreOut                 // an answer by [decode.OutMore], or one that nfdump has merged in
 	otherOut                // an answer by [decode.OutOther]
 	alikeIn                 // the IN counters of one of the next two
 	alikeOut                // an answer or a repetition, by [decode.OutAlike]
@@ -36,7 +36,7 @@ func (c *outCounters) areAnswers() bool {
 // areRepeated reports whether it has shown that OUT repeats IN. Ping and NTP do not: their answers are alike.
 func (c *outCounters) areRepeated() bool { return c[alikeStream] > 0 && !c.areAnswers() }
 
-// readOut gives an exchange of nfdump the role of its OUT counters.
+// readOut gives an exchange the role of its OUT counters.
 func (x *exchange) readOut(proto uint8) {
 	if !x.answered {
 		return

@@ -122,7 +122,8 @@ func (f *File) Begin() []byte {
 // Unpacked returns the whole content instead of its flows, for other readers.
 func (f *File) Unpacked() io.Reader { return f.in }
 
-// Read calls emit with all flow records of the file. Its error is [ErrFormat], one of
+// Read calls emit with all flow records of the file, after their [Repairs], which may change their order.
+// Its error is [ErrFormat], one of
 // emit, or says where a damaged file ended; what came before it was emitted.
 func (f *File) Read(emit Emit) error {
 	return f.ReadByExporter(func(_ netip.Addr, records []flow.Record) error { return emit(records) })

@@ -56,6 +56,13 @@ const (
 	endUptime    // and when it ended
 	icmpTypeCode // type × 256 + code, where the ports do not have them
 	merged       // how many flows the line sums up
+	// Counters of IPFIX, see [values.chooseCounters].
+	totalBytes
+	totalPackets
+	initiatorBytes
+	initiatorPackets
+	outBytes
+	outPackets
 	numColumns
 
 	private = state
@@ -220,11 +227,18 @@ var (
 		protocol:           "iana:protocolIdentifier",
 		begin:              "iana:flowStartMilliseconds,iana:flowStartMicroseconds,iana:flowStartNanoseconds,iana:flowStartSeconds",
 		end:                "iana:flowEndMilliseconds,iana:flowEndMicroseconds,iana:flowEndNanoseconds,iana:flowEndSeconds",
-		logged:             "iana:observationTimeMilliseconds,ipfix:exportTime",
-		sentBytes:          "iana:octetDeltaCount,iana:octetTotalCount",
-		answerBytes:        "iana@reverse:octetDeltaCount@reverse,iana@reverse:octetTotalCount@reverse",
-		sentPackets:        "iana:packetDeltaCount,iana:packetTotalCount",
-		answerPackets:      "iana@reverse:packetDeltaCount@reverse,iana@reverse:packetTotalCount@reverse",
+		logged:             "ipfix:exportTime",
+		eventTime:          "iana:observationTimeMilliseconds",
+		sentBytes:          "iana:octetDeltaCount",
+		answerBytes:        "iana@reverse:octetDeltaCount@reverse,iana@reverse:octetTotalCount@reverse,iana:responderOctets",
+		sentPackets:        "iana:packetDeltaCount",
+		answerPackets:      "iana@reverse:packetDeltaCount@reverse,iana@reverse:packetTotalCount@reverse,iana:responderPackets",
+		totalBytes:         "iana:octetTotalCount",
+		totalPackets:       "iana:packetTotalCount",
+		initiatorBytes:     "iana:initiatorOctets",
+		initiatorPackets:   "iana:initiatorPackets",
+		outBytes:           "iana:postOctetDeltaCount",
+		outPackets:         "iana:postPacketDeltaCount",
 		flags:              "iana:tcpControlBits",
 		answerFlags:        "iana@reverse:tcpControlBits@reverse",
 		icmpTypeCode:       "iana:icmpTypeCodeIPv4,iana:icmpTypeCodeIPv6",

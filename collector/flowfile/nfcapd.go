@@ -80,6 +80,7 @@ func (f *File) addStored(s *nffile.Flow) error {
 		f.applyStoredRate(from, s.Rate, &r, &x)
 	}
 	t := traces{flows: s.Flows, firewall: s.FirewallEvent, isNATEvent: s.IsNATEvent, endsSession: s.EndsSession, hasOut: s.HasOut}
+	t.showsEvents = true
 	t.lacksTime = r.Untimed || s.StartMS == 0 || s.EndMS|s.EventMS == 0
 	return f.addNfdump(from, &r, &x, &t)
 }

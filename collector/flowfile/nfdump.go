@@ -25,15 +25,20 @@ type traces struct {
 	flows       uint64 // that the record sums up, 0 if it does not tell
 	firewall    uint8  // the event, 0 for none
 	isNATEvent  bool
+	showsEvents bool // it would tell if it were one
 	endsSession bool
 	hasOut      bool // counters, which may be 0
 	lacksTime   bool // its start or its end
 }
 
 // tracesOf returns those of a line of nfdump.
-func tracesOf(v *values) traces {
+func (f *File) tracesOf(v *values) traces {
 	t := traces{firewall: firewallEvents[string(v[event])], endsSession: endsSession(v[event]), hasOut: v[answerBytes] != nil}
-	t.flows, _ = parseCount(v[merged])
+	if isSet(v[merged]) {
+		t.flows, _ = parseCount(v[merged])
+	}
+	isJSON := len(f.columns.of) == 0
+	t.showsEvents = isSet(v[sentBytes]) && (isJSON || v[event] != nil)
 	t.isNATEvent = t.firewall == 0 && isSet(v[event]) && !bytes.HasPrefix(v[event], []byte("<no"))
 	lacksStart := v[begin] != nil && isUnset(v[begin])
 	lacksEnd := v[end] != nil && isUnset(v[end]) && isUnset(v[eventTime])
@@ -48,17 +53,19 @@ func (t *traces) beginsSession() bool {
 
 // addNfdump adds a record that nfcapd has stored, as the decoder would have read its export.
 func (f *File) addNfdump(from netip.Addr, r *flow.Record, x *exchange, t *traces) error {
-	isAboutNoFlow := x.uncounted && r.Dst.NetIP().IsUnspecified() // padding, or a NAT's port block
-	if isAboutNoFlow {
+	// Padding and unknown frames have no address, and a NAT's port block has no destination.
+	if isUnspecified(&r.Dst) && (x.uncounted || isUnspecified(&r.Src)) {
 		return nil
 	}
 	restoreTimes(r, &x.facts, t)
 	switch {
 	case t.firewall != 0:
 		f.readFirewall(from, r, x, t)
-	case x.uncounted && !t.isNATEvent:
+	case x.uncounted && t.showsEvents && !t.isNATEvent:
 		x.roles[0] = empty
-	case t.flows <= 1: // else nfdump has merged two directions
+	case t.flows > 1 && x.answered: // nfdump has merged two directions
+		x.roles[1] = moreOut
+	default:
 		x.readOut(r.Proto)
 	}
 	x.facts.isExported = t.flows == 1
@@ -67,6 +74,8 @@ func (f *File) addNfdump(from netip.Addr, r *flow.Record, x *exchange, t *traces
 	}
 	return f.addExchange(from, r, x)
 }
+
+func isUnspecified(a *flow.Addr) bool { return a.IsZero() || *a == flow.Addr4{}.Addr() }
 
 // restoreTimes undoes what nfcapd makes of times that are no plain start and end.
 func restoreTimes(r *flow.Record, about *facts, t *traces) {
@@ -94,15 +103,17 @@ func (f *File) readFirewall(from netip.Addr, r *flow.Record, x *exchange, t *tra
 		x.uncounted = false
 	case x.uncounted:
 		x.silent = t.firewall != firewallCreated
+		x.uncounted = !t.hasOut
 	case t.hasOut:
 		r.LooseEnd = t.firewall == firewallDeleted || t.firewall == firewallUpdate
-		f.countNew(from, r, x, t)
+		f.countNew(from, r, x, t.firewall == firewallDeleted)
 	}
 }
 
-func (f *File) countNew(from netip.Addr, r *flow.Record, x *exchange, t *traces) {
+// countNew leaves in an exchange what other records of its flow have not counted.
+func (f *File) countNew(from netip.Addr, r *flow.Record, x *exchange, isTotal bool) {
 	stated := [4]uint64{x.packets[0], x.bytes[0], x.packets[1], x.bytes[1]}
-	fresh := f.repairs.totals.CountNew(from, r, stated, t.firewall == firewallDeleted)
+	fresh := f.repairs.totals.CountNew(from, r, stated, isTotal)
 	if fresh == stated {
 		return
 	}

@@ -17,6 +17,7 @@ func (f *File) flow(v *values) error {
 		return nil
 	}
 	from := f.exporterOf(v)
+	elements := v.chooseCounters()
 	x := f.exchangeOf(v, &r, from)
 	if x.uncounted && endsSession(v[event]) || !f.ports(v, &r, x.direction) {
 		return nil
@@ -43,9 +44,10 @@ func (f *File) flow(v *values) error {
 	r.LooseEnd = endsSession(v[event])
 	r.Direction = meteringOf(v[metering])
 	if f.program == nfdump {
-		t := tracesOf(v)
+		t := f.tracesOf(v)
 		return f.addNfdump(from, &r, &x, &t)
 	}
+	f.readElements(from, &r, &x, elements)
 	return f.addExchange(from, &r, &x)
 }
 

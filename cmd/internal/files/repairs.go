@@ -28,8 +28,14 @@ func (f *flowFiles) noteRepairs(routers []flowfile.Repaired) {
 		for _, text := range texts {
 			f.note(name + ": " + text)
 		}
-		f.doubts = append(f.doubts, r.Clock.Doubts...)
+		f.doubts = append(f.doubts, slices.DeleteFunc(r.Clock.Doubts, f.held.endsLongBefore)...)
 	}
+}
+
+// endsLongBefore reports whether the accounting knows nothing of the other time of a doubt, as that of an old
+// capture knows nothing of its replay. Only its last sessions would seem to go on until then.
+func (a *accounts) endsLongBefore(d clock.Doubt) bool {
+	return !a.lastRecord.IsZero() && time.UnixMilli(d.FromMS+d.OffMS).Sub(a.lastRecord) > 24*time.Hour
 }
 
 func repairTexts(r *flowfile.Repaired) (texts []string) {
@@ -45,7 +51,7 @@ func repairTexts(r *flowfile.Repaired) (texts []string) {
 	count(r.Timeless, "flows without times are dated by their receipt, and confirm no subscriber")
 	count(r.Repeated, "its OUT counters repeat the IN counters, and are not taken for replies")
 	count(r.OutAlone, "flows with OUT counters alone are taken for the source's own packets")
-	count(r.Totals, "the totals at the end of a connection repeat its updates, which count once")
+	count(r.Totals, "its totals repeat what earlier records have counted, which counts once")
 	return texts
 }
 
@@ -90,7 +96,7 @@ func doubtTexts(r *flowfile.Repaired) (texts []string) {
 		i := slices.IndexFunc(r.Clock.Doubts, func(d clock.Doubt) bool { return d.Cause == cause })
 		if i >= 0 {
 			texts = append(texts, fmt.Sprintf("by the time of receipt, flows are %s: %s cannot be told from a wrong clock, "+
-				"so that is not corrected, and a name that depends on it is unconfirmed", skewText(-r.Clock.Doubts[i].OffMS), either))
+				"so that is not corrected, and a name is unconfirmed if the address has another known holder at the time of receipt", skewText(-r.Clock.Doubts[i].OffMS), either))
 		}
 	}
 	explain(clock.Late, "long timeouts or a backlog")
