@@ -55,7 +55,9 @@ const (
 	beginUptime  // the same when the flow began
 	endUptime    // and when it ended
 	icmpTypeCode // type × 256 + code, where the ports do not have them
-	merged       // how many flows the line sums up
+	icmpTypeAlone
+	icmpCodeAlone
+	merged // how many flows the line sums up
 	// Counters of IPFIX, see [values.chooseCounters].
 	totalBytes
 	totalPackets
@@ -135,7 +137,7 @@ var (
 		sentBytes: "ibyt,byt,bytes,inBytes", answerBytes: "obyt,outBytes", event: "nat_event,event",
 		sentPackets: "ipkt,pkt,packets,inPackets", answerPackets: "opkt,outPackets", merged: "flows,aggr_flows",
 		exporter: "ra,routerIP,ip4_router,ip6_router", input: "in,input,input_snmp", output: "out,output,output_snmp",
-		metering:  "dir,direction",
+		metering: "dir,direction", icmpTypeAlone: "icmp_type", icmpCodeAlone: "icmp_code",
 		natSource: "xsa,srcXIP,src4_xlt_ip,src6_xlt_ip,src_xlate_ip", natDestination: "xda,dstXIP,dst4_xlt_ip,dst6_xlt_ip,dst_xlate_ip",
 		natSourcePort: "xsp,srcXPort,src_xlt_port", natDestinationPort: "xdp,dstXPort,dst_xlt_port",
 	}}

@@ -81,6 +81,7 @@ func (f *File) addStored(s *nffile.Flow) error {
 	}
 	t := traces{flows: s.Flows, firewall: s.FirewallEvent, isNATEvent: s.IsNATEvent, endsSession: s.EndsSession, hasOut: s.HasOut}
 	t.showsEvents = true
+	t.goesOn = s.GoesOn
 	t.lacksTime = r.Untimed || s.StartMS == 0 || s.EndMS|s.EventMS == 0
 	return f.addNfdump(from, &r, &x, &t)
 }

@@ -83,8 +83,7 @@ func wantAsJSON(t *testing.T, dir string, rules rates, n int) []flow.Record {
 		t.Fatalf("got %d records and %v, and from JSON %d and %v; want %d", len(got), err, len(want), jsonErr, n)
 	}
 	for i, r := range got {
-		if isICMP(r.Proto) { // the JSON reader takes neither
-			r.DstPort = 0
+		if isICMP(r.Proto) { // the JSON has no flags for it
 			r.TCPFlags = 0
 		}
 		if r != want[i] {

@@ -1,9 +1,10 @@
 package flowfile
 
 import (
-	"bytes"
 	"net/netip"
+	"slices"
 
+	"github.com/flowhound/flowhound/collector/flowfile/internal/nffile"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -20,12 +21,16 @@ var firewallEvents = map[string]uint8{
 	"CREATE": firewallCreated, "DELETE": firewallDeleted, "DENIED": firewallDenied, "ALERT": firewallAlert, "UPDATE": firewallUpdate,
 }
 
+// noEvents are what nfdump prints for a record that is none.
+var noEvents = []string{"0", "IGNORE", "INVALID", "no-evt", "<no-evt>"}
+
 // traces are what nfcapd's records, and nfdump's lines of them, still show of the exporter's template.
 type traces struct {
 	flows       uint64 // that the record sums up, 0 if it does not tell
 	firewall    uint8  // the event, 0 for none
 	isNATEvent  bool
 	showsEvents bool // it would tell if it were one
+	goesOn      bool // after an active timeout
 	endsSession bool
 	hasOut      bool // counters, which may be 0
 	lacksTime   bool // its start or its end
@@ -39,7 +44,7 @@ func (f *File) tracesOf(v *values) traces {
 	}
 	isJSON := len(f.columns.of) == 0
 	t.showsEvents = isSet(v[sentBytes]) && (isJSON || v[event] != nil)
-	t.isNATEvent = t.firewall == 0 && isSet(v[event]) && !bytes.HasPrefix(v[event], []byte("<no"))
+	t.isNATEvent = t.firewall == 0 && isSet(v[event]) && !slices.Contains(noEvents, string(v[event]))
 	lacksStart := v[begin] != nil && isUnset(v[begin])
 	lacksEnd := v[end] != nil && isUnset(v[end]) && isUnset(v[eventTime])
 	t.lacksTime = lacksStart || lacksEnd
@@ -54,7 +59,7 @@ func (t *traces) beginsSession() bool {
 // addNfdump adds a record that nfcapd has stored, as the decoder would have read its export.
 func (f *File) addNfdump(from netip.Addr, r *flow.Record, x *exchange, t *traces) error {
 	// Padding and unknown frames have no address, and a NAT's port block has no destination.
-	if isUnspecified(&r.Dst) && (x.uncounted || isUnspecified(&r.Src)) {
+	if nffile.IsUnspecified(&r.Dst) && (x.uncounted || nffile.IsUnspecified(&r.Src)) {
 		return nil
 	}
 	restoreTimes(r, &x.facts, t)
@@ -75,8 +80,6 @@ func (f *File) addNfdump(from netip.Addr, r *flow.Record, x *exchange, t *traces
 	return f.addExchange(from, r, x)
 }
 
-func isUnspecified(a *flow.Addr) bool { return a.IsZero() || *a == flow.Addr4{}.Addr() }
-
 // restoreTimes undoes what nfcapd makes of times that are no plain start and end.
 func restoreTimes(r *flow.Record, about *facts, t *traces) {
 	isBackwards := r.EndMS < r.StartMS && about.receivedMS != 0
@@ -89,6 +92,9 @@ func restoreTimes(r *flow.Record, about *facts, t *traces) {
 		r.StartMS, r.EndMS = r.EndMS, r.StartMS
 	case t.lacksTime && r.EndMS >= earliest && !t.beginsSession():
 		r.StartMS = r.EndMS - flow.PartMS
+	}
+	if t.goesOn {
+		r.StartMS = min(r.StartMS, r.EndMS-flow.PartMS)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/flowhound/flowhound/collector/decode"
 	"github.com/flowhound/flowhound/collector/decode/capture"
+	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/decode/packet"
 	"github.com/flowhound/flowhound/collector/meter"
 	"github.com/flowhound/flowhound/internal/flow"
@@ -51,10 +52,24 @@ type packetRates struct{ *File }
 // Sampling implements [capture.Rates].
 func (p packetRates) Sampling(from netip.Addr) decode.SamplingRule { return p.rule(p.orDefault(from)) }
 
+// packetClocks note what the decoder does with the clocks of a capture.
+type packetClocks struct{ *Repairs }
+
+// Exported implements [capture.Clocks].
+func (p packetClocks) Exported(from netip.Addr, exportMS, receivedMS int64) {
+	switch {
+	case clock.IsReplay(exportMS, receivedMS): // it is not corrected, and as doubtful as a stored one
+		p.measure(p.router(from), &flow.Record{StartMS: exportMS, EndMS: exportMS}, receivedMS)
+	case clock.IsAhead(exportMS, receivedMS), clock.IsAhead(receivedMS, exportMS):
+		p.router(from).CapturedSkewMS = exportMS - receivedMS
+	}
+}
+
 // exports reads export packets, captured or raw.
 func (f *File) exports() error {
 	reader := capture.Reader{Transition: f.transition, PartMS: flow.PartMS, V5RawSampling: f.v5RawSampling, Rates: packetRates{f}}
 	reader.CorrectClocks = true
+	reader.Clocks = packetClocks{f.repairs}
 	count, err := reader.Read(f.in, f.name, func(from netip.Addr, records []flow.Record) error {
 		if from.IsUnspecified() {
 			f.unnamed += int64(len(records))

@@ -65,6 +65,8 @@ func (f *File) icmpType(v *values) uint16 {
 	switch kind, code, dotted := bytes.Cut(v[destinationPort], []byte(".")); {
 	case number(v[icmpTypeCode]) != 0:
 		return number(v[icmpTypeCode])
+	case v[icmpTypeAlone] != nil:
+		return number(v[icmpTypeAlone])<<8 | number(v[icmpCodeAlone])&0xff
 	case f.program == zeek:
 		return number(v[sourcePort])<<8 | number(v[destinationPort])&0xff
 	case f.program == argus:

@@ -104,7 +104,6 @@ func (p *Repairs) pass(rt *router, records []flow.Record) error {
 }
 
 func (p *Repairs) learn(rt *router, records []flow.Record, about []facts) {
-	minutes := rt.survey.Minutes()
 	for i := range records {
 		r, a := &records[i], &about[i]
 		rt.out[a.role]++
@@ -113,16 +112,24 @@ func (p *Repairs) learn(rt *router, records []flow.Record, about []facts) {
 		case r.Untimed:
 			rt.Timeless++
 		case !a.isByRouter, a.isVague:
-		case a.receivedMS == 0, p.minutes >= mostMinutes:
-			rt.Unchecked++
 		default:
-			rt.survey.Add(r, a.receivedMS)
-			if clock.IsAhead(r.EndMS, a.receivedMS) && !clock.IsReplay(r.EndMS, a.receivedMS) {
-				rt.probation = probation
-			}
+			p.measure(rt, r, a.receivedMS)
 		}
 	}
-	p.minutes += rt.survey.Minutes() - minutes
+}
+
+// measure takes a record into account for its router's clock.
+func (p *Repairs) measure(rt *router, r *flow.Record, receivedMS int64) {
+	if receivedMS == 0 || p.minutes >= mostMinutes {
+		rt.Unchecked++
+		return
+	}
+	if isNewMinute := rt.survey.Add(r, receivedMS); isNewMinute {
+		p.minutes++
+	}
+	if clock.IsAhead(r.EndMS, receivedMS) && !clock.IsReplay(r.EndMS, receivedMS) {
+		rt.probation = probation
+	}
 }
 
 // mayRepair reports whether later records can change what becomes of this one.
@@ -208,6 +215,8 @@ func (p *Repairs) Close() error { return p.held.Close() }
 type Repaired struct {
 	Exporter netip.Addr // the zero address if the files name none
 	Clock    clock.History
+	// CapturedSkewMS is the last large error of its clock that the decoder has met in a capture.
+	CapturedSkewMS int64
 
 	Timeless  int64 // have no times, and are dated by their receipt
 	Untrusted int64 // have times that cannot be trusted

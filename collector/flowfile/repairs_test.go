@@ -119,3 +119,15 @@ func TestTranslationsOfNfdump18(t *testing.T) {
 		t.Errorf("got %s, want it at the customer", show(r))
 	}
 }
+
+// Times that are in the wrong zone must not correct those that need none.
+func TestLocalReceiptLeavesUnixTimesAlone(t *testing.T) {
+	text := "ts,sa,da,tr\n"
+	for i := range int64(30) {
+		ms := exportMS + i*10_000
+		text += fmt.Sprintf("%d,10.0.0.1,192.0.2.1,%s\n", ms, time.UnixMilli(ms).UTC().Format(time.DateTime))
+	}
+	if r := repaired(t, text)[0]; r.EndMS != exportMS {
+		t.Errorf("got the end %d, want %d", r.EndMS, exportMS)
+	}
+}

@@ -42,6 +42,9 @@ func repairTexts(r *flowfile.Repaired) (texts []string) {
 	if slices.ContainsFunc(r.Clock.Settings, func(s clock.Setting) bool { return s.SkewMS != 0 }) {
 		texts = append(texts, settingsText(r.Clock.Settings))
 	}
+	if r.CapturedSkewMS != 0 {
+		texts = append(texts, settingsText([]clock.Setting{{SkewMS: r.CapturedSkewMS}}))
+	}
 	count := func(n int64, text string) {
 		if n > 0 {
 			texts = append(texts, text+" ("+finding.Plural(int(n), "flow record")+")")
@@ -101,6 +104,9 @@ func doubtTexts(r *flowfile.Repaired) (texts []string) {
 	}
 	explain(clock.Late, "long timeouts or a backlog")
 	explain(clock.Replayed, "a replay")
+	if r.Clock.IsFastReplay {
+		texts = append(texts, "its flows seem to be a fast replay, and keep their own times")
+	}
 	if r.Unchecked > 0 {
 		texts = append(texts, "its clock is not checked against a time of receipt: the names are right only if that clock is")
 	}

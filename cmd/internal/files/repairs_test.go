@@ -109,7 +109,10 @@ func TestStoredFlowsAreRepaired(t *testing.T) {
 	f("never set", "holder%d ", "days behind", func(f *storedFlow) { f.at -= midnight - 100 })
 	f("days behind", "before%d unconfirmed", "a replay cannot be told", func(f *storedFlow) { f.at -= 72 * hour })
 	f("replayed after a year", right, "a replay cannot be told", func(f *storedFlow) { f.received += 8760 * hour })
-	f("backlog", "holder%d unconfirmed", "a backlog cannot be told", func(f *storedFlow) { f.received += hour / 2 })
+	f("backlog", "holder%d unconfirmed", "a backlog cannot be told", func(f *storedFlow) {
+		f.at = midnight + 3000 + f.at%600
+		f.received = f.at + hour/2
+	})
 	f("no receipt", right, "its clock is not checked", func(f *storedFlow) { f.received = 0 })
 	f("no times", "holder%d ", "dated by their receipt", func(f *storedFlow) { f.at = 0 })
 	f("OUT repeats IN", right, "repeat the IN counters", func(f *storedFlow) { f.out, f.flags = f.in, 0 })

@@ -55,8 +55,15 @@ type Reader struct {
 	V5RawSampling bool  // see [decode.Config]
 
 	// CorrectClocks corrects the exporters' clocks by the timestamps of a capture, if those are
-	// receive times and the error is a day at most.
+	// receive times and the error is a day at most, or the clock was never set.
 	CorrectClocks bool
+	Clocks        Clocks // nil for none
+}
+
+// Clocks learn what CorrectClocks works with.
+type Clocks interface {
+	// Exported gets the times of each datagram of a capture whose timestamps are receive times.
+	Exported(exporter netip.Addr, exportMS, receivedMS int64)
 }
 
 // Rates are the configured sampling rates.

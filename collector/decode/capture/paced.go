@@ -58,6 +58,7 @@ func (p *pace) hold(d captured) (isPaced, isDecided bool) {
 // take decodes a datagram, or holds it back until the pace is known.
 func (c *trace) take(d captured) error {
 	if c.pace == nil {
+		c.tellClocks(d)
 		c.decoder.SetPort(d.from.Port())
 		return c.datagram(c.decoder, d.from.Addr(), d.payload, d.ms)
 	}
@@ -65,10 +66,20 @@ func (c *trace) take(d captured) error {
 	if !isDecided {
 		return nil
 	}
+	c.isPaced = isPaced
 	if isPaced {
 		c.decoder.SetReceipt(clock.Receipt{Recorded: true})
 	}
 	return c.release()
+}
+
+func (c *trace) tellClocks(d captured) {
+	if !c.isPaced || c.Clocks == nil {
+		return
+	}
+	if exportMS := decode.ExportMS(d.payload); exportMS != 0 {
+		c.Clocks.Exported(d.from.Addr(), exportMS, d.ms)
+	}
 }
 
 // release decodes the datagrams that were held back.

@@ -18,6 +18,7 @@ type trace struct {
 	decoder   *decode.Decoder
 	fragments fragments
 	pace      *pace // nil once datagrams need not be held back
+	isPaced   bool
 }
 
 // trace decodes a capture file.

@@ -64,7 +64,8 @@ func (s *Survey) History() History {
 			h.set(minutes[i].minute*minute, l.skewMS())
 		}
 	}
-	h.IsFastReplay = len(h.Settings) == 0 && slices.ContainsFunc(levels, (*level).isFastReplay)
+	anyPaced := slices.ContainsFunc(levels, func(l *level) bool { return l.isPaced })
+	h.IsFastReplay = !anyPaced && slices.ContainsFunc(levels, (*level).isFastReplay)
 	if h.IsFastReplay {
 		return h
 	}
@@ -153,19 +154,25 @@ func (h *History) Correct(r *flow.Record, receivedMS int64) (skewMS int64) {
 
 // skewOf returns the error of the clock that has dated a flow.
 func (h *History) skewOf(endMS, receivedMS int64) (skewMS int64, isSure bool) {
-	skewMS = h.Settings[h.at(receivedMS)].SkewMS
-	if IsOnTime(endMS-skewMS, receivedMS) {
-		return skewMS, true
-	}
-	// Around a step, flows of both clocks arrive.
-	near := h.Settings[h.at(receivedMS-mostDelay) : h.at(receivedMS+mostAge)+1]
-	for _, s := range near {
-		if IsOnTime(endMS-s.SkewMS, receivedMS) {
-			return s.SkewMS, true
+	// Around a step, flows of both clocks arrive. After a small one, a flow can fit both.
+	fitting := 0
+	for _, s := range h.Settings[h.at(receivedMS-mostAge) : h.at(receivedMS+minute)+1] {
+		if !IsOnTime(endMS-s.SkewMS, receivedMS) {
+			continue
 		}
+		if fitting == 0 || s.SkewMS < skewMS { // most flows are young
+			skewMS = s.SkewMS
+		}
+		fitting++
+	}
+	if fitting > 0 {
+		return skewMS, fitting == 1
 	}
 	if IsOnTime(endMS, receivedMS) { // several clocks can share an exporter's address
 		return 0, true
 	}
-	return skewMS, len(near) == 1 && !IsAhead(endMS-skewMS, receivedMS)
+	now := h.at(receivedMS)
+	skewMS = h.Settings[now].SkewMS
+	mayPrecedeStep := h.at(receivedMS-mostDelay) != now
+	return skewMS, !mayPrecedeStep && !IsAhead(endMS-skewMS, receivedMS)
 }

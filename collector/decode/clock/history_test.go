@@ -52,7 +52,7 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 	}
 	f := func(name string, w want, change func(s *stored, ms int64)) {
 		t.Run(name, func(t *testing.T) {
-			for _, everyMS := range []int64{second, 97 * second} {
+			for _, everyMS := range []int64{4 * second, 97 * second} {
 				flows := storedHours(everyMS, change)
 				h := historyOf(flows)
 				for _, s := range flows {
@@ -102,7 +102,6 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 	f("steps back", want{}, step(0, -hour))
 	f("summer time ends", want{}, step(2*hour, hour))
 	f("is set right", want{}, step(-2*hour, 0))
-	f("is set right by minutes", roughly, step(4*minute, 0))
 	f("timeout of 5 minutes", want{}, late(5*minute))
 	f("timeout of 30 minutes", want{doubt: Late}, late(30*minute))
 	f("ahead, with a timeout", want{}, func(s *stored, _ int64) {
@@ -123,6 +122,24 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 	f("replayed in 8 minutes", want{}, faster(60))
 	f("replayed at twice the pace", want{doubt: Replayed}, faster(2))
 	f("replayed after 3 days", want{doubt: Replayed}, late(72*hour))
+}
+
+func TestFlowsAroundASmallStepAreUntimed(t *testing.T) {
+	flows := storedHours(second, func(s *stored, ms int64) {
+		if ms < hour {
+			s.skew(4 * minute)
+		}
+	})
+	h := historyOf(flows)
+	for _, s := range flows {
+		h.Correct(&s.Record, s.receivedMS)
+		afterMS := s.trueMS - storedSince - hour
+		fitsBoth := afterMS >= 0 && afterMS < 5*minute
+		isFar := !within(afterMS, 8*minute)
+		if !within(s.EndMS-s.trueMS, 10*second) || fitsBoth && !s.Untimed || isFar && s.Untimed {
+			t.Fatalf("%d ms after the step: off by %d, untimed %v", afterMS, s.EndMS-s.trueMS, s.Untimed)
+		}
+	}
 }
 
 func TestStraysMoveNoStoredFlow(t *testing.T) {

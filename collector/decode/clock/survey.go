@@ -40,18 +40,19 @@ type band struct{ leadMS, flows int64 }
 // moment is a Unix second of receipt, and the highest lead in it.
 type moment struct{ second, leadMS int64 }
 
-// Add takes a flow into account. receivedMS is in Unix milliseconds.
-func (s *Survey) Add(r *flow.Record, receivedMS int64) {
+// Add takes a flow into account. receivedMS is in Unix milliseconds. Each new minute takes 200 to 700 bytes.
+func (s *Survey) Add(r *flow.Record, receivedMS int64) (isNewMinute bool) {
 	// A sum of flows, as from nfdump -b, has the receive time of the first and the end of the last.
 	mayBeSum := r.StartMS <= receivedMS+mostLead && r.EndMS > receivedMS+mostLead
 	if mayBeSum {
-		return
+		return false
 	}
 	now := moment{second: receivedMS / second, leadMS: r.EndMS - receivedMS}
 	if at := receivedMS / minute; s.current == nil || s.current.minute != at {
 		s.open(at, now)
 	}
 	s.current.add(now)
+	return s.current.flows == 1
 }
 
 // open makes a minute the current one.
@@ -65,9 +66,6 @@ func (s *Survey) open(at int64, now moment) {
 	s.current = &arrivals{minute: at, lowestMS: now.leadMS, first: now, last: now}
 	s.minutes[at] = s.current
 }
-
-// Minutes returns in how many minutes flows were received. Each takes 200 to 700 bytes.
-func (s *Survey) Minutes() int { return len(s.minutes) }
 
 func (a *arrivals) add(now moment) {
 	a.flows++

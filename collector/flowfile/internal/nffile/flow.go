@@ -29,6 +29,7 @@ type Flow struct {
 	HasAddresses bool
 	HasOut       bool // the record has OUT counters, which may be 0
 	IsNATEvent   bool
+	GoesOn       bool // its exporter has ended it by the active timeout
 	IsSFlow      bool
 	IsTranslated bool // the record has some part of Translated
 	EndsSession  bool // it is the event of a NAT or a firewall that deletes a session
@@ -69,6 +70,8 @@ const (
 	versionSFlow   = 0x80 // a bit of the version
 	// natWithVRFsSize is the size of natExtension in early files, which have two VRFs before the pool.
 	natWithVRFsSize = 24
+	// activeTimeout is a value of IPFIX element 136.
+	activeTimeout = 2
 	// firewallDeleted is a value of IPFIX element 233.
 	firewallDeleted = 2
 )
@@ -114,13 +117,14 @@ func (f *Flow) decodeExtension(kind uint16, b []byte) {
 		f.InIf = le.Uint32(b)
 		f.OutIf = le.Uint32(b[4:])
 		f.Direction = directionOf(b[10])
+		f.GoesOn = len(b) > 13 && b[13] == activeTimeout
 	case replyExtension:
 		f.HasOut = true
 		f.Flows = le.Uint64(b)
 		f.Packets[1] = le.Uint64(b[8:])
 		f.Bytes[1] = le.Uint64(b[16:])
 	case exporter4Extension:
-		f.Exporter = address4(b).NetIP()
+		f.Exporter = netip.AddrFrom4([4]byte{b[3], b[2], b[1], b[0]})
 	case exporter6Extension:
 		f.Exporter = address6(b).NetIP()
 	case firewallExtension:
@@ -167,13 +171,14 @@ func (f *Flow) decodeEvent(b []byte, isDeletion bool) {
 // setAddresses keeps earlier addresses, unless they are unspecified. Some exporters have fields for both
 // families in one template, and fill one pair with zeros.
 func (e *Ends) setAddresses(src, dst flow.Addr) {
-	if isUnspecified(e.Src) && isUnspecified(e.Dst) {
+	if IsUnspecified(&e.Src) && IsUnspecified(&e.Dst) {
 		e.Src = src
 		e.Dst = dst
 	}
 }
 
-func isUnspecified(a flow.Addr) bool { return a.IsZero() || a == flow.Addr4{}.Addr() }
+// IsUnspecified reports whether an address is 0.0.0.0 or ::.
+func IsUnspecified(a *flow.Addr) bool { return le.Uint32(a[12:]) == 0 && (a.Is4() || a.IsZero()) }
 
 // isNATDeletion reports whether a NAT's extension deletes a translation, a session or a binding (RFC 8158).
 func isNATDeletion(b []byte) bool {
@@ -200,7 +205,10 @@ func directionOf(value uint8) uint8 {
 }
 
 // address4 reads an IPv4 address, which is stored as a number.
-func address4(b []byte) flow.Addr { return flow.Addr4{b[3], b[2], b[1], b[0]}.Addr() }
+func address4(b []byte) (a flow.Addr) {
+	binary.BigEndian.PutUint64(a[8:], 0xffff<<32|uint64(le.Uint32(b)))
+	return a
+}
 
 // address6 reads an IPv6 address, which is stored as two numbers.
 func address6(b []byte) (a flow.Addr) {

@@ -7,8 +7,8 @@ import (
 )
 
 // samplers has the sampling rates that a file has stated so far, in ascending order, by nfcapd's number for
-// the exporter.
-type samplers map[uint16][]uint32
+// the exporter. Maps have a fast path for keys of 32 bits, and none for 16.
+type samplers map[uint32][]uint32
 
 // Sizes of the samplers' records.
 const (
@@ -42,18 +42,18 @@ func (s samplers) decodeOld(body []byte) error {
 }
 
 func (s samplers) add(exporter uint16, rate uint64) {
-	rates := s[exporter]
+	rates := s[uint32(exporter)]
 	isPossible := rate >= 1 && rate <= decode.MaxRate
 	at, isKnown := slices.BinarySearch(rates, uint32(rate))
 	if isPossible && !isKnown && len(rates) < mostRates {
-		s[exporter] = slices.Insert(rates, at, uint32(rate))
+		s[uint32(exporter)] = slices.Insert(rates, at, uint32(rate))
 	}
 }
 
 // rateOf returns the rate by which nfcapd has multiplied the counts of a flow, 0 if that is unknown. Not
 // all flows name their sampler, so among several rates it is the highest that divides the counts.
 func (s samplers) rateOf(exporter uint16, f *Flow) uint32 {
-	rates := s[exporter]
+	rates := s[uint32(exporter)]
 	if len(rates) == 1 {
 		return rates[0]
 	}
