@@ -34,13 +34,17 @@ type Nfcapd struct {
 
 // StartNfcapd starts an nfcapd that listens at a free IPv4 address and writes into dir. The caller must stop it.
 func StartNfcapd(ctx context.Context, at netip.AddrPort, dir string, options ...string) (*Nfcapd, error) {
+	return startCollector(exec.CommandContext(ctx, "nfcapd", options...), at, dir)
+}
+
+// startCollector starts a command of nfcapd or sfcapd, which have the same options.
+func startCollector(cmd *exec.Cmd, at netip.AddrPort, dir string) (*Nfcapd, error) {
 	conn, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(at))
 	if err != nil {
 		return nil, err
 	}
-	n := &Nfcapd{at: at, conn: conn}
-	arguments := []string{"-b", at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "-w", dir}
-	n.cmd = exec.CommandContext(ctx, "nfcapd", append(arguments, options...)...)
+	n := &Nfcapd{cmd: cmd, at: at, conn: conn}
+	n.cmd.Args = append(n.cmd.Args, "-b", at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "-w", dir)
 	n.cmd.Stdout = &n.said
 	n.cmd.Stderr = &n.said
 	if err := n.cmd.Start(); err != nil {
