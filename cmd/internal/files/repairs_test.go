@@ -128,3 +128,18 @@ func TestScoreboardOfFlowsWithoutTimes(t *testing.T) {
 		t.Errorf("got %s, want none reported only, one found only and two of both", board)
 	}
 }
+
+func TestClockOfACaptureIsNoted(t *testing.T) {
+	f := func(laterMS int64, says string) {
+		t.Helper()
+		e := quirks{}.export(hourOfBots())
+		for i := range e {
+			e[i].ReceivedMS += laterMS
+		}
+		if _, _, said := detectJSON(t, append(hourFlags(t), e.captured(t))...); strings.Count(said, says) != 1 {
+			t.Errorf("received %d ms later: got %s, want %q once", laterMS, said, says)
+		}
+	}
+	f(-2*hour*1000, "its clock is 2h0m0s ahead")
+	f(72*hour*1000, "a replay cannot be told")
+}
