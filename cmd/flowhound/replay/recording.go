@@ -38,8 +38,11 @@ func Record(cfg Config, source Exports) (*Recording, error) {
 // Close removes the temporary file.
 func (rec *Recording) Close() error { return rec.records.close() }
 
-// Length returns the time from the arrival of the first record to that of the last.
-func (rec *Recording) Length() time.Duration {
+// Len returns the number of records.
+func (rec *Recording) Len() int64 { return rec.total }
+
+// Duration returns the time from the arrival of the first record to that of the last.
+func (rec *Recording) Duration() time.Duration {
 	return time.UnixMilli(rec.covered.toMS).Sub(time.UnixMilli(rec.covered.firstEndMS))
 }
 

@@ -3,6 +3,7 @@ package files
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"runtime"
 	"strings"
 	"testing"
@@ -70,19 +71,35 @@ func tallyOf(t *testing.T, args []string) roster.Tally {
 	return got.Scoreboard.Rows[0]
 }
 
-// The replay of a few hosts dates a bot as that of the whole network does, which one flow on the next day asks for.
+// asManyFlows makes detect treat the files of a test as it does large ones.
+func asManyFlows(t *testing.T) {
+	usual := manyFlows
+	manyFlows = 0
+	t.Cleanup(func() { manyFlows = usual })
+}
+
+// crowd returns the visits of 200 customers, from 198.19.1.1 on, to one web site.
+func crowd(site string) (rows string) {
+	for customer := range 200 {
+		for n := range 3 {
+			rows += call(customer+700*n, fmt.Sprint("198.19.1.", 1+customer), site, 30000+n, 443)
+		}
+	}
+	return rows
+}
+
+// The replay of a few hosts dates a bot as that of the whole network does.
 func TestBothReplaysDateABotAlike(t *testing.T) {
-	f := func(name, address, flows, detail string) {
+	f := func(name, address, flows, detail string, flags ...string) {
 		t.Run(name, func(t *testing.T) {
-			flows += browsing(8)
-			got := tallyOf(t, reported(t, address, flows, detail))
-			want := tallyOf(t, reported(t, address, flows+call(27*hour, "198.19.9.9", "23.0.0.1", 40000, 443), detail))
-			if got.Both != 1 || want.Both != 1 || got.FoundOnly != want.FoundOnly {
-				t.Fatalf("got %+v, want %+v with one bot in both", got, want)
+			args := append(reported(t, address, flows+browsing(8), detail), flags...)
+			want := tallyOf(t, args)
+			if want.Both != 1 || *want.HoursEarlier < 2 {
+				t.Fatalf("the whole network: got %+v, want one bot in both, and hours earlier", want)
 			}
-			// The two analyse at different times, about once an hour.
-			if off := *got.HoursEarlier - *want.HoursEarlier; off < -1.2 || off > 1.2 || *got.HoursEarlier < 3 {
-				t.Errorf("got %s hours earlier, want about %s, and at least 3", got.SayHoursEarlier(), want.SayHoursEarlier())
+			asManyFlows(t)
+			if got := tallyOf(t, args); !reflect.DeepEqual(got, want) {
+				t.Errorf("got %+v and %s hours earlier, want %+v and %s", got, got.SayHoursEarlier(), want, want.SayHoursEarlier())
 			}
 		})
 	}
@@ -96,22 +113,29 @@ func TestBothReplaysDateABotAlike(t *testing.T) {
 	f("behind a CGNAT", "198.19.1.4", probes("198.19.1.4", 1, 8),
 		session("anna", "a1", 0, 9*hour, block(2048)...)+session("ben", "b1", 0, 9*hour, block(4096)...))
 	f("in a P2P botnet", "198.19.2.251", overlay(1, 8), "")
+	f("after a visit to a listed web site", "198.19.1.1", crowd("203.0.113.40")+probes("198.19.1.1", 3, 8), "", "--c2", writeFile(t, "c2.txt", homeC2))
 }
 
-// On the third day the targets of a scan answer. An appliance would have found the scanner on the first.
-func TestLongFilesCountWhoWasFoundMeanwhile(t *testing.T) {
-	flows := probes("198.19.1.1", 1, 4) + browsing(8)
-	for at := hour; at < 4*hour; at += 30 {
-		flows += call(48*hour+at, "198.19.1.1", targetAt(at), 2200, 23)
+// The targets of a scan answer later. An appliance would have found the scanner before that.
+func TestScoreboardCountsWhoWasFoundMeanwhile(t *testing.T) {
+	f := func(hoursLater int) {
+		flows := probes("198.19.1.1", 1, 4) + browsing(8)
+		for at := hour; at < 4*hour; at += 30 {
+			flows += call(hoursLater*hour+at, "198.19.1.1", targetAt(at), 2200, 23)
+		}
+		got, _, _ := detectJSON(t, reported(t, "198.19.9.9", flows, "")...)
+		if all := got.Scoreboard.Rows[0]; all.FoundOnly != 1 || accountsOf(got) != "198.19.9.9//" {
+			t.Errorf("%d hours later: got %+v and the infected %s, want the scanner found, and only the reported host listed", hoursLater, all, accountsOf(got))
+		}
 	}
-	got, _, _ := detectJSON(t, reported(t, "198.19.9.9", flows, "")...)
-	if all := got.Scoreboard.Rows[0]; all.FoundOnly != 1 || accountsOf(got) != "198.19.9.9//" {
-		t.Errorf("got %+v and the infected %s, want the scanner found, and in the end only the reported host", all, accountsOf(got))
-	}
+	f(10)
+	asManyFlows(t)
+	f(48)
 }
 
 // The replay of one subscriber also has the other holders of its address, and nothing else that would clear them.
 func TestDatingChangesNoCount(t *testing.T) {
+	asManyFlows(t)
 	flows := probes("198.19.1.1", 0, 3) + probes("198.19.1.1", 5, 8)
 	for at := 0; at < 3*hour; at += 30 {
 		flows += call(4*hour+at, "198.19.1.2", targetAt(at), 2200, 23)
@@ -125,6 +149,7 @@ func TestDatingChangesNoCount(t *testing.T) {
 }
 
 func TestCoresChangeNoScoreboard(t *testing.T) {
+	asManyFlows(t)
 	flows := overlay(1, 8) + probes("198.19.2.251", 2, 8) + browsing(8)
 	args := reported(t, "198.19.2.251", flows, session("anna", "a1", 0, 9*hour, framed("198.19.2.251")))
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

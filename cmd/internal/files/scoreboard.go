@@ -86,10 +86,13 @@ func (f *graphFlags) newScoreboard(table *subscribers.Table) *scoreboard {
 // one for the flows that routers export late.
 const longestDay = 26 * time.Hour
 
+// manyFlows is the number of records from which 24 analyses take more than a few seconds. Tests change it.
+var manyFlows int64 = 100_000
+
 // run is [replay.RunExports] for a scoreboard, which may be nil. The caller closes the scoreboard.
 //
-// The last epoch of one window has all the evidence that an appliance would have, so it says who is found. In longer
-// files, traffic of other days may hide a finding, and the whole network is analysed as the files go on.
+// An appliance counts whoever it has found in any epoch, so the network is analysed as the files go on. Many flows
+// within one window get only the last epoch, which still has all their evidence.
 func (s *scoreboard) run(cfg replay.Config, source replay.Exports) (r replay.Result, err error) {
 	if s == nil || len(s.Hosts) == 0 {
 		return replay.RunExports(cfg, source)
@@ -98,11 +101,11 @@ func (s *scoreboard) run(cfg replay.Config, source replay.Exports) (r replay.Res
 	if s.recording, err = replay.Record(cfg, source); err != nil {
 		return r, err
 	}
-	s.isUndated = s.recording.Length() <= longestDay
+	s.isUndated = s.recording.Len() >= manyFlows && s.recording.Duration() <= longestDay
 	if s.isUndated {
 		return s.recording.Replay(nil)
 	}
-	return s.recording.Replay(s.eachInterim(s.step))
+	return s.recording.Replay(s.eachInterim(func(e *epoch.Epoch, known *cases.Cases) { s.step(s.newsOf(e, known)) }))
 }
 
 // close removes the recording. s may be nil.
@@ -112,8 +115,8 @@ func (s *scoreboard) close() {
 	}
 }
 
-// eachInterim returns a [replay.Config.Interim] that computes an epoch, and passes on its news.
-func (s *scoreboard) eachInterim(take func(now roster.Time, news []roster.News)) func(*replay.Result) {
+// eachInterim returns a [replay.Config.Interim] that computes an epoch, and passes it on with its cases.
+func (s *scoreboard) eachInterim(take func(*epoch.Epoch, *cases.Cases)) func(*replay.Result) {
 	var epochs interims
 	return func(r *replay.Result) {
 		e, err := epochs.compute(r.Window)
@@ -121,7 +124,7 @@ func (s *scoreboard) eachInterim(take func(now roster.Time, news []roster.News))
 			s.err = err
 			return
 		}
-		take(s.newsOf(e, allowlisted(e, s.harmless, &r.Holders)))
+		take(e, allowlisted(e, s.harmless, &r.Holders))
 	}
 }
 
