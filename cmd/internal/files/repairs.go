@@ -63,16 +63,16 @@ func settingsText(settings []clock.Setting) string {
 	const mostShown = 4
 	parts := []string{"its clock is " + skewText(settings[0].SkewMS)}
 	for _, s := range settings[1:min(len(settings), mostShown)] {
-		parts = append(parts, skewText(s.SkewMS)+time.UnixMilli(s.SinceMS).UTC().Format(" from 2006-01-02 15:04 UTC"))
+		parts = append(parts, "then "+skewText(s.SkewMS)+time.UnixMilli(s.SinceMS).UTC().Format(" from 2006-01-02 15:04 UTC"))
 	}
 	if more := len(settings) - mostShown; more > 0 {
 		parts = append(parts, "with "+finding.Plural(more, "more step"))
 	}
 	text := strings.Join(parts, ", ") + ": flow times are corrected by the time of receipt"
 	if len(settings) == 1 && settings[0].SkewMS < 0 {
-		text += ", which is wrong if the export was replayed at its own pace"
+		text += ", which is wrong if all flows were delayed or replayed by that time"
 	}
-	return text
+	return text + "; check the router's NTP and time zone"
 }
 
 func skewText(ms int64) string {
@@ -88,7 +88,7 @@ func skewText(ms int64) string {
 func spanText(ms int64) string {
 	const dayMS = 24 * 3600_000
 	if ms >= 2*dayMS {
-		return fmt.Sprintf("%d days", ms/dayMS)
+		return fmt.Sprintf("%d days", (ms+dayMS/2)/dayMS)
 	}
 	return (time.Duration(ms) * time.Millisecond).Round(time.Second).String()
 }

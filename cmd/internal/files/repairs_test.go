@@ -109,7 +109,13 @@ func TestStoredFlowsAreRepaired(t *testing.T) {
 	f("never set", "holder%d ", "days behind", func(f *storedFlow) { f.at -= midnight - 100 })
 	f("days behind", "before%d unconfirmed", "a replay cannot be told", func(f *storedFlow) { f.at -= 72 * hour })
 	f("replayed after a year", right, "a replay cannot be told", func(f *storedFlow) { f.received += 8760 * hour })
-	f("backlog", "holder%d unconfirmed", "a backlog cannot be told", func(f *storedFlow) {
+	f("minutes behind", right, "its clock is 30m0s behind", func(f *storedFlow) { f.at -= hour / 2 })
+	// No record tells the next two from a clock that is off by another time. The wrong names must not be confirmed.
+	f("ahead, and all are late", "after%d unconfirmed", "its clock is 5m0s ahead", func(f *storedFlow) {
+		f.received = midnight + 4050 + f.at%140
+		f.at = f.received + 300
+	})
+	f("all are late", "after%d unconfirmed", "wrong if all flows were delayed", func(f *storedFlow) {
 		f.at = midnight + 3000 + f.at%600
 		f.received = f.at + hour/2
 	})

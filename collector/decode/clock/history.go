@@ -37,7 +37,7 @@ type Cause uint8
 // The causes.
 const (
 	Imprecise Cause = iota // the skew is known only up to the age of the flows
-	Late                   // a slow clock, or long timeouts or a backlog
+	Late                   // a clock that fell behind, or long timeouts or a backlog
 	Replayed               // a wrong clock, or a replay
 )
 
@@ -47,7 +47,9 @@ func (s *Survey) History() History {
 	of, levels := levelsOf(minutes)
 	highestMS := int64(math.MinInt64)
 	for _, l := range levels {
-		if l.isPaced && !l.isReplay() {
+		const commonOneIn = 4 // a few misdated flows can be the newest of a quiet minute
+		isCommon := commonOneIn*len(l.minutes) >= len(minutes)
+		if l.isPaced && !l.isReplay() && isCommon {
 			highestMS = max(highestMS, l.leadMS)
 		}
 	}
@@ -55,9 +57,7 @@ func (s *Survey) History() History {
 	var set *level    // of the last setting
 	var wentBack bool // the flow times have, since the last minute of set
 	for i, l := range of {
-		if i > 0 && minutes[i].newestMS() < minutes[i-1].newestMS()-mostAge {
-			wentBack = true
-		}
+		wentBack = wentBack || l.goesBack(minutes[:i+1])
 		if l.isSetting(highestMS) && l.replaces(set, wentBack) {
 			set = l
 			wentBack = false
@@ -73,6 +73,17 @@ func (s *Survey) History() History {
 		h.doubt(l)
 	}
 	return h
+}
+
+// goesBack reports whether the flow times go back to the level in the last of some minutes. If such old flows
+// arrived before too, they have a long timeout, and only the prompt ones have ended.
+func (l *level) goesBack(minutes []*arrivals) bool {
+	const compared = 30 // minutes, without the one that may have the step
+	now := len(minutes) - 1
+	if now == 0 || minutes[now].newestMS() >= minutes[now-1].newestMS()-mostAge {
+		return false
+	}
+	return !l.wasUsualIn(minutes[max(0, now-1-compared) : now-1])
 }
 
 // newestMS returns about when the newest flows ended, by their own clock.
@@ -120,11 +131,15 @@ func (h *History) doubt(l *level) {
 	}
 	restMS := l.leadMS - skewMS
 	d := Doubt{FromMS: fromMS + restMS - mostAge, ToMS: toMS + restMS, OffMS: -restMS}
+	// Some flows of nearly any router are prompt, so a slow clock is likelier than a timeout for all.
+	if mayBeTimeout := skewMS < 0 && skewMS >= -longestTimeout; mayBeTimeout {
+		h.Doubts = append(h.Doubts, Doubt{FromMS: d.FromMS, ToMS: d.ToMS, OffMS: skewMS})
+	}
 	switch {
 	case skewMS == 0 && isFresh(restMS, 0):
 		return
 	case restMS == 0: // as if the newest flows had been exported at once
-		d.OffMS = -usualAge
+		d.OffMS = -mostAge
 	case IsOnTime(restMS, 0):
 	case isCorrected && l.isFleeting() && fromMS != h.Settings[0].SinceMS: // the minutes around it vouch for the clock
 		return

@@ -103,7 +103,7 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 	f("summer time ends", want{}, step(2*hour, hour))
 	f("is set right", want{}, step(-2*hour, 0))
 	f("timeout of 5 minutes", want{}, late(5*minute))
-	f("timeout of 30 minutes", want{doubt: Late}, late(30*minute))
+	f("minutes behind", roughly, off(-11*minute))
 	f("ahead, with a timeout", want{}, func(s *stored, _ int64) {
 		s.skew(2 * hour)
 		s.receivedMS += 5 * minute
@@ -140,6 +140,24 @@ func TestFlowsAroundASmallStepAreUntimed(t *testing.T) {
 			t.Fatalf("%d ms after the step: off by %d, untimed %v", afterMS, s.EndMS-s.trueMS, s.Untimed)
 		}
 	}
+}
+
+func TestStoredFlowsThatShowNoStep(t *testing.T) {
+	f := func(name string, everyMS int64, change func(s *stored, ms int64)) {
+		if h := historyOf(storedHours(everyMS, change)); len(h.Settings) != 1 || h.Settings[0].SkewMS != 0 {
+			t.Errorf("%s: got %+v, want one right clock", name, h.Settings)
+		}
+	}
+	f("strays of a quiet router", 10*second, func(s *stored, ms int64) {
+		if ms%(15*minute) == 5*minute {
+			s.skew(2 * hour)
+		}
+	})
+	f("in the last hour, only those with a timeout arrive", 4*second, func(s *stored, ms int64) {
+		if ms/second%3 == 1 {
+			s.receivedMS += hour
+		}
+	})
 }
 
 func TestStraysMoveNoStoredFlow(t *testing.T) {

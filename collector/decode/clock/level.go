@@ -6,9 +6,11 @@ const (
 	// usualAge is how long most exporters keep a finished flow at most. An offset that is measured without
 	// export times is too low by up to that, so a smaller one is left alone.
 	usualAge = 1 * minute
-	// mostDelay is how late all flows of an exporter can be by its timeouts or by a backlog. It is
-	// just below the hour of a wrong time zone.
+	// mostDelay is how far the flows of a clock can fall behind without a step. It is just below the hour
+	// by which summer time ends.
 	mostDelay = 55 * minute
+	// longestTimeout is how long an exporter may keep an idle flow, as softflowd does.
+	longestTimeout = hour + usualAge
 )
 
 // level is a set of minutes with about the same lead: one setting of a clock, or one delay.
@@ -73,6 +75,25 @@ func (l *level) keepsPace() bool {
 // isFleeting reports whether the level never lasts, as when some minutes have only flows with a long timeout.
 func (l *level) isFleeting() bool { return len(l.minutes)*minute < l.visits*confirmDelay }
 
+// wasUsualIn reports whether flows with the level's lead already arrived in some minutes, at a good part of its rate.
+func (l *level) wasUsualIn(earlier []*arrivals) bool {
+	const partOneIn = 4
+	return len(earlier) > 0 && partOneIn*l.rateIn(earlier) >= l.rateIn(l.minutes)
+}
+
+// rateIn returns how many flows with about the level's lead arrived in each of some minutes.
+func (l *level) rateIn(minutes []*arrivals) float64 {
+	var flows int64
+	for _, a := range minutes {
+		for _, b := range a.bands {
+			if within(b.leadMS-l.leadMS, mostAge) {
+				flows += b.flows
+			}
+		}
+	}
+	return float64(flows) / float64(len(minutes))
+}
+
 // isReplay reports whether the level is too far from its receive times to be corrected.
 func (l *level) isReplay() bool {
 	receivedMS := l.minutes[0].minute * minute
@@ -87,7 +108,7 @@ func (l *level) isFastReplay() bool {
 // skewMS returns the error of a clock that has the level. Most wrong clocks are right in another time zone,
 // which gives the error without the age of the flows.
 func (l *level) skewMS() int64 {
-	if l.leadMS > -mostDelay && !IsAhead(l.leadMS, 0) {
+	if IsOnTime(l.leadMS, 0) {
 		return 0
 	}
 	if isWrapped(l.leadMS) {
