@@ -27,7 +27,7 @@ func Select(arguments []string) *Selection {
 	return s
 }
 
-// walk lists the files of the arguments. It drops an argument whose files are all listed already.
+// walk lists the files of the arguments. It drops an argument whose flows are all listed already.
 func (s *Selection) walk() {
 	listed := map[string]bool{} // real paths
 	var kept []string
@@ -37,11 +37,12 @@ func (s *Selection) walk() {
 			kept = append(kept, path)
 			continue
 		}
+		hadFlows := slices.ContainsFunc(files, mayBeNfcapds)
 		files = slices.DeleteFunc(files, func(file string) bool { return listed[filetree.RealPath(file)] })
 		for _, file := range files {
 			listed[filetree.RealPath(file)] = true
 		}
-		if len(files) > 0 {
+		if isRepeat := hadFlows && !slices.ContainsFunc(files, mayBeNfcapds); !isRepeat {
 			kept = append(kept, path)
 			s.files[path] = files
 		}
