@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -127,13 +126,6 @@ func TestSorter(t *testing.T) {
 	s := newSorter(4<<10, 4)
 	if !slices.Equal(sorted(s), want) || s.runs[0].level < 3 || len(s.runs) > 4*3 {
 		t.Errorf("runs %v: want the same records, from a few runs of which the first was merged 3 times", s.runs)
-	}
-	content := make([]byte, s.spill.size)
-	if _, err := s.spill.file.ReadAt(content, 0); err != nil {
-		t.Fatal(err)
-	}
-	if host := addr("2001:db8:1::1"); bytes.Contains(content, host[:8]) {
-		t.Error("the temporary file has a plain address")
 	}
 	if names, err := os.ReadDir(dir); len(names) > 0 || errors.Join(err, s.close()) != nil {
 		t.Errorf("the temporary directory has %v, error %v", names, err)

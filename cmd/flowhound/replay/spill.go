@@ -4,26 +4,19 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"crypto/aes"
-	"crypto/cipher"
-	"crypto/rand"
-	"encoding/binary"
 	"fmt"
 	"io"
-	"os"
 	"slices"
+
+	"github.com/flowhound/flowhound/internal/scratch"
 )
 
 // bufferBytes is what is read of a run, or written, at a time.
 const bufferBytes = 32 << 10
 
-// spill is a temporary file with sorted runs of entries. Entries have subscribers' addresses, so the
-// file has no name, and is encrypted with a key that only this process has.
+// spill is a temporary file with sorted runs of entries.
 type spill struct {
-	file *os.File // nil until the first run
-	name string   // of a file that the system could not remove while it is open
-	key  cipher.Block
-	size int64
+	file *scratch.File // nil until the first run
 }
 
 // run is a part of the spill file.
@@ -32,28 +25,7 @@ type run struct {
 	level    int // how often its entries were merged
 }
 
-func (s *spill) create() (err error) {
-	var key [16]byte
-	_, _ = rand.Read(key[:]) // it never fails
-	if s.key, err = aes.NewCipher(key[:]); err != nil {
-		return err
-	}
-	if s.file, err = os.CreateTemp("", "flowhound-sort-"); err == nil && os.Remove(s.file.Name()) != nil {
-		s.name = s.file.Name()
-	}
-	return err
-}
-
-func (s *spill) close() error {
-	if s.file == nil {
-		return nil
-	}
-	err := s.file.Close()
-	if s.name != "" {
-		err = cmp.Or(err, os.Remove(s.name))
-	}
-	return spillError(err)
-}
+func (s *spill) close() error { return spillError(s.file.Close()) }
 
 func spillError(err error) error {
 	if err == nil {
@@ -62,28 +34,21 @@ func spillError(err error) error {
 	return fmt.Errorf("sort flow records in a temporary file (TMPDIR sets its directory): %w", err)
 }
 
-// stream returns the key stream of the run that begins at an offset.
-func (s *spill) stream(from int64) cipher.Stream {
-	var iv [aes.BlockSize]byte
-	binary.BigEndian.PutUint64(iv[:], uint64(from))
-	return cipher.NewCTR(s.key, iv[:])
-}
-
 // write appends a run of the entries that each yields.
 func (s *spill) write(each func(use func(entry) bool) error) (r run, err error) {
 	if s.file == nil {
-		if err := s.create(); err != nil {
+		if s.file, err = scratch.Create(); err != nil {
 			return r, spillError(err)
 		}
 	}
-	r.from = s.size
-	stream, buffer := s.stream(r.from), make([]byte, 0, bufferBytes)
+	r.from = s.file.Size()
+	s.file.BeginPart()
+	buffer := make([]byte, 0, bufferBytes)
 	flush := func() {
 		if err == nil {
-			stream.XORKeyStream(buffer, buffer)
 			_, err = s.file.Write(buffer)
 		}
-		s.size, buffer = s.size+int64(len(buffer)), buffer[:0]
+		buffer = buffer[:0]
 	}
 	unread := each(func(e entry) bool {
 		if len(buffer)+1+len(e) > bufferBytes {
@@ -93,7 +58,7 @@ func (s *spill) write(each func(use func(entry) bool) error) (r run, err error) 
 		return err == nil
 	})
 	flush()
-	r.to = s.size
+	r.to = s.file.Size()
 	return r, cmp.Or(unread, spillError(err))
 }
 
@@ -132,8 +97,7 @@ func (c *cursor) before(o *cursor) bool {
 func (s *spill) merge(runs []run, use func(entry) bool) error {
 	var heap []*cursor
 	for _, r := range runs {
-		plain := cipher.StreamReader{S: s.stream(r.from), R: io.NewSectionReader(s.file, r.from, r.to-r.from)}
-		c := &cursor{in: bufio.NewReaderSize(plain, bufferBytes)}
+		c := &cursor{in: bufio.NewReaderSize(s.file.Part(r.from, r.to), bufferBytes)}
 		if err := c.next(); err != nil {
 			return err
 		}

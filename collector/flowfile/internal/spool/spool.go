@@ -1,18 +1,14 @@
-// Package spool keeps any number of values for later, in little memory. They have subscribers' addresses,
-// so its temporary file has no name, and is encrypted with a key that only this process has.
+// Package spool keeps any number of values for later, in little memory. It uses a [scratch.File].
 package spool
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
-	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"unsafe"
 
 	"github.com/klauspost/compress/s2"
+
+	"github.com/flowhound/flowhound/internal/scratch"
 )
 
 // chunk is how many values are in memory.
@@ -22,10 +18,8 @@ const chunk = 1 << 15
 // concurrent use.
 type Spool[T any] struct {
 	newest []T
-	chunks int      // in the file
-	file   *os.File // nil until the first chunk is full
-	name   string   // of a file that the system could not remove while it is open
-	key    cipher.Block
+	chunks int           // in the file
+	file   *scratch.File // nil until the first chunk is full
 	out    *s2.Writer
 }
 
@@ -47,23 +41,12 @@ func (s *Spool[T]) Add(value T) error {
 }
 
 func (s *Spool[T]) create() (err error) {
-	var key [16]byte
-	_, _ = rand.Read(key[:]) // it never fails
-	if s.key, err = aes.NewCipher(key[:]); err != nil {
+	if s.file, err = scratch.Create(); err != nil {
 		return err
 	}
-	if s.file, err = os.CreateTemp("", "flowhound-held-"); err != nil {
-		return err
-	}
-	if os.Remove(s.file.Name()) != nil {
-		s.name = s.file.Name()
-	}
-	s.out = s2.NewWriter(cipher.StreamWriter{S: s.stream(), W: s.file}, s2.WriterConcurrency(1))
+	s.out = s2.NewWriter(s.file, s2.WriterConcurrency(1))
 	return nil
 }
-
-// stream returns the key stream. A key has only this one, so it needs no nonce.
-func (s *Spool[T]) stream() cipher.Stream { return cipher.NewCTR(s.key, make([]byte, aes.BlockSize)) }
 
 // Drain calls use with all values in order, some at a time. Only Close may follow.
 func (s *Spool[T]) Drain(use func([]T) error) error {
@@ -73,10 +56,7 @@ func (s *Spool[T]) Drain(use func([]T) error) error {
 	if err := s.out.Flush(); err != nil {
 		return explain(err)
 	}
-	if _, err := s.file.Seek(0, io.SeekStart); err != nil {
-		return explain(err)
-	}
-	in := s2.NewReader(cipher.StreamReader{S: s.stream(), R: s.file})
+	in := s2.NewReader(s.file.Part(0, s.file.Size()))
 	values := make([]T, chunk)
 	for range s.chunks {
 		if _, err := io.ReadFull(in, bytesOf(values)); err != nil {
@@ -90,13 +70,8 @@ func (s *Spool[T]) Drain(use func([]T) error) error {
 }
 
 // Close empties the spool and removes its file.
-func (s *Spool[T]) Close() (err error) {
-	if s.file != nil {
-		err = s.file.Close()
-	}
-	if s.name != "" {
-		err = errors.Join(err, os.Remove(s.name))
-	}
+func (s *Spool[T]) Close() error {
+	err := s.file.Close()
 	*s = Spool[T]{}
 	return explain(err)
 }

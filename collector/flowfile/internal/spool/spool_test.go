@@ -1,14 +1,12 @@
 package spool
 
 import (
-	"bytes"
-	"io"
 	"path/filepath"
 	"strings"
 	"testing"
 )
 
-func TestValuesComeBackAndAreEncrypted(t *testing.T) {
+func TestValuesComeBack(t *testing.T) {
 	type value struct {
 		n    int
 		name [8]byte
@@ -34,10 +32,6 @@ func TestValuesComeBackAndAreEncrypted(t *testing.T) {
 	})
 	if err != nil || n != all {
 		t.Errorf("got %d values and %v, want %d", n, err, all)
-	}
-	stored, err := io.ReadAll(io.NewSectionReader(s.file, 0, 1<<30))
-	if err != nil || len(stored) == 0 || bytes.Contains(stored, name[:]) {
-		t.Errorf("got %d bytes and %v, want some, without the name", len(stored), err)
 	}
 }
 
