@@ -18,6 +18,10 @@ func (d *Decoder) SetReceipt(r clock.Receipt) {
 // corrects none, because the record has lost its export time.
 func (d *Decoder) SetRelayed(receivedMS int64) { d.relayedMS = receivedMS }
 
+// CorrectionMS returns what the decoder has taken for the error of the last accepted datagram's clock. Unlike
+// [Decoder.ClockSkewMS], it leaves out a delay on the way.
+func (d *Decoder) CorrectionMS() int64 { return d.message.reading.SkewMS() }
+
 // readClock measures the exporter's clock by the message's header.
 func (m *message) readClock() {
 	if m.corrects {

@@ -56,12 +56,12 @@ func (p packetRates) Sampling(from netip.Addr) decode.SamplingRule { return p.ru
 type packetClocks struct{ *Repairs }
 
 // Exported implements [capture.Clocks].
-func (p packetClocks) Exported(from netip.Addr, exportMS, receivedMS int64) {
+func (p packetClocks) Exported(from netip.Addr, exportMS, receivedMS, correctionMS int64) {
 	switch {
 	case clock.IsReplay(exportMS, receivedMS): // it is not corrected, and as doubtful as a stored one
 		p.measure(p.router(from), &flow.Record{StartMS: exportMS, EndMS: exportMS}, receivedMS)
-	case clock.IsAhead(exportMS, receivedMS), clock.IsAhead(receivedMS, exportMS):
-		p.router(from).CapturedSkewMS = exportMS - receivedMS
+	case clock.IsAhead(correctionMS, 0), clock.IsAhead(0, correctionMS):
+		p.router(from).CapturedSkewMS = correctionMS
 	}
 }
 

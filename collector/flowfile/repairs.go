@@ -148,9 +148,12 @@ func (p *Repairs) Finish() ([]Repaired, error) {
 	if p.err != nil {
 		return nil, p.err
 	}
+	var clocks []*clock.History
 	for _, rt := range p.routers {
 		rt.Clock = rt.survey.History()
+		clocks = append(clocks, &rt.Clock)
 	}
+	clock.DoubtCollector(clocks)
 	if err := p.held.Drain(p.release); err != nil {
 		return nil, err
 	}

@@ -184,7 +184,7 @@ func (f *graphFlags) loadFiles(cmd *cobra.Command, paths []string, members membe
 		members = members.withHolders(&r.Holders, files.note)
 	}
 	g = &loadedGraph{view: r.View, window: r.Window, seeds: r.Seeds, from: r.From, to: r.To, files: files.said, notes: files.notes}
-	g.names = names{table: held.table, holders: r.Holders, doubts: files.doubts}
+	g.names = names{table: held.table, holders: r.Holders, doubts: files.doubts, isTimed: held.isTimed}
 	g.scoreboard = board
 	g.weaknesses = files.sources.addWeaknesses(files.weaknesses, r.Weaknesses)
 	if w, ok := unprovenReplies(g); ok {

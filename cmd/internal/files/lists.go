@@ -19,6 +19,8 @@ type listedHost struct {
 	Score    int          `json:"score"` // the bot score
 	Findings []score.Part `json:"findings"`
 	account
+	// lacksProof says that an infected subscriber has no evidence flow, while addresses change hands.
+	lacksProof bool
 }
 
 // listed returns the hosts of a list by their names in the files.
@@ -27,7 +29,10 @@ func listed(g *loadedGraph, entries []score.Entry) []listedHost {
 	for _, h := range entries {
 		if x, ok := g.view.Find(h.Host); ok {
 			findings := withAddresses(withServerNames(g, withoutCases(h.Parts)))
-			hosts = append(hosts, listedHost{g.name(x), h.Score, findings, g.account(x)})
+			host := listedHost{ID: g.name(x), Score: h.Score, Findings: findings, account: g.account(x)}
+			lacksFlow := slices.ContainsFunc(h.Parts, score.Part.Convicts) && !score.HasEvidence(h.Parts)
+			host.lacksProof = lacksFlow && host.Subscriber != "" && g.names.isTimed
+			hosts = append(hosts, host)
 		}
 	}
 	return hosts

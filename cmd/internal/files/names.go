@@ -27,9 +27,11 @@ type account struct {
 
 // caption returns a listed host as people read it: 192.0.2.7 (alice, unconfirmed).
 func (h *listedHost) caption() string {
-	isInDoubt := h.Attribution == holder.Unconfirmed || h.Attribution == holder.Disputed
-	if isInDoubt {
+	switch {
+	case h.Attribution == holder.Unconfirmed, h.Attribution == holder.Disputed:
 		return caption(h.ID, h.Subscriber+", "+string(h.Attribution))
+	case h.lacksProof:
+		return caption(h.ID, h.Subscriber+", "+string(holder.Unconfirmed))
 	}
 	return caption(h.ID, h.Subscriber)
 }
@@ -40,6 +42,7 @@ type names struct {
 	holders  replay.Holders
 	evidence map[flow.Addr]*flow.Evidence // by subscriber
 	doubts   []clock.Doubt                // about the routers' clocks
+	isTimed  bool                         // the table has sessions or leases
 }
 
 // takeEvidence finds each subscriber's evidence flow: that of its heaviest finding, or else that of its

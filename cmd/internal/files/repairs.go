@@ -39,10 +39,10 @@ func (a *accounts) endsLongBefore(d clock.Doubt) bool {
 }
 
 func repairTexts(r *flowfile.Repaired) (texts []string) {
-	if slices.ContainsFunc(r.Clock.Settings, func(s clock.Setting) bool { return s.SkewMS != 0 }) {
+	switch {
+	case slices.ContainsFunc(r.Clock.Settings, func(s clock.Setting) bool { return s.SkewMS != 0 }):
 		texts = append(texts, settingsText(r.Clock.Settings))
-	}
-	if r.CapturedSkewMS != 0 {
+	case r.CapturedSkewMS != 0:
 		texts = append(texts, settingsText([]clock.Setting{{SkewMS: r.CapturedSkewMS}}))
 	}
 	count := func(n int64, text string) {
@@ -72,7 +72,7 @@ func settingsText(settings []clock.Setting) string {
 	if len(settings) == 1 && settings[0].SkewMS < 0 {
 		text += ", which is wrong if all flows were delayed or replayed by that time"
 	}
-	return text + "; check the router's NTP and time zone"
+	return text + "; check the router's NTP and time zone, and that the collector's clock is right"
 }
 
 func skewText(ms int64) string {
@@ -86,24 +86,26 @@ func skewText(ms int64) string {
 }
 
 func spanText(ms int64) string {
-	const dayMS = 24 * 3600_000
-	if ms >= 2*dayMS {
+	const dayMS, yearMS = 24 * 3600_000, 365 * 24 * 3600_000
+	switch {
+	case ms >= 2*yearMS:
+		return fmt.Sprintf("%d years", (ms+yearMS/2)/yearMS)
+	case ms >= 2*dayMS:
 		return fmt.Sprintf("%d days", (ms+dayMS/2)/dayMS)
 	}
-	return (time.Duration(ms) * time.Millisecond).Round(time.Second).String()
+	return finding.Lasting(time.Duration(ms) * time.Millisecond)
 }
 
 // doubtTexts says why the times of a router may name the wrong subscribers.
 func doubtTexts(r *flowfile.Repaired) (texts []string) {
-	explain := func(cause clock.Cause, either string) {
-		i := slices.IndexFunc(r.Clock.Doubts, func(d clock.Doubt) bool { return d.Cause == cause })
-		if i >= 0 {
-			texts = append(texts, fmt.Sprintf("by the time of receipt, flows are %s: %s cannot be told from a wrong clock, "+
-				"so that is not corrected, and a name is unconfirmed if the address has another known holder at the time of receipt", skewText(-r.Clock.Doubts[i].OffMS), either))
+	explain := func(cause clock.Cause, format string) {
+		if offMS := largestDoubt(r.Clock.Doubts, cause); offMS != 0 {
+			texts = append(texts, fmt.Sprintf(format, spanText(offMS))+"; a name that depends on this is unconfirmed")
 		}
 	}
-	explain(clock.Late, "long timeouts or a backlog")
-	explain(clock.Replayed, "a replay")
+	explain(clock.Late, "flows arrived up to %s after their end, and keep their times: long timeouts or a backlog cannot be told from a slow clock")
+	explain(clock.Replayed, "flows are up to %s from their time of receipt, and keep their times: a replay cannot be told from a wrong clock")
+	explain(clock.Outvoted, "no router agrees with the collector's clock, while two agree with each other: that clock may be the one that is %s off")
 	if r.Clock.IsFastReplay {
 		texts = append(texts, "its flows seem to be a fast replay, and keep their own times")
 	}
@@ -111,6 +113,16 @@ func doubtTexts(r *flowfile.Repaired) (texts []string) {
 		texts = append(texts, "its clock is not checked against a time of receipt: the names are right only if that clock is")
 	}
 	return texts
+}
+
+// largestDoubt returns by how many milliseconds the times may be off for a cause, in either direction.
+func largestDoubt(doubts []clock.Doubt, cause clock.Cause) (ms int64) {
+	for _, d := range doubts {
+		if d.Cause == cause {
+			ms = max(ms, d.OffMS, -d.OffMS)
+		}
+	}
+	return ms
 }
 
 // dependsOnClock reports whether an evidence flow from an address is another subscriber's at a time that it

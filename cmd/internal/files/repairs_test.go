@@ -98,20 +98,20 @@ func TestStoredFlowsAreRepaired(t *testing.T) {
 		})
 	}
 	const right = "holder%d confirmed"
-	f("ahead", right, "router 192.0.2.1: its clock is 2h0m0s ahead", func(f *storedFlow) { f.at += 2 * hour })
-	f("two routers", right, "router 192.0.2.2: its clock is 3h0m0s behind", func(f *storedFlow) {
+	f("ahead", right, "router 192.0.2.1: its clock is 2.0 h ahead", func(f *storedFlow) { f.at += 2 * hour })
+	f("two routers", right, "router 192.0.2.2: its clock is 3.0 h behind", func(f *storedFlow) {
 		f.at += 2 * hour
 		if f.src == 0x64400002 || f.dst == 0x64400002 {
 			f.router++
 			f.at -= 5 * hour
 		}
 	})
-	f("never set", "holder%d ", "days behind", func(f *storedFlow) { f.at -= midnight - 100 })
+	f("never set", "holder%d ", "years behind", func(f *storedFlow) { f.at -= midnight - 100 })
 	f("days behind", "before%d unconfirmed", "a replay cannot be told", func(f *storedFlow) { f.at -= 72 * hour })
 	f("replayed after a year", right, "a replay cannot be told", func(f *storedFlow) { f.received += 8760 * hour })
-	f("minutes behind", right, "its clock is 30m0s behind", func(f *storedFlow) { f.at -= hour / 2 })
+	f("minutes behind", right, "its clock is 30 min behind", func(f *storedFlow) { f.at -= hour / 2 })
 	// No record tells the next two from a clock that is off by another time. The wrong names must not be confirmed.
-	f("ahead, and all are late", "after%d unconfirmed", "its clock is 5m0s ahead", func(f *storedFlow) {
+	f("ahead, and all are late", "after%d unconfirmed", "its clock is 5.0 min ahead", func(f *storedFlow) {
 		f.received = midnight + 4050 + f.at%140
 		f.at = f.received + 300
 	})
@@ -119,10 +119,32 @@ func TestStoredFlowsAreRepaired(t *testing.T) {
 		f.at = midnight + 3000 + f.at%600
 		f.received = f.at + hour/2
 	})
+	f("a few minutes behind", "before%d unconfirmed", "cannot be told from a slow clock", func(f *storedFlow) {
+		f.received = midnight - 290 + f.at%100
+		f.at = f.received - 300
+	})
+	f("the collector's clock is wrong", "before%d unconfirmed", "router 192.0.2.2: no router agrees", func(f *storedFlow) {
+		f.router += uint32(f.ports[0] % 2)
+		f.received -= 2 * hour
+	})
 	f("no receipt", right, "its clock is not checked", func(f *storedFlow) { f.received = 0 })
 	f("no times", "holder%d ", "dated by their receipt", func(f *storedFlow) { f.at = 0 })
 	f("OUT repeats IN", right, "repeat the IN counters", func(f *storedFlow) { f.out, f.flags = f.in, 0 })
 	f("OUT alone", right, "OUT counters alone", func(f *storedFlow) { f.in, f.out, f.flags = f.out, f.in, 0 })
+}
+
+// A flow without times may have been the former holder's. Only a static line has no such holder.
+func TestNameWithoutEvidenceFlowIsUnconfirmed(t *testing.T) {
+	flows := writeFile(t, "nfcapd.1", nfcapdFile(storedHour(func(f *storedFlow) { f.at = 0 })))
+	f := func(subscribers, want string) {
+		t.Helper()
+		got, _, _ := runDetect(t, flows, "--customers", "100.64.0.0/10", "--subscribers", writeFile(t, "holders", subscribers))
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %q in it", got, want)
+		}
+	}
+	f(threeHolders(), "100.64.0.1 (holder1, unconfirmed) ")
+	f("100.64.0.1,anna\n", "100.64.0.1 (anna) ")
 }
 
 func TestScoreboardOfFlowsWithoutTimes(t *testing.T) {
@@ -146,6 +168,17 @@ func TestClockOfACaptureIsNoted(t *testing.T) {
 			t.Errorf("received %d ms later: got %s, want %q once", laterMS, said, says)
 		}
 	}
-	f(-2*hour*1000, "its clock is 2h0m0s ahead")
+	f(-2*hour*1000, "its clock is 2.0 h ahead")
 	f(72*hour*1000, "a replay cannot be told")
+}
+
+func TestBacklogInACaptureIsNoWrongClock(t *testing.T) {
+	e := quirks{}.export(hourOfBots())
+	stalledMS := e[len(e)/2].ReceivedMS
+	for i := len(e) / 2; i < len(e); i++ {
+		e[i].ReceivedMS = max(e[i].ReceivedMS, stalledMS+180_000+(e[i].ReceivedMS-stalledMS)/10)
+	}
+	if _, _, said := detectJSON(t, append(hourFlags(t), e.captured(t))...); strings.Contains(said, "its clock is") {
+		t.Errorf("got %s, want no note on the clock", said)
+	}
 }

@@ -14,12 +14,17 @@ import (
 // detectJSON returns what detect prints, decoded and as it is, and what it says besides.
 func detectJSON(t *testing.T, args ...string) (got detected, printed, said string) {
 	t.Helper()
-	var out, errs strings.Builder
-	code := cli.Run(t.Context(), newRoot(), append([]string{"detect", "--output", "json"}, args...), nil, &out, &errs)
-	if err := json.Unmarshal([]byte(out.String()), &got); code != 0 || err != nil {
-		t.Fatalf("%q: exit status %d, %v, %s", args, code, err, errs.String())
+	printed, said, code := runDetect(t, append([]string{"--output", "json"}, args...)...)
+	if err := json.Unmarshal([]byte(printed), &got); code != 0 || err != nil {
+		t.Fatalf("%q: exit status %d, %v, %s", args, code, err, said)
 	}
-	return got, out.String(), errs.String()
+	return got, printed, said
+}
+
+func runDetect(t *testing.T, args ...string) (printed, said string, code int) {
+	var out, errs strings.Builder
+	code = cli.Run(t.Context(), newRoot(), append([]string{"detect"}, args...), nil, &out, &errs)
+	return out.String(), errs.String(), code
 }
 
 func TestTransitionFlags(t *testing.T) {

@@ -62,8 +62,9 @@ type Reader struct {
 
 // Clocks learn what CorrectClocks works with.
 type Clocks interface {
-	// Exported gets the times of each datagram of a capture whose timestamps are receive times.
-	Exported(exporter netip.Addr, exportMS, receivedMS int64)
+	// Exported gets the times of each datagram of a capture whose timestamps are receive times, and what was
+	// subtracted from those of its flows.
+	Exported(exporter netip.Addr, exportMS, receivedMS, correctionMS int64)
 }
 
 // Rates are the configured sampling rates.

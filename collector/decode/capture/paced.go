@@ -58,9 +58,10 @@ func (p *pace) hold(d captured) (isPaced, isDecided bool) {
 // take decodes a datagram, or holds it back until the pace is known.
 func (c *trace) take(d captured) error {
 	if c.pace == nil {
-		c.tellClocks(d)
 		c.decoder.SetPort(d.from.Port())
-		return c.datagram(c.decoder, d.from.Addr(), d.payload, d.ms)
+		err := c.datagram(c.decoder, d.from.Addr(), d.payload, d.ms)
+		c.tellClocks(d)
+		return err
 	}
 	isPaced, isDecided := c.pace.hold(d)
 	if !isDecided {
@@ -78,7 +79,7 @@ func (c *trace) tellClocks(d captured) {
 		return
 	}
 	if exportMS := decode.ExportMS(d.payload); exportMS != 0 {
-		c.Clocks.Exported(d.from.Addr(), exportMS, d.ms)
+		c.Clocks.Exported(d.from.Addr(), exportMS, d.ms, c.decoder.CorrectionMS())
 	}
 }
 

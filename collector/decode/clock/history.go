@@ -25,22 +25,6 @@ type Setting struct {
 	SkewMS  int64 // to subtract from flow times
 }
 
-// Doubt says that the flows which end between two corrected times may have been OffMS later.
-type Doubt struct {
-	FromMS, ToMS, OffMS int64
-	Cause               Cause
-}
-
-// Cause is the reason for a [Doubt].
-type Cause uint8
-
-// The causes.
-const (
-	Imprecise Cause = iota // the skew is known only up to the age of the flows
-	Late                   // a clock that fell behind, or long timeouts or a backlog
-	Replayed               // a wrong clock, or a replay
-)
-
 // History judges the flows so far.
 func (s *Survey) History() History {
 	minutes := slices.SortedFunc(maps.Values(s.minutes), func(a, b *arrivals) int { return cmp.Compare(a.minute, b.minute) })
@@ -119,36 +103,6 @@ func (h *History) set(sinceMS, skewMS int64) {
 func (h *History) at(receivedMS int64) int {
 	next := sort.Search(len(h.Settings), func(i int) bool { return h.Settings[i].SinceMS > receivedMS })
 	return max(next-1, 0)
-}
-
-// doubt notes what the settings leave open about the flows of a level.
-func (h *History) doubt(l *level) {
-	fromMS, toMS := l.minutes[0].minute*minute, (l.minutes[len(l.minutes)-1].minute+1)*minute
-	isCorrected := len(h.Settings) > 0 && !l.isReplay()
-	var skewMS int64
-	if isCorrected {
-		skewMS = h.Settings[h.at(fromMS)].SkewMS
-	}
-	restMS := l.leadMS - skewMS
-	d := Doubt{FromMS: fromMS + restMS - mostAge, ToMS: toMS + restMS, OffMS: -restMS}
-	// Some flows of nearly any router are prompt, so a slow clock is likelier than a timeout for all.
-	if mayBeTimeout := skewMS < 0 && skewMS >= -longestTimeout; mayBeTimeout {
-		h.Doubts = append(h.Doubts, Doubt{FromMS: d.FromMS, ToMS: d.ToMS, OffMS: skewMS})
-	}
-	switch {
-	case skewMS == 0 && isFresh(restMS, 0):
-		return
-	case restMS == 0: // as if the newest flows had been exported at once
-		d.OffMS = -mostAge
-	case IsOnTime(restMS, 0):
-	case isCorrected && l.isFleeting() && fromMS != h.Settings[0].SinceMS: // the minutes around it vouch for the clock
-		return
-	case isCorrected && restMS < 0:
-		d.Cause = Late
-	default:
-		d.Cause = Replayed
-	}
-	h.Doubts = append(h.Doubts, d)
 }
 
 // Correct moves a stored flow to the collector's clock, and sets [flow.Marks.Untimed] if its time cannot be

@@ -49,6 +49,7 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 		errorMS int64 // at most
 		untimed bool
 		doubt   Cause // the highest
+		ifQuiet Cause // the same, if some minutes have no prompt flow
 	}
 	f := func(name string, w want, change func(s *stored, ms int64)) {
 		t.Run(name, func(t *testing.T) {
@@ -65,8 +66,12 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 				for _, d := range h.Doubts {
 					doubt = max(doubt, d.Cause)
 				}
-				if doubt != w.doubt {
-					t.Errorf("a flow per %d ms: got the doubt %d, want %d", everyMS, doubt, w.doubt)
+				wantDoubt := w.doubt
+				if everyMS > minute {
+					wantDoubt = max(w.doubt, w.ifQuiet)
+				}
+				if doubt != wantDoubt {
+					t.Errorf("a flow per %d ms: got the doubt %d, want %d", everyMS, doubt, wantDoubt)
 				}
 				slices.Reverse(flows)
 				if reversed := historyOf(flows); !reflect.DeepEqual(reversed, h) {
@@ -102,13 +107,13 @@ func TestStoredFlowsGetTheirTrueTimes(t *testing.T) {
 	f("steps back", want{}, step(0, -hour))
 	f("summer time ends", want{}, step(2*hour, hour))
 	f("is set right", want{}, step(-2*hour, 0))
-	f("timeout of 5 minutes", want{}, late(5*minute))
+	f("timeout of 5 minutes", want{doubt: Late}, late(5*minute))
 	f("minutes behind", roughly, off(-11*minute))
-	f("ahead, with a timeout", want{}, func(s *stored, _ int64) {
+	f("ahead, with a timeout", want{doubt: Late}, func(s *stored, _ int64) {
 		s.skew(2 * hour)
 		s.receivedMS += 5 * minute
 	})
-	f("some time out after an hour", want{}, func(s *stored, ms int64) {
+	f("some time out after an hour", want{ifQuiet: Late}, func(s *stored, ms int64) {
 		if ms < 6*hour && ms/second%3 == 1 {
 			s.receivedMS += hour
 		}

@@ -41,17 +41,22 @@ func (o *Own) Compare(exporters []Status) {
 			offsets = append(offsets, exporters[i].offsetMS)
 		}
 	}
-	slices.Sort(offsets)
-	o.outvoted = false
+	o.outvoted = isOutvoted(offsets, o.stepMS, tolerance)
+}
+
+// isOutvoted applies the rule of [Own.Compare] to the exporters' offsets from the steady clock.
+func isOutvoted(offsets []int64, stepMS, toleranceMS int64) bool {
+	offsets = slices.Sorted(slices.Values(offsets))
+	hasMajority := false
 	for i, ms := range offsets {
-		if within(ms-o.stepMS, tolerance) {
-			o.outvoted = false
-			return
+		if within(ms-stepMS, toleranceMS) {
+			return false
 		}
-		agreesWithStart := within(ms, tolerance)
-		agreesWithAnother := i > 0 && within(ms-offsets[i-1], tolerance)
+		agreesWithStart := within(ms, toleranceMS)
+		agreesWithAnother := i > 0 && within(ms-offsets[i-1], toleranceMS)
 		if agreesWithStart || agreesWithAnother {
-			o.outvoted = true
+			hasMajority = true
 		}
 	}
+	return hasMajority
 }
