@@ -1,15 +1,15 @@
 package flowfile
 
 import (
-	"os"
+	"bufio"
+	"cmp"
+	"errors"
+	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/flowhound/flowhound/collector/flowfile/internal/nffile"
-	"github.com/flowhound/flowhound/internal/filetree"
-	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 var (
@@ -19,105 +19,100 @@ var (
 	intervalName = regexp.MustCompile(`nfcapd\.\d+`)
 )
 
-// headSize is how many bytes tell nfcapd's files apart: the header has the time of creation and the length,
-// and the first records have their exporter and time of receipt.
-const headSize = 4 << 10
+// intervalOf returns the nfcapd.TIME in the name of a file, "" if it has none.
+func intervalOf(path string) string { return intervalName.FindString(filepath.Base(path)) }
 
-// nfcapdHead returns the first bytes of one of nfcapd's files, unpacked, and nil for any other file.
-func nfcapdHead(path string) []byte {
-	if filetree.IsStream(path) {
-		return nil
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-	in, err := textfile.Open(file)
-	if err != nil {
-		return nil
-	}
-	head, _ := in.Peek(headSize) // an error comes again when the file is read
-	if !nffile.Is(head) {
-		return nil
-	}
-	return head
+// opening is the first flows of one of nfcapd's files. They have their exporter and time of receipt, so they tell
+// files apart, however these are named or compressed.
+type opening [16]nffile.Flow
+
+// copies are the files that repeat others.
+type copies struct {
+	repeats []string // have no flow that another file lacks
+	merged  []string // begin as a whole file does, and go on
 }
 
-// copiesAmong returns the files that repeat another one. Beside the original, the name shows that, even if the
-// copy is incomplete. Elsewhere the content must, because each router's directory has the same names.
-func copiesAmong(files []string) (copies []string) {
+// copiesAmong finds the copies among some files. Of those that begin with the same flows, the longest counts.
+func copiesAmong(files []string) (c copies) {
 	isListed := setOf(files)
-	namesakes := map[string][]string{}
-	for _, path := range files {
+	alike := map[opening][]string{}
+	var reader nffile.Reader
+	for _, path := range withNamesakes(files) {
+		found := readFlows(&reader, path, len(opening{}))
 		original := copySuffix.ReplaceAllString(path, "")
-		if original != path && isListed[original] {
-			copies = append(copies, path)
-			continue
+		switch {
+		case found.flows > 0:
+			alike[found.opening] = append(alike[found.opening], path)
+		case original != path && isListed[original]: // it was cut off early
+			c.repeats = append(c.repeats, path)
 		}
-		interval := intervalName.FindString(filepath.Base(path))
-		namesakes[interval] = append(namesakes[interval], path)
 	}
-	for _, paths := range namesakes {
+	for _, paths := range alike {
 		if len(paths) > 1 {
-			copies = append(copies, repeatedAmong(paths)...)
+			c.add(&reader, paths)
 		}
 	}
-	slices.Sort(copies)
-	return copies
+	slices.Sort(c.repeats)
+	slices.Sort(c.merged)
+	return c
 }
 
-// repeatedAmong returns those of nfcapd's files that begin as an earlier one does.
-func repeatedAmong(paths []string) (repeated []string) {
-	seen := map[string]bool{}
+// add takes files with the same opening.
+func (c *copies) add(reader *nffile.Reader, paths []string) {
+	found := map[string]extent{}
 	for _, path := range paths {
-		head := nfcapdHead(path)
-		if head != nil && seen[string(head)] {
-			repeated = append(repeated, path)
-		}
-		seen[string(head)] = true
+		found[path] = readFlows(reader, path, math.MaxInt)
 	}
-	return repeated
+	longest := slices.MaxFunc(paths, func(a, b string) int { return cmp.Compare(found[a].length(), found[b].length()) })
+	isExtended := func(path string) bool { return found[path].isWhole && found[path].flows < found[longest].flows }
+	if slices.ContainsFunc(paths, isExtended) {
+		c.merged = append(c.merged, longest)
+	}
+	c.repeats = append(c.repeats, slices.DeleteFunc(paths, func(path string) bool { return path == longest })...)
 }
 
-// liveProfile is the profile into which NfSen collects. It fills the others by filtering this one.
-const liveProfile = "live"
-
-// profilesAmong returns the files of NfSen's other profiles, if those of its live profile are there too.
-func profilesAmong(files []string) (filtered []string) {
-	roots := map[string]bool{}
+// withNamesakes returns the files that may have a copy, so that those of a single router are opened only once.
+func withNamesakes(files []string) []string {
+	count := map[string]int{}
 	for _, path := range files {
-		if root, ok := nfsenRoot(absolute(path)); ok && hasFinishedName(path) {
-			roots[root] = true
+		interval := intervalOf(path)
+		if isRenamed := interval == "" && mayBeNfcapds(path); isRenamed { // it can repeat any other
+			return files
 		}
+		count[interval]++
 	}
-	for _, path := range files {
-		for root := range roots {
-			inside, isBelow := strings.CutPrefix(absolute(path), root+"/")
-			if isBelow && !strings.HasPrefix(inside, liveProfile+"/") {
-				filtered = append(filtered, path)
+	return slices.DeleteFunc(slices.Clone(files), func(path string) bool { return count[intervalOf(path)] == 1 })
+}
+
+// extent is what could be read of one of nfcapd's files.
+type extent struct {
+	opening opening
+	flows   int
+	isWhole bool
+}
+
+// length counts the end of a file too, so that a damaged one is shorter than its copy.
+func (e extent) length() int {
+	if e.isWhole {
+		return e.flows + 1
+	}
+	return e.flows
+}
+
+// readFlows reads up to a number of flows of a file. Its errors come again if the file is selected.
+func readFlows(reader *nffile.Reader, path string, most int) (e extent) {
+	withContent(path, func(in *bufio.Reader) {
+		err := reader.Read(in, func(f *nffile.Flow) error {
+			if e.flows == most {
+				return errors.New("enough flows")
 			}
-		}
-	}
-	return filtered
-}
-
-// nfsenRoot returns NfSen's directory of profiles, if a file is in its live profile. Elsewhere, a directory
-// beside "live" may be an archive or another router's.
-func nfsenRoot(path string) (root string, ok bool) {
-	at := strings.LastIndex(path, "/"+liveProfile+"/")
-	if at < 0 {
-		return "", false
-	}
-	root = path[:at]
-	hasNfSensName := func(dir string) bool { return strings.HasPrefix(filepath.Base(dir), "profiles") }
-	return root, hasNfSensName(root) || hasNfSensName(filetree.RealPath(root))
-}
-
-// absolute returns a path from the root, with slashes. It keeps links, as a profile may lie on another disk.
-func absolute(path string) string {
-	if whole, err := filepath.Abs(path); err == nil {
-		path = whole
-	}
-	return filepath.ToSlash(path)
+			if e.flows < len(e.opening) {
+				e.opening[e.flows] = *f
+			}
+			e.flows++
+			return nil
+		})
+		e.isWhole = err == nil
+	})
+	return e
 }

@@ -20,10 +20,12 @@ type Selection struct {
 // what cannot be opened: its error comes when it is read.
 func Select(arguments []string) *Selection {
 	s := &Selection{Paths: slices.Clone(arguments), files: map[string][]string{}}
-	s.leaveOut(straysAmong(arguments), "not a finished file of nfcapd: skipped")
+	s.leaveOut(straysAmong(arguments), "not a flow file, or not finished: skipped")
 	s.walk()
 	s.leaveOut(profilesAmong(s.all()), `skipped, as NfSen's profiles repeat the flows of the profile "live": each flow counts once`)
-	s.leaveOut(copiesAmong(s.all()), "a copy of another file: skipped")
+	c := copiesAmong(s.all())
+	s.leaveOut(c.repeats, "a copy of another file's flows: skipped")
+	s.note(c.merged, "it goes on beyond the file that it repeats: if it was merged from several, the flows of the others count twice")
 	return s
 }
 
@@ -74,10 +76,7 @@ func (s *Selection) all() (files []string) {
 
 // leaveOut removes some files, and the arguments of which that leaves nothing. It notes the reason.
 func (s *Selection) leaveOut(files []string, reason string) {
-	if len(files) == 0 {
-		return
-	}
-	s.Notes = append(s.Notes, fmt.Sprintf("%s: %s", filetree.Names(files), reason))
+	s.note(files, reason)
 	out := setOf(files)
 	isOut := func(path string) bool { return out[path] }
 	for path, before := range s.files {
@@ -88,6 +87,12 @@ func (s *Selection) leaveOut(files []string, reason string) {
 		}
 	}
 	s.Paths = slices.DeleteFunc(s.Paths, isOut)
+}
+
+func (s *Selection) note(files []string, text string) {
+	if len(files) > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("%s: %s", filetree.Names(files), text))
+	}
 }
 
 // Tree is [NewTree] with only the selected files of a directory among the Paths.

@@ -94,15 +94,22 @@ func TestSelection(t *testing.T) {
 	}, "10 flows, <nil>", ".", "*", "d/*", "d/nfcapd.*", "d d", "d/nfcapd.1 .")
 	f("copies", files{"nfcapd.1": ten, "nfcapd.1.gz": packed.String()[:30], "nfcapd.1~": ten, "old/nfcapd.1.gz": packed.String()},
 		"10 flows, <nil> [nfcapd.1.gz and 2 more: a copy", ".", "*")
+	f("a copy of a damaged file", files{"nfcapd.1": ten[:len(ten)-9], "nfcapd.1.gz": packed.String()}, "10 flows, <nil> [nfcapd.1: a copy", ".", "*")
+	f("a renamed copy", files{"nfcapd.1": ten, "saved": ten}, "10 flows, <nil> [saved: a copy", ".", "*")
+	many := nfcapdFileOf(t, 20)
+	f("merged", files{"nfcapd.1": many, "day": many + three}, "23 flows, <nil> [nfcapd.1: a copy of another file's flows: skipped day: it goes on", ".", "*")
+	f("other flows in a packed file", files{"nfcapd.1": three, "nfcapd.1.gz": packed.String()}, "13 flows, <nil> []", ".", "*")
 	f("two routers", files{"a/nfcapd.1": three, "b/nfcapd.1.gz": packed.String()}, "13 flows, <nil> []", ".", "*", "*/*")
 	f("two routers by suffix", files{"nfcapd.1": three, "nfcapd.1.edge": ten}, "13 flows, <nil> []", ".", "*")
 	f("overwritten", files{"nfcapd.1": ten, "nfcapd.2": "text"}, "10 flows, nfcapd.2", ".", "*")
 	f("another format", files{"nfcapd.1": ten, "a.csv": "timestamp,src_ip,dst_ip\n1798070400,192.0.2.1,192.0.2.2\n"}, "11 flows, <nil> []", "*")
+	f("a wrong header", files{"nfcapd.1": ten, "a.csv": "timestamp,from_where,dst_ip\n1798070400,192.0.2.1,192.0.2.2\n"}, "10 flows, a.csv:1:", "*")
 	f("named on purpose", files{"d/nfcapd.1": ten, "a.csv": "text", "other": ""}, "10 flows, a.csv", "d a.csv")
 	f("unfinished alone", files{"nfcapd.current.7": ten}, "10 flows, <nil> []", "*")
 	nfsen := files{"profiles-data/live/edge/nfcapd.1": ten, "profiles-data/group/web/in/nfcapd.1": three}
 	f("NfSen", nfsen, "10 flows, <nil> [profiles-data/group/web/in/nfcapd.1: skipped, as NfSen's", ".", "*", "*/*")
 	f("one profile", nfsen, "3 flows, <nil> []", "profiles-data/group")
+	f("expired in live", files{"profiles-data/live/edge/nfcapd.2": ten, "profiles-data/archive/edge/nfcapd.1": three}, "13 flows, <nil> []", ".", "*/*")
 	f("not NfSen", files{"live/edge/nfcapd.1": ten, "lab/edge/nfcapd.1": three}, "13 flows, <nil> []", ".")
 
 	var archive strings.Builder
@@ -110,5 +117,19 @@ func TestSelection(t *testing.T) {
 		t.Fatal(err)
 	}
 	f("tar", files{"day.tar": archive.String() + ten}, "0 flows, day.tar: unknown format: a tar archive: extract it", "*")
+	f("tar beside files", files{"nfcapd.2": three, "day.tar": archive.String() + ten}, "3 flows, day.tar: unknown format: a tar archive", "*")
 	f("binary", files{"a.out": "\x7fELF\x00\n{\"\x01"}, "0 flows, a.out: unknown format: binary data", "*")
+}
+
+// It may stand for a day on a disk that is not mounted.
+func TestBrokenLinkIsAnError(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := errors.Join(os.WriteFile("nfcapd.1", []byte(nfcapdFileOf(t, 3)), 0o600), os.Symlink("nowhere", "18")); err != nil {
+		t.Fatal(err)
+	}
+	for _, arguments := range [][]string{{"."}, {"18", "nfcapd.1"}} {
+		if got := readSelected(t, arguments); !strings.Contains(got, "18: no such file") {
+			t.Errorf("%s: got %s, want an error about the link", arguments, got)
+		}
+	}
 }

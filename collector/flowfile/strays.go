@@ -1,6 +1,7 @@
 package flowfile
 
 import (
+	"bufio"
 	"errors"
 	"os"
 	"path/filepath"
@@ -8,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/collector/flowfile/internal/nffile"
 	"github.com/flowhound/flowhound/internal/filetree"
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
 // finishedName matches what nfcapd calls a file that it has closed: the time, with -Z also the zone. A
@@ -23,7 +26,32 @@ func hasFinishedName(path string) bool { return finishedName.MatchString(filepat
 func isUnfinished(path string) bool { return strings.HasPrefix(filepath.Base(path), "nfcapd.current") }
 
 // mayBeNfcapds reports whether a file has the name or the content of one of nfcapd's.
-func mayBeNfcapds(path string) bool { return hasFinishedName(path) || nfcapdHead(path) != nil }
+func mayBeNfcapds(path string) bool {
+	if hasFinishedName(path) {
+		return true
+	}
+	isNfcapds := false
+	withContent(path, func(in *bufio.Reader) {
+		begin, _ := in.Peek(2) // an error comes again when the file is read
+		isNfcapds = nffile.Is(begin)
+	})
+	return isNfcapds
+}
+
+// withContent calls use with the unpacked content of a file, unless that cannot be opened or is a pipe.
+func withContent(path string, use func(*bufio.Reader)) {
+	if filetree.IsStream(path) {
+		return
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	if in, err := textfile.Open(file); err == nil {
+		use(in)
+	}
+}
 
 // straysAmong returns the arguments without flows that a shell's pattern has brought along with nfcapd's files.
 func straysAmong(arguments []string) (strays []string) {
@@ -65,17 +93,17 @@ func isStray(path string) bool {
 	switch {
 	case path == "-", filetree.IsStream(path), hasFinishedName(path):
 		return false
-	case isUnfinished(path), filetree.IsBrokenLink(path), filepath.Base(path) == "lost+found":
+	case isUnfinished(path), filepath.Base(path) == "lost+found":
 		return true
 	case filetree.IsDir(path):
 		files, err := filesBelow(path)
 		return err == nil && !slices.ContainsFunc(files, mayBeNfcapds)
 	}
-	return hasNoKnownFormat(path)
+	return hasNoFlows(path)
 }
 
-// hasNoKnownFormat reports whether a file is empty or no flow file. It reads up to the first flows.
-func hasNoKnownFormat(path string) bool {
+// hasNoFlows reports whether a file is empty or no flow file. It reads up to the first flows.
+func hasNoFlows(path string) bool {
 	in, err := os.Open(path)
 	if err != nil {
 		return false
@@ -88,6 +116,11 @@ func hasNoKnownFormat(path string) bool {
 	if len(file.Begin()) == 0 {
 		return true
 	}
+	if textfile.IsTar(file.Begin()) { // it may have the only copy of some flows
+		return false
+	}
 	err = file.Read(func([]flow.Record) error { return errors.New("it has flows") })
-	return errors.Is(err, ErrFormat)
+	header := &file.search.nearest
+	lacksColumns := header.has[source] || header.has[destination]
+	return errors.Is(err, ErrFormat) && !lacksColumns
 }

@@ -35,9 +35,6 @@ func NewTree(dir string) (*File, error) {
 
 // filesBelow returns the files of a directory that may have finished flows.
 func filesBelow(dir string) ([]string, error) {
-	if _, err := os.Stat(dir); err != nil {
-		return nil, err
-	}
 	paths, err := filetree.Walk(dir)
 	return slices.DeleteFunc(paths, isUnfinished), err
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // Walk returns the files at and below some paths, in the order of their names, without hidden files and pipes.
-// It follows symbolic links, and returns each file once. A broken link counts as a file, for the caller to judge.
+// It follows symbolic links, and returns each file once. A broken link is an error: it may stand for a disk that
+// is not mounted.
 func Walk(paths ...string) ([]string, error) {
 	w := walker{seen: map[string]bool{}, listed: map[string]int{}}
 	for _, path := range paths {
@@ -28,8 +29,12 @@ type walker struct {
 }
 
 func (w *walker) add(path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
 	target := RealPath(path)
-	if !IsDir(path) {
+	if !info.IsDir() {
 		w.addFile(path, target)
 		return nil
 	}
@@ -86,13 +91,6 @@ func IsHidden(path string) bool {
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
-}
-
-// IsBrokenLink reports whether a path is a symbolic link to nothing.
-func IsBrokenLink(path string) bool {
-	_, errOfLink := os.Lstat(path)
-	_, errOfTarget := os.Stat(path)
-	return errOfLink == nil && errOfTarget != nil
 }
 
 // IsStream reports whether a path leads to a pipe, a socket or a device, which cannot be read twice.
