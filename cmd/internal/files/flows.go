@@ -14,6 +14,7 @@ import (
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
 	"github.com/flowhound/flowhound/cmd/internal/cli"
+	"github.com/flowhound/flowhound/cmd/internal/radacct"
 	"github.com/flowhound/flowhound/collector/decode/clock"
 	"github.com/flowhound/flowhound/collector/flowfile"
 	"github.com/flowhound/flowhound/collector/probe"
@@ -22,6 +23,7 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/graph"
 	"github.com/flowhound/flowhound/detector/graph/edgelist"
+	"github.com/flowhound/flowhound/internal/filetree"
 	"github.com/flowhound/flowhound/internal/flow"
 )
 
@@ -93,6 +95,9 @@ func (f *flowFiles) readFile(path string, repairs *flowfile.Repairs) error {
 	f.sources.configure(file, path)
 	err = file.ReadInto(repairs, f.sources.admit)
 	progress.Done()
+	if errors.Is(err, flowfile.ErrFormat) && f.isAccounting(path) { // without it, flows would go to former holders
+		return fmt.Errorf("%s: accounting among the flow files: give --subscribers its directory, or a pattern in quotes", path)
+	}
 	for _, fault := range file.Faults() {
 		fmt.Fprintln(f.cmd.ErrOrStderr(), fault)
 	}
@@ -106,6 +111,13 @@ func (f *flowFiles) readFile(path string, repairs *flowfile.Repairs) error {
 	maps.Copy(f.labeled, file.Bots())
 	f.said, f.damaged = append(f.said, file.String()), errors.Join(f.damaged, err)
 	return repairs.Err()
+}
+
+// isAccounting reports whether an argument without flows was meant for --subscribers, which takes only the first
+// match of a shell's pattern.
+func (f *flowFiles) isAccounting(path string) bool {
+	isReadOnce := path == "-" || filetree.IsStream(path)
+	return len(f.subscribers) > 0 && !isReadOnce && radacct.IsAt(path)
 }
 
 // newFlowFile returns the flows of a file or of a directory, and a meter of how far they have been read.

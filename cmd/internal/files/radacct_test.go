@@ -104,7 +104,7 @@ func TestRadacctEqualsOneFile(t *testing.T) {
 		"README":                     "accounting\n",
 		"bng1":                       "-> 192.0.2.1",
 		"loop":                       "-> .",
-		"gone":                       "-> nowhere",
+		"192.0.2.1/detail.3.md5":     "d41d8cd98f00b204e9800998ecf8427e  detail.3\n",
 	})
 	t.Chdir(writeTree(t, tree))
 	f := func(name, wantNotes string, paths ...string) {
@@ -120,9 +120,10 @@ func TestRadacctEqualsOneFile(t *testing.T) {
 			}
 		})
 	}
-	f("tree", "README and 3 more: not a detail file with accounting: skipped\n", ".")
-	f("directories", "", "192.0.2.3", "192.0.2.1", "192.0.2.2")
-	f("pattern", "", "*/*detail*")
+	const skipped = ": not a detail file with accounting: skipped\n"
+	f("tree", "192.0.2.1/detail.3.md5 and 3 more"+skipped, ".")
+	f("directories", "192.0.2.1/detail.3.md5"+skipped, "192.0.2.3", "192.0.2.1", "192.0.2.2")
+	f("pattern", "", "*/*detail*[^5]")
 	f("files", "", names...)
 	slices.Reverse(names)
 	f("files in reverse", "", names...)
@@ -150,5 +151,23 @@ func TestRadacctFaults(t *testing.T) {
 	long := strings.Repeat(good, 3000)
 	packed := gzipped(long)
 	f("damaged at the end", "--subscribers: a/detail.gz: ", map[string]string{"a/detail.gz": packed[:len(packed)-20], "b/detail": long})
+	f("an archive", "--subscribers: b/detail.tar: a tar archive", map[string]string{"a/detail": good, "b/detail.tar": strings.Repeat("\x00", 257) + "ustar" + long})
+	f("after copytruncate", "--subscribers: b/detail: binary data", map[string]string{"a/detail": good, "b/detail": strings.Repeat("\x00", 70_000) + good})
+	f("other records first", "--subscribers: b/detail: no accounting record in", map[string]string{
+		"a/detail": good, "b/detail": strings.Repeat("Thu Dec 24 00:00:00 2026\n\tPacket-Type = Access-Request\n\n", 2000) + good,
+	})
+	f("a NAS that is not mounted", "b: no such file", map[string]string{"a/detail": good, "b": "-> nowhere"})
 	f("no accounting", "--subscribers: .: no detail file", map[string]string{"leases.csv": keaHeader})
+}
+
+// The shell gives --subscribers only the first match. A list by a part of the accounting names former holders.
+func TestPatternWithoutQuotesPrintsNoList(t *testing.T) {
+	good := session("alice", "s1", 0, hour, framed(pooled(0)))
+	t.Chdir(writeTree(t, map[string]string{"flows.csv": flowHeader + probes(pooled(0), 0, 2), "a/detail": good, "b/detail": good}))
+	for _, matches := range [][]string{{"a", "b"}, {"a/detail", "b/detail"}} {
+		printed, said, code := runDetect(t, append([]string{"flows.csv", "--subscribers"}, matches...)...)
+		if printed != "" || code != 1 || !strings.Contains(said, "a pattern in quotes") {
+			t.Errorf("%s: got %q, %q and exit status %d, want only an error about the quotes", matches, printed, said, code)
+		}
+	}
 }

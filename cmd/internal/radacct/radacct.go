@@ -5,12 +5,14 @@ package radacct
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -81,15 +83,41 @@ func (s *Set) addIfDetail(path string) error {
 		return nil
 	}
 	head, err := headOf(path)
-	switch {
-	case radius.IsDetail(head) && !textfile.IsTar(head): // an archive has any logs, in any order
+	if isDetail(head) {
 		s.files = append(s.files, &file{path: path, next: firstTime(head)})
+		return nil
+	}
+	err = cmp.Or(err, whyUndecided(head))
+	switch {
 	case err != nil && strings.HasPrefix(name, "detail"): // without it, flows would go to former holders
 		return fmt.Errorf("%s: %w", path, err)
 	case err != nil || len(head) > 0: // logrotate leaves empty files
 		s.strays = append(s.strays, path)
 	}
 	return nil
+}
+
+// isDetail reports whether a head is that of one detail file. An archive has any logs, in any order.
+func isDetail(head []byte) bool { return radius.IsDetail(head) && !textfile.IsTar(head) }
+
+// whyUndecided returns an error if a file may have accounting although its head is no detail file's.
+func whyUndecided(head []byte) error {
+	if err := textfile.WhyNotText(head); err != nil {
+		return err
+	}
+	if len(head) == headSize {
+		return fmt.Errorf("no accounting record in its first %d KiB", headSize>>10)
+	}
+	return nil
+}
+
+// IsAt reports whether a path is a detail file, or a directory with one.
+func IsAt(path string) bool {
+	found, _ := filetree.Walk(path) // what cannot be read shows none
+	return slices.ContainsFunc(found, func(file string) bool {
+		head, _ := headOf(file)
+		return isDetail(head)
+	})
 }
 
 // headOf returns the first bytes of a file, unpacked.
