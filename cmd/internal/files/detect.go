@@ -76,8 +76,8 @@ FreeRADIUS's radacct, or a pattern in quotes, stands for all detail files in it,
 
 --reports compares the findings with the reports of Shadowserver or a CERT. The scoreboard counts
 the hosts that only the reports have, those that only FlowHound finds, and both. It says how many
-hours before their first row FlowHound found these. Files of more than a day are analysed
-24 times for the scoreboard, which takes much longer.
+hours before their first row FlowHound found these. A day of many flows is counted by its
+final infected list. Longer files are analysed 24 times, which takes much longer.
 
 --sampling gives the rate for routers' flows that state none, as in nfdump's output. Counts
 that are already multiplied by the rate are not multiplied again. A note on standard error
