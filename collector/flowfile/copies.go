@@ -26,14 +26,8 @@ func intervalOf(path string) string { return intervalName.FindString(filepath.Ba
 // files apart, however these are named or compressed.
 type opening [16]nffile.Flow
 
-// copies are the files that repeat others.
-type copies struct {
-	repeats []string // have no flow that another file lacks
-	merged  []string // begin as a whole file does, and go on
-}
-
-// copiesAmong finds the copies among some files. Of those that begin with the same flows, the longest counts.
-func copiesAmong(files []string) (c copies) {
+// copiesAmong returns the files that repeat another one. Of those that begin with the same flows, the longest counts.
+func copiesAmong(files []string) (copies []string) {
 	isListed := setOf(files)
 	alike := map[opening][]string{}
 	var reader nffile.Reader
@@ -44,42 +38,46 @@ func copiesAmong(files []string) (c copies) {
 		case found.flows > 0:
 			alike[found.opening] = append(alike[found.opening], path)
 		case original != path && isListed[original]: // it was cut off early
-			c.repeats = append(c.repeats, path)
+			copies = append(copies, path)
 		}
 	}
 	for _, paths := range alike {
 		if len(paths) > 1 {
-			c.add(&reader, paths)
+			copies = append(copies, allButLongest(&reader, paths)...)
 		}
 	}
-	slices.Sort(c.repeats)
-	slices.Sort(c.merged)
-	return c
+	slices.Sort(copies)
+	return copies
 }
 
-// add takes files with the same opening.
-func (c *copies) add(reader *nffile.Reader, paths []string) {
-	found := map[string]extent{}
+func allButLongest(reader *nffile.Reader, paths []string) []string {
+	lengths := map[string]int{}
 	for _, path := range paths {
-		found[path] = readFlows(reader, path, math.MaxInt)
+		lengths[path] = readFlows(reader, path, math.MaxInt).length()
 	}
-	longest := slices.MaxFunc(paths, func(a, b string) int { return cmp.Compare(found[a].length(), found[b].length()) })
-	isExtended := func(path string) bool { return found[path].isWhole && found[path].flows < found[longest].flows }
-	if slices.ContainsFunc(paths, isExtended) {
-		c.merged = append(c.merged, longest)
+	longest := slices.MaxFunc(paths, func(a, b string) int { return cmp.Compare(lengths[a], lengths[b]) })
+	return slices.DeleteFunc(paths, func(path string) bool { return path == longest })
+}
+
+// isRenamed reports whether a file has nfcapd's format, and a name without its interval.
+func isRenamed(path string) bool { return intervalOf(path) == "" && mayBeNfcapds(path) }
+
+// extractsAmong returns the files that nfdump may have filtered or merged from the others.
+func extractsAmong(files []string) []string {
+	if !slices.ContainsFunc(files, hasFinishedName) {
+		return nil
 	}
-	c.repeats = append(c.repeats, slices.DeleteFunc(paths, func(path string) bool { return path == longest })...)
+	return slices.DeleteFunc(slices.Clone(files), func(path string) bool { return !isRenamed(path) })
 }
 
 // withNamesakes returns the files that may have a copy, so that those of a single router are opened only once.
 func withNamesakes(files []string) []string {
+	if slices.ContainsFunc(files, isRenamed) { // it can repeat any other
+		return files
+	}
 	count := map[string]int{}
 	for _, path := range files {
-		interval := intervalOf(path)
-		if isRenamed := interval == "" && mayBeNfcapds(path); isRenamed { // it can repeat any other
-			return files
-		}
-		count[interval]++
+		count[intervalOf(path)]++
 	}
 	return slices.DeleteFunc(slices.Clone(files), func(path string) bool { return count[intervalOf(path)] == 1 })
 }

@@ -23,9 +23,8 @@ func Select(arguments []string) *Selection {
 	s.leaveOut(straysAmong(arguments), "not a flow file, or not finished: skipped")
 	s.walk()
 	s.leaveOut(profilesAmong(s.all()), `skipped, as NfSen's profiles repeat the flows of the profile "live": each flow counts once`)
-	c := copiesAmong(s.all())
-	s.leaveOut(c.repeats, "a copy of another file's flows: skipped")
-	s.note(c.merged, "it goes on beyond the file that it repeats: if it was merged from several, the flows of the others count twice")
+	s.leaveOut(copiesAmong(s.all()), "a copy of another file's flows: skipped")
+	s.note(extractsAmong(s.all()), "not named nfcapd.TIME: if it was filtered or merged from the other files, its flows count twice")
 	return s
 }
 

@@ -97,7 +97,9 @@ func TestSelection(t *testing.T) {
 	f("a copy of a damaged file", files{"nfcapd.1": ten[:len(ten)-9], "nfcapd.1.gz": packed.String()}, "10 flows, <nil> [nfcapd.1: a copy", ".", "*")
 	f("a renamed copy", files{"nfcapd.1": ten, "saved": ten}, "10 flows, <nil> [saved: a copy", ".", "*")
 	many := nfcapdFileOf(t, 20)
-	f("merged", files{"nfcapd.1": many, "day": many + three}, "23 flows, <nil> [nfcapd.1: a copy of another file's flows: skipped day: it goes on", ".", "*")
+	f("merged", files{"nfcapd.1": many, "nfcapd.2": three, "day": many + three},
+		"26 flows, <nil> [nfcapd.1: a copy of another file's flows: skipped day: not named nfcapd.TIME", ".", "*")
+	f("all renamed", files{"monday": ten, "tuesday": three}, "13 flows, <nil> []", ".", "*")
 	f("other flows in a packed file", files{"nfcapd.1": three, "nfcapd.1.gz": packed.String()}, "13 flows, <nil> []", ".", "*")
 	f("two routers", files{"a/nfcapd.1": three, "b/nfcapd.1.gz": packed.String()}, "13 flows, <nil> []", ".", "*", "*/*")
 	f("two routers by suffix", files{"nfcapd.1": three, "nfcapd.1.edge": ten}, "13 flows, <nil> []", ".", "*")

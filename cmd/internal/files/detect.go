@@ -50,7 +50,7 @@ The format is detected from the content. Files may be compressed (gzip, xz, zstd
   edge list        "src dst" on each line, numbers or addresses; must be the only file
 
 Beside nfcapd's files, checksums, copies and unfinished files are skipped. Of NfSen's
-profiles-data, only the profile "live" is read. Extract a tar archive first.
+profiles-data, other profiles are read only where "live" has no file. Extract a tar archive first.
 
 The flows of all files are merged into one graph in time order. There is no learning period.
 Invalid lines are skipped and reported with their line number. If the files label their
