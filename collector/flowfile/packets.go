@@ -57,11 +57,14 @@ type packetClocks struct{ *Repairs }
 
 // Exported implements [capture.Clocks].
 func (p packetClocks) Exported(from netip.Addr, exportMS, receivedMS, correctionMS int64) {
-	switch {
-	case clock.IsReplay(exportMS, receivedMS): // it is not corrected, and as doubtful as a stored one
-		p.measure(p.router(from), &flow.Record{StartMS: exportMS, EndMS: exportMS}, receivedMS)
-	case clock.IsAhead(correctionMS, 0), clock.IsAhead(0, correctionMS):
-		p.router(from).CapturedSkewMS = correctionMS
+	rt := p.router(from)
+	if clock.IsReplay(exportMS, receivedMS) { // it is not corrected, and as doubtful as a stored one
+		p.measure(rt, &flow.Record{StartMS: exportMS, EndMS: exportMS}, receivedMS)
+		return
+	}
+	rt.isCaptured = true
+	if isLarge := clock.IsAhead(max(correctionMS, -correctionMS), 0); isLarge {
+		rt.capturedSkewMS = correctionMS
 	}
 }
 

@@ -41,6 +41,9 @@ type router struct {
 	probation int // records that are left of it
 	out       outCounters
 	counts    bool // a record has counters
+
+	isCaptured     bool  // the decoder has measured its clock in a capture
+	capturedSkewMS int64 // the last large error that it has corrected there
 }
 
 // facts are what a file has about a record, and a [flow.Record] has no room for.
@@ -148,20 +151,30 @@ func (p *Repairs) Finish() ([]Repaired, error) {
 	if p.err != nil {
 		return nil, p.err
 	}
-	var clocks []*clock.History
 	for _, rt := range p.routers {
 		rt.Clock = rt.survey.History()
-		clocks = append(clocks, &rt.Clock)
 	}
-	clock.DoubtCollector(clocks)
 	if err := p.held.Drain(p.release); err != nil {
 		return nil, err
 	}
+	p.compareClocks()
 	var all []Repaired
 	for _, rt := range p.routers {
 		all = append(all, rt.Repaired)
 	}
 	return all, nil
+}
+
+// compareClocks checks the collector's clock by those of the routers, in files and in captures.
+func (p *Repairs) compareClocks() {
+	var clocks []*clock.History
+	for _, rt := range p.routers {
+		if len(rt.Clock.Settings) == 0 && rt.isCaptured {
+			rt.Clock.Settings = []clock.Setting{{SkewMS: rt.capturedSkewMS}}
+		}
+		clocks = append(clocks, &rt.Clock)
+	}
+	clock.DoubtCollector(clocks)
 }
 
 func (p *Repairs) release(held []heldRecord) error {
@@ -218,8 +231,6 @@ func (p *Repairs) Close() error { return p.held.Close() }
 type Repaired struct {
 	Exporter netip.Addr // the zero address if the files name none
 	Clock    clock.History
-	// CapturedSkewMS is the last large error of its clock that the decoder has met in a capture.
-	CapturedSkewMS int64
 
 	Timeless  int64 // have no times, and are dated by their receipt
 	Untrusted int64 // have times that cannot be trusted

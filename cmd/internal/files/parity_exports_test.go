@@ -97,13 +97,21 @@ func readCapture(t *testing.T, path string) (e export) {
 // captured returns the path of the capture that tcpdump would write beside the collector.
 func (e export) captured(t *testing.T) string {
 	t.Helper()
-	const rawIP, ipHeader, udpHeader, loopback = 101, 20, 8, 0x7f000001
+	return e.capturedFrom(t, loopback)
+}
+
+const loopback = 0x7f000001
+
+// capturedFrom is captured for an exporter with another IPv4 address.
+func (e export) capturedFrom(t *testing.T, exporter int64) string {
+	t.Helper()
+	const rawIP, ipHeader, udpHeader = 101, 20, 8
 	file := appendWords(nil, 0xa1b2c3d4, 2<<16|4, 0, 0, 1<<16, rawIP)
 	for _, d := range e {
 		udpSize := int64(udpHeader + len(d.Payload))
 		ipSize := ipHeader + udpSize
 		file = appendWords(file, d.ReceivedMS/1000, d.ReceivedMS%1000*1000, ipSize, ipSize)
-		file = appendWords(file, 0x45<<24|ipSize, 0, 64<<24|packet.UDP<<16, loopback, loopback)
+		file = appendWords(file, 0x45<<24|ipSize, 0, 64<<24|packet.UDP<<16, exporter, loopback)
 		file = appendWords(file, 50000<<16|2055, udpSize<<16)
 		file = append(file, d.Payload...)
 	}

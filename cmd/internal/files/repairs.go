@@ -39,11 +39,8 @@ func (a *accounts) endsLongBefore(d clock.Doubt) bool {
 }
 
 func repairTexts(r *flowfile.Repaired) (texts []string) {
-	switch {
-	case slices.ContainsFunc(r.Clock.Settings, func(s clock.Setting) bool { return s.SkewMS != 0 }):
+	if slices.ContainsFunc(r.Clock.Settings, func(s clock.Setting) bool { return s.SkewMS != 0 }) {
 		texts = append(texts, settingsText(r.Clock.Settings))
-	case r.CapturedSkewMS != 0:
-		texts = append(texts, settingsText([]clock.Setting{{SkewMS: r.CapturedSkewMS}}))
 	}
 	count := func(n int64, text string) {
 		if n > 0 {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 )
 
 // storedFlow is a record of nfcapd. Times are Unix seconds, counters packets and bytes.
@@ -181,4 +183,18 @@ func TestBacklogInACaptureIsNoWrongClock(t *testing.T) {
 	if _, _, said := detectJSON(t, append(hourFlags(t), e.captured(t))...); strings.Contains(said, "its clock is") {
 		t.Errorf("got %s, want no note on the clock", said)
 	}
+}
+
+func TestRoutersOutvoteTheClockOfACapture(t *testing.T) {
+	f := func(secondAheadMS int64, want holder.Verdict) {
+		t.Helper()
+		e := quirks{aheadMS: 2 * hour * 1000}.export(hourOfBots())
+		second := quirks{aheadMS: secondAheadMS}.export(hourOfBots()[:400])
+		got, _, said := detectJSON(t, append(hourFlags(t), e.captured(t), second.capturedFrom(t, loopback+1))...)
+		if len(got.Infected) != 3 || got.Infected[0].Attribution != want {
+			t.Errorf("a second router that is %d ms ahead: got %+v and %s, want three that are %s", secondAheadMS, got.Infected, said, want)
+		}
+	}
+	f(2*hour*1000, holder.Unconfirmed)
+	f(0, holder.Confirmed)
 }

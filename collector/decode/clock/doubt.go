@@ -42,9 +42,9 @@ func (h *History) doubt(l *level) {
 	}
 	switch {
 	case skewMS == 0 && within(restMS, mostLead):
-	case restMS >= 0 && restMS <= usualAge: // a clock that is ahead hides how long the flows have waited
+	case restMS >= 0 && restMS <= 2*usualAge: // a clock that is ahead hides how long the flows have waited
 		mayBeOff(-restMS-mostAge, Imprecise)
-	case within(restMS, usualAge):
+	case within(restMS, 2*usualAge): // any router's timeouts explain that
 		mayBeOff(-restMS, Imprecise)
 	case restMS < 0 && (isCorrected || IsOnTime(restMS, 0)):
 		mayBeOff(-restMS, Late)
