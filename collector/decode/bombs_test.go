@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/gob"
 	"flag"
+	"math"
 	"math/rand"
 	"net/netip"
 	"os"
@@ -152,19 +153,27 @@ func TestWriteBombs(t *testing.T) {
 func TestBombs(t *testing.T) {
 	honest, data := benchPackets(10, 24)
 	for _, b := range bombs() {
+		// The runtime's own allocations count too, such as 5 kB for a new thread. They differ between
+		// decoders that get the same datagrams, so the least figure is the decoder's.
 		x := newTester(t, decode.Config{})
+		twins := []*decode.Decoder{decode.New(decode.Config{}), decode.New(decode.Config{}), x.d}
 		recs := make([]flow.Record, 0, 2400)
-		recs = x.d.Decode(recs, dst4, honest, now)
+		for _, d := range twins {
+			recs = d.Decode(recs[:0], dst4, honest, now)
+		}
 		got := 0
 		for i, p := range b.packets[:min(len(b.packets), bombLength)] {
 			p = append(make([]byte, 0, len(p)+16), p...)
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			recs = x.d.Decode(recs[:0], exporterA, p, now)
-			runtime.ReadMemStats(&after)
-			// The runtime allocates a little of its own meanwhile.
-			if n := after.TotalAlloc - before.TotalAlloc; n > maxAlloc {
-				t.Errorf("%s, datagram %d of %d bytes: allocated %d bytes, want at most %d", b.name, i, len(p), n, maxAlloc)
+			least := uint64(math.MaxUint64)
+			for _, d := range twins {
+				var before, after runtime.MemStats
+				runtime.ReadMemStats(&before)
+				recs = d.Decode(recs[:0], exporterA, p, now)
+				runtime.ReadMemStats(&after)
+				least = min(least, after.TotalAlloc-before.TotalAlloc)
+			}
+			if least > maxAlloc {
+				t.Errorf("%s, datagram %d of %d bytes: allocated %d bytes, want at most %d", b.name, i, len(p), least, maxAlloc)
 			}
 			got += len(recs)
 			stats := x.d.Stats()
