@@ -6,9 +6,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/flowhound/flowhound/cmd/internal/desk/holder"
 	"github.com/flowhound/flowhound/cmd/internal/words"
 	"github.com/flowhound/flowhound/detector/epoch"
 	"github.com/flowhound/flowhound/detector/finding"
+	"github.com/flowhound/flowhound/detector/finding/c2"
 	"github.com/flowhound/flowhound/detector/score"
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -19,7 +21,7 @@ type listedHost struct {
 	Score    int          `json:"score"` // the bot score
 	Findings []score.Part `json:"findings"`
 	account
-	// lacksProof says that an infected subscriber has no evidence flow, while addresses change hands.
+	// lacksProof says that a subscriber is convicted for its traffic without an evidence flow, while addresses change hands.
 	lacksProof bool
 }
 
@@ -30,13 +32,16 @@ func listed(g *loadedGraph, entries []score.Entry) []listedHost {
 		if x, ok := g.view.Find(h.Host); ok {
 			findings := withAddresses(withServerNames(g, withoutCases(h.Parts)))
 			host := listedHost{ID: g.name(x), Score: h.Score, Findings: findings, account: g.account(x)}
-			lacksFlow := slices.ContainsFunc(h.Parts, score.Part.Convicts) && !score.HasEvidence(h.Parts)
-			host.lacksProof = lacksFlow && host.Subscriber != "" && g.names.isTimed
+			isOnlyNamed := host.Subscriber != "" && host.Attribution == holder.Unknown
+			host.lacksProof = isOnlyNamed && g.names.isTimed && slices.ContainsFunc(h.Parts, convictsByTraffic)
 			hosts = append(hosts, host)
 		}
 	}
 	return hosts
 }
+
+// convictsByTraffic reports whether a part convicts a host for its flows. A report names it by a time of its own.
+func convictsByTraffic(p score.Part) bool { return p.Convicts() && p.Kind != c2.Listed.Name }
 
 // withServerNames returns parts whose servers have their names in the files, not pseudonyms.
 func withServerNames(g *loadedGraph, parts []score.Part) []score.Part {

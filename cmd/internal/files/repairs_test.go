@@ -149,6 +149,13 @@ func TestNameWithoutEvidenceFlowIsUnconfirmed(t *testing.T) {
 	f("100.64.0.1,anna\n", "100.64.0.1 (anna) ")
 }
 
+func TestReportedNameNeedsNoEvidenceFlow(t *testing.T) {
+	detail := session("anna", "a1", 0, 9*hour, framed("198.19.9.9"))
+	if got, _, _ := runDetect(t, reported(t, "198.19.9.9", browsing(8), detail)...); !strings.Contains(got, "198.19.9.9 (anna) ") {
+		t.Errorf("got %s, want anna without a doubt", got)
+	}
+}
+
 func TestScoreboardOfFlowsWithoutTimes(t *testing.T) {
 	flows := writeFile(t, "nfcapd.1", nfcapdFile(storedHour(func(f *storedFlow) { f.at = 0 })))
 	at := time.Unix(midnight+3000, 0).UTC().Format(time.DateTime)
