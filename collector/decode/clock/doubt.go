@@ -1,6 +1,9 @@
 package clock
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Doubt says that the flows which end between two corrected times may have been OffMS later.
 type Doubt struct {
@@ -39,6 +42,13 @@ func (h *History) doubt(l *level) {
 	// A delay can make up for a clock that is ahead. Such flows seem to be on time, and are not corrected.
 	if mayHideSkew := skewMS > 0 && restMS < -mostAge; mayHideSkew {
 		h.Doubts = append(h.Doubts, Doubt{FromMS: fromMS - mostAge, ToMS: toMS, OffMS: -skewMS})
+	}
+	// A level also takes in the minutes after a small step of the clock.
+	if lowestMS := slices.Min(l.leads) - skewMS; lowestMS < min(restMS, 0)-usualAge {
+		mayBeOff(-lowestMS, Imprecise)
+	}
+	if highestMS := slices.Max(l.leads) - skewMS; highestMS > max(restMS, mostLead) {
+		mayBeOff(-highestMS-mostAge, Imprecise)
 	}
 	switch {
 	case skewMS == 0 && within(restMS, mostLead):

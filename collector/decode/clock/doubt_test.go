@@ -40,11 +40,16 @@ func TestWrongTimesAreDoubted(t *testing.T) {
 	f("seconds ahead", func(s *stored, _ int64) { s.skew(45 * second) })
 	f("seconds behind", func(s *stored, _ int64) { s.skew(-45 * second) })
 	f("a few minutes behind", func(s *stored, _ int64) { s.skew(-4 * minute) })
-	f("behind for four minutes", func(s *stored, ms int64) {
-		if ms >= 4*hour && ms < 4*hour+4*minute {
-			s.skew(-2 * hour)
+	during := func(lastingMS, skewMS int64) func(*stored, int64) {
+		return func(s *stored, ms int64) {
+			if ms >= 4*hour && ms < 4*hour+lastingMS {
+				s.skew(skewMS)
+			}
 		}
-	})
+	}
+	f("hours behind for four minutes", during(4*minute, -2*hour))
+	f("minutes behind from noon on", during(4*hour, -4*minute))
+	f("seconds ahead for half an hour", during(30*minute, 45*second))
 	f("ahead, while a backlog drains", func(s *stored, ms int64) {
 		s.skew(hour)
 		if ms >= hour {
