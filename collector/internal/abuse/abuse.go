@@ -89,9 +89,6 @@ type reader struct {
 	details         map[[details]string]*reportfile.Details
 }
 
-// ErrFuture occurs for a file with a row from the future. Its clock or its zone is wrong, and so are its other rows.
-var ErrFuture = errors.New("a time in the future, so none of its times can be trusted: if they are local, give its reporter a feed with a timezone")
-
 // ReadFile reads the file at path as [Read] does. It sets o.Written.
 func ReadFile(ctx context.Context, path string, o Options) (Report, error) {
 	file, err := os.Open(path)
@@ -192,26 +189,4 @@ func (all *Report) take(d *document) error {
 		all.Rows = append(all.Rows, d.rows[i].Row)
 	}
 	return nil
-}
-
-// newest returns the newest row, and whether it is newer than it can be.
-func (r *reader) newest(rows []Row) (row Row, isFuture bool) {
-	const (
-		clockSkew = 5 * time.Minute
-		mostAhead = 14 * time.Hour // of all zones
-	)
-	var newest time.Time
-	for i := range rows {
-		at := time.Unix(int64(rows[i].Time), 0)
-		if rows[i].IsDate {
-			at = at.Add(-mostAhead)
-		}
-		if at.After(newest) {
-			newest, row = at, rows[i]
-		}
-	}
-	// A file has no rows from after it was written, however late it is read. If they are ahead by more than a
-	// zone can be, it is the time of the file that is wrong.
-	afterWriting := newest.Sub(r.Written)
-	return row, newest.Sub(r.Now) > clockSkew || afterWriting > clockSkew && afterWriting <= mostAhead+clockSkew
 }
