@@ -188,5 +188,5 @@ func (all *Report) take(d *document) error {
 	for i := range d.rows {
 		all.Rows = append(all.Rows, d.rows[i].Row)
 	}
-	return nil
+	return d.unknownTypes()
 }

@@ -76,6 +76,7 @@ func (e *Event) takeClaim(r Record) {
 	switch {
 	case said == unknownWords:
 		e.Type = notUnderstood
+		e.hasUnknownType = true
 	case said >= otherTopic:
 		e.Claim = Harmless
 	case slices.Contains(denials, KeyOf(r.get(familyNames...))):

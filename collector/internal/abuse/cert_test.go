@@ -77,11 +77,6 @@ func TestOtherClaimsAreSkipped(t *testing.T) {
 	wantRows(t, "ip,type,proto\n192.0.2.10,scanner,udp\n192.0.2.11,scanner,tcp\n", "scanner 192.0.2.10/17, !scanner 192.0.2.11/6")
 }
 
-// A type becomes the label of a metric.
-func TestUnknownTypeIsNotShown(t *testing.T) {
-	wantRows(t, "ip,type\n192.0.2.10,Alice Example\n192.0.2.11,bot\n", "other 192.0.2.10, !bot 192.0.2.11")
-}
-
 func TestDoubtedRowsDoNotAccuse(t *testing.T) {
 	wantRows(t, "ip,type,confidence,revoked,status\n192.0.2.10,bot,20,,\n192.0.2.11,bot,,true,\n192.0.2.12,bot,,,false positive\n192.0.2.13,bot,90,,offline\n",
 		"bot 192.0.2.10, bot 192.0.2.11, bot 192.0.2.12, !bot 192.0.2.13")

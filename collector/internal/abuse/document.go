@@ -112,6 +112,10 @@ func (d *document) record(format *Format, r Record) {
 func (d *document) add(e Event, r Record) {
 	d.isUnderstood = d.isUnderstood || e.Claim >= Infected || e.Type != "" && meaningOf(e.Type, "") != unknownWords
 	d.hasTimes = d.hasTimes || e.Time != ""
+	if e.hasUnknownType {
+		d.fault(unknownType)
+		return
+	}
 	row, why := d.rowOf(&e)
 	if isAboutSite := why == noHost && e.Claim != Unstated && !e.Accuses(); isAboutSite {
 		row.Type = d.types.of(e.Type)

@@ -27,6 +27,8 @@ type Event struct {
 	isBarePort bool // the name of the column does not say whose port it is
 	// hasUnreadTime says that the row has no Time, but a field of an unknown name that looks like one.
 	hasUnreadTime bool
+	// hasUnknownType says that the row states a type, but none that its format defines.
+	hasUnknownType bool
 }
 
 // Claim is what a row says that its host is, or did.

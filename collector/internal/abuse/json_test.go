@@ -21,7 +21,7 @@ func TestObjectKeepsWhatStandsAroundIt(t *testing.T) {
 	wantRows(t, `{"hosts": [`+bot+`], "type": "c2"}`, "c2 192.0.2.10=zeus")
 	wantRows(t, `{"ip": "192.0.2.10", "type": "bot", "peers": ["203.0.113.1"], "c2": {"ip": "203.0.113.2"}}`, "!bot 192.0.2.10")
 	wantRows(t, `{"targets": [`+bot+`], "victims": [`+bot+`]}`, "targets 192.0.2.10=zeus, victims 192.0.2.10=zeus")
-	wantUnread(t, `{"sinkhole": {"ip": "203.0.113.1"}}`, errNoClaim)
+	wantUnread(t, `{"sinkhole": {"ip": "203.0.113.1"}}`, errUnknownType)
 	wantRows(t, "[]", "")
 	wantRows(t, "```json\n["+bot+"]\n```\n", "!list 192.0.2.10=zeus")
 	wantRows(t, "// bots\n"+strings.ReplaceAll(bot+" "+bot, ",", ",\n")+"\n// end\n", "!list 192.0.2.10=zeus, !list 192.0.2.10=zeus")

@@ -53,6 +53,7 @@ const (
 	cutRow
 	longLine
 	notJSON
+	unknownType // see [document.unknownTypes]
 
 	faults
 )
@@ -81,7 +82,7 @@ func (d *document) fault(why fault) {
 // rowFaults returns an error for each fault of the rows.
 func (d *document) rowFaults() (all []error) {
 	for why, lines := range d.faults {
-		if lines.count > 0 {
+		if lines.count > 0 && fault(why) != unknownType {
 			all = append(all, fmt.Errorf("invalid row: %s (%d in all, first in line %d)", faultTexts[why], lines.count, lines.first))
 		}
 	}
