@@ -1,10 +1,6 @@
 package abuse
 
-import (
-	"slices"
-	"strconv"
-	"strings"
-)
+import "strings"
 
 // Event is what one row states of a host. Each format gives this type, with the texts in the row's own words.
 type Event struct {
@@ -54,7 +50,7 @@ func (e *Event) Accuses() bool { return e.IsProven() && !e.IsDoubted && !e.isSit
 func (e *Event) IsProven() bool {
 	// Without a handshake, anybody may have sent a packet in the host's name.
 	protocol := protocolOf(e.Protocol)
-	isSpoofable := slices.Contains([]uint8{udp, icmp, icmp6}, protocol)
+	isSpoofable := lacksHandshake(protocol)
 	switch e.Claim {
 	case Infected:
 		return true
@@ -72,35 +68,3 @@ func (e *Event) IsProven() bool {
 
 // SaysInfected reports whether the reporter calls the host infected, and not only the source of an attack.
 func (e *Event) SaysInfected() bool { return e.Claim == Infected || e.Family != "" }
-
-// IP protocol numbers.
-const (
-	icmp  = 1
-	tcp   = 6
-	udp   = 17
-	icmp6 = 58
-	sctp  = 132
-)
-
-var protocols = map[string]uint8{
-	"icmp": icmp, "tcp": tcp, "udp": udp, "icmpv6": icmp6, "ipv6-icmp": icmp6, "sctp": sctp,
-	"http": tcp, "https": tcp, "ssh": tcp, "sshd": tcp, "telnet": tcp, "smtp": tcp, "ftp": tcp, "smb": tcp,
-	"dns": udp, "ntp": udp, "snmp": udp, "ssdp": udp, "sip": udp,
-}
-
-// protocolOf returns the number of a protocol, or of an application's protocol, and 0 if it is unknown.
-func protocolOf(text string) uint8 {
-	if number, known := protocols[strings.ToLower(text)]; known || text == "" {
-		return number
-	}
-	for _, word := range wordsOf(text) { // as in udp/53
-		if number, known := protocols[word]; known {
-			return number
-		}
-	}
-	number, err := strconv.ParseUint(strings.TrimSuffix(text, ".0"), 10, 8)
-	if err != nil {
-		return 0
-	}
-	return uint8(number)
-}
