@@ -40,7 +40,7 @@ var (
 var certTables = Format{func(r Record) bool { return r.has(hostNames...) }, cert}
 
 func cert(r Record, _ string) Event {
-	r = r.withNotes()
+	r = r.withNotes().withN6Fields()
 	host := r.first(hostNames...)
 	e := r.connection(host.Key)
 	e.Address = host.Value
@@ -48,6 +48,11 @@ func cert(r Record, _ string) Event {
 	e.takeClaim(r)
 	if e.Claim == Attacks && e.isBarePort { // lists of attackers state the port that was attacked
 		e.Port = ""
+	}
+	if r.isSpamhausSite() {
+		e.Claim = Serves
+		e.Type = "hosting"
+		e.Port = "" // the column has the spam's sender
 	}
 	if r.hasRival(host) {
 		e.Claim = Unstated
@@ -63,7 +68,7 @@ func (e *Event) takeClaim(r Record) {
 	if said == nothing {
 		e.isWeak = slices.Contains(weakFamilyNames, r.first(familyNames...).Key)
 	}
-	if m := meaningOf(e.Family, ""); m != nothing && m != unknownWords { // a type in place of a family
+	if m := meaningOfWords(e.Family, ""); m != nothing && m != unknownWords { // a type in place of a family
 		e.Type = cmp.Or(e.Type, e.Family)
 		e.Family = ""
 		said = max(said, m)
@@ -130,7 +135,7 @@ var namesC2 = regexp.MustCompile(`(?i)[ _-](c2|c&c|cc|cnc|controller|panel)\b`)
 
 // familyOf returns the name of a family, "" for a placeholder, a flag, a number or a word such as IPv4.
 func familyOf(text string) string {
-	if !isStated(text) || IsSet(text) || meaningOf(text, "") == nothing || slices.Contains(denials, KeyOf(text)) {
+	if !isStated(text) || IsSet(text) || meaningOfWords(text, "") == nothing || slices.Contains(denials, KeyOf(text)) {
 		return ""
 	}
 	return text
@@ -144,27 +149,10 @@ func (r Record) hasRival(host Field) bool {
 	})
 }
 
-// notePair is a name and its value in Team Cymru's notes: "family: tinba; port: 4379", or "mwtype tinba srcport 4379".
-var notePair = regexp.MustCompile(`(?i)\b(?:(family|infection|port|dest_port|dest_addr|protocol): ?|(mwtype|srcport|dstport|dstaddr|destaddr) )([\w.:-]+)`)
-
-// withNotes returns the record with the pairs in its notes as further fields. Notes in prose give none.
-func (r Record) withNotes() Record {
-	notes := r.get(noteNames...)
-	if notes == "" {
-		return r
-	}
-	pairs := notePair.FindAllStringSubmatch(notes, -1)
-	if len(pairs) == 0 || !strings.HasPrefix(notes, pairs[0][0]) {
-		return r
-	}
-	hasType := r.get(typeNames...) != ""
-	r = slices.Clip(r)
-	for _, pair := range pairs {
-		if isOrdinaryWord := pair[1] != ""; !isOrdinaryWord || hasType { // else it may be prose: "Infection: cleared"
-			r = append(r, Field{Key: KeyOf(pair[1] + pair[2]), Value: pair[3]})
-		}
-	}
-	return r
+// isSpamhausSite reports whether a row of Spamhaus is about the host of a URL, which spam or a bot has named.
+func (r Record) isSpamhausSite() bool {
+	name := r.get("botname")
+	return strings.EqualFold(name, "l_spamlink") || strings.EqualFold(name, "ioturl")
 }
 
 // connection returns the ports, the time and the reporter that a record states of the host in a field.

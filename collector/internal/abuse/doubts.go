@@ -30,6 +30,9 @@ func IsLow(confidence string) bool {
 	return n < leastConfidence
 }
 
+// isLowFraction is [IsLow] for a format whose confidence is at most 1, also without a decimal point.
+func isLowFraction(confidence string) bool { return confidence != "1" && IsLow(confidence) }
+
 // hasLowConfidence reports whether the record's reporter doubts it.
 func (r Record) hasLowConfidence() bool { return IsLow(r.get(ConfidenceNames...)) }
 
@@ -37,7 +40,7 @@ func (r Record) hasLowConfidence() bool { return IsLow(r.get(ConfidenceNames...)
 func (r Record) isWithdrawn() bool {
 	for i := range r {
 		switch f := &r[i]; f.Key {
-		case "deleted", "revoked", "falsepositive", "spoofed", "whitelisted":
+		case "deleted", "revoked", "falsepositive", "spoofed", "anonymised", "anonymized", "imprecise", "whitelisted":
 			if IsSet(f.Value) {
 				return true
 			}

@@ -2,6 +2,7 @@ package abuse
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -44,9 +45,23 @@ func isCowrie(r Record) bool {
 	return strings.HasPrefix(r.get("eventid"), "cowrie.") || r.has("eventid") && r.has("srcip") && r.has("session") && !r.has("infection")
 }
 
+// The groups of Cowrie's events, such as login in cowrie.login.failed.
+var (
+	cowrieVisitorGroups = strings.Fields(`session client login command telnet`)
+	// cowrieOtherGroups come from the honeypot and its plugins, maybe after the visitor has left. Those of
+	// forwarding may have an address that the visitor made up.
+	cowrieOtherGroups = strings.Fields(`log proxy abuseipdb greynoise reversedns urlhaus virustotal direct-tcpip tunnelproxy-tcpip`)
+)
+
 func cowrie(r Record, _ string) Event {
 	e := Event{Claim: Attacks, Address: r.get("srcip"), Time: r.get("timestamp"), Protocol: "tcp", Reporter: "cowrie", Type: "honeypot"}
-	if r.get("eventid") == "cowrie.session.connect" { // other events have the ports of what the visitor asks for
+	id := strings.TrimPrefix(r.get("eventid"), "cowrie.")
+	group, _, _ := strings.Cut(id, ".")
+	isOfVisitor := slices.Contains(cowrieVisitorGroups, group)
+	isAfterVisit := id == "session.closed" || IsSet(r.get("late")) // a dead connection takes minutes to time out
+	e.IsDoubted = !isOfVisitor || isAfterVisit
+	e.hasUnknownType = !isOfVisitor && !slices.Contains(cowrieOtherGroups, group)
+	if id == "session.connect" { // other events have the ports of what the visitor asks for
 		e.Port = r.get("srcport")
 		e.DstPort = r.get("dstport")
 	}
@@ -62,13 +77,29 @@ func isCrowdSecBan(r Record) bool {
 	return isJSON || isCSV
 }
 
+// crowdSecRemedies are the types of a decision. An operator can define others, also to let an address in.
+var crowdSecRemedies = strings.Fields(`ban captcha throttle`)
+
 func crowdSecBan(r Record, _ string) Event {
 	e := Event{Claim: Attacks, Address: r.get("value"), Reporter: "crowdsec", Type: "attacker"}
-	if address, isScoped := strings.CutPrefix(r.get("ip"), "Ip:"); isScoped {
-		e.Address = address
+	scope := r.get("scope")
+	if !r.has("value") { // cscli writes both in one column, as Ip:192.0.2.1
+		scope, e.Address, _ = strings.Cut(r.get("ip"), ":")
 	}
+	remedy, isSimulated := strings.CutPrefix(strings.ToLower(r.get("action", "type")), "(simul)")
+	e.hasUnknownType = remedy != "" && !slices.Contains(crowdSecRemedies, remedy)
+	isOfAddress := KeyOf(scope) == "ip" || KeyOf(scope) == "range"
+	e.isSite = e.Address != "" && !isOfAddress // a user's name may look like one
 	hasExpired := strings.HasPrefix(r.get("duration", "expiration"), "-")
 	isDeleted := r.get("role") == notUnderstood // a stream has them in a member of their own, see [inherited]
-	e.IsDoubted = hasExpired || isDeleted || IsSet(r.get("simulated"))
+	e.IsDoubted = hasExpired || isDeleted || isSimulated || IsSet(r.get("simulated"))
+
+	// Neither says that the host has attacked anybody: there are lists of proxies and of Tor's exits.
+	isFromBlocklist := r.get("origin", "source") == "lists"
+	isByHand := strings.HasPrefix(r.get("scenario", "reason"), "manual ")
+	if isFromBlocklist || isByHand {
+		e.IsDoubted = true
+		e.Type = "blocklist"
+	}
 	return e
 }

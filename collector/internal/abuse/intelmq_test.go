@@ -49,3 +49,41 @@ func TestIntelMQ(t *testing.T) {
 	wantRows(t, `{"source.ip": "192.0.2.10", "classification.type": "blacklist"}`, "blacklist 192.0.2.10")
 	wantUnread(t, `{"source.ip": "192.0.2.10", "feed.name": "x"}`, errNoClaim)
 }
+
+func TestFieldsThatLimitIntelMQ(t *testing.T) {
+	f := func(accuses bool, kind, more string) {
+		t.Helper()
+		r := read(t, "report", `{"source.ip": "192.0.2.10", "classification.type": "`+kind+`"`+more+`}`)
+		if len(r.Rows) != 1 || r.Rows[0].Accuses != accuses {
+			t.Errorf("%s%s: got %s, %v, want accused: %t", kind, more, show(r), r.Problem, accuses)
+		}
+	}
+	const (
+		mirai = `, "malware.name": "mirai"`
+		site  = `, "source.url": "http://192.0.2.10/a"`
+	)
+	f(true, "compromised", mirai)
+	f(true, "system-compromise", mirai)
+	f(false, "system-compromise", "")
+	f(false, "system-compromise", mirai+site)
+	f(false, "system-compromise", `, "malware.name": "phishing"`)
+	f(false, "system-compromise", `, "malware.name": "emotet c2"`)
+	f(false, "system-compromise", `, "malware.name": "openrelay"`)
+	f(false, "system-compromise", mirai+`, "classification.identifier": "compromised-website"`)
+	f(false, "system-compromise", mirai+`, "classification.identifier": "ransomware-victim"`)
+	f(false, "unauthorised-information-modification", mirai)
+	f(true, "ransomware", "")
+	f(false, "exploit", site)
+	f(true, "exploit", site+`, "destination.port": 80`)
+	f(false, "exploit", `, "classification.identifier": "malurl"`)
+	f(false, "spam", `, "classification.identifier": "spamlink"`)
+	f(false, "scanner", `, "classification.identifier": "darknet", "protocol.transport": "tcp"`)
+	f(false, "infected-system", `, "source.tor_node": true`)
+	f(false, "infected-system", `, "feed.accuracy": 0.9`)
+	f(false, "infected-system", `, "feed.accuracy": 100, "extra.confidence": "low"`)
+	f(false, "infected-system", `, "status": "false positive"`)
+	f(true, "infected-system", `, "status": "OK"`)
+	f(false, "test", `, "classification.identifier": "compromised-iot"`)
+	f(false, "other", `, "classification.identifier": "compromised-iot", "classification.taxonomy": "test"`)
+	wantUnread(t, `{"source.ip": "192.0.2.10", "classification.type": "infected-device"}`, errUnknownType)
+}

@@ -191,7 +191,7 @@ func (d *document) member(name string, value any, outer Record, depth int) {
 	} else if !isArray {
 		return
 	}
-	around := inherited(name, slices.Clone(outer))
+	around := inherited(name, items, slices.Clone(outer))
 	for _, item := range items {
 		if inner, ok := item.(map[string]any); ok {
 			d.object(inner, around, depth+1)
@@ -200,8 +200,9 @@ func (d *document) member(name string, value any, outer Record, depth int) {
 }
 
 // inherited returns the fields that the objects in a member take from those around them.
-func inherited(member string, outer Record) Record {
+func inherited(member string, items []any, outer Record) Record {
 	if isN6 := member == "address"; isN6 { // the outer object is the event, and these are its hosts
+		outer = withoutSharedPort(outer, items)
 		return append(outer, Field{Key: "threatname", Value: outer.get("name")})
 	}
 	// An outer time is that of the export.

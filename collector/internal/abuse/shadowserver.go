@@ -45,7 +45,7 @@ var (
 	})
 )
 
-// shadowserverClaims has the types that say more than [Harmless].
+// shadowserverClaims has the types that say more than [Harmless], and harmlessShadowserverTypes the others.
 var shadowserverClaims = map[string]Claim{
 	"sinkhole": Infected, "sinkhole-http": Infected, "drone": Infected, "compromised-iot": Infected,
 	"honeypot": Attacks, "honeypot-brute-force": Attacks, "honeypot-adb-scan": Attacks, "honeypot-ics-scan": Attacks,
@@ -53,6 +53,10 @@ var shadowserverClaims = map[string]Claim{
 	"honeypot-darknet": Probes, "honeypot-http-scan": Requests, "ddos-participant": Floods,
 	"honeypot-ddos": Controls, // the source commands the attack
 }
+
+var harmlessShadowserverTypes = strings.Fields(`sinkhole-dns sinkhole-http-referer ip-spoofer honeypot-ddos-amp
+	honeypot-ddos-target honeypot-ikev2-scan compromised-website compromised-account ransomware-victim
+	scan sandbox device-id blocklist malware-url spam-url special`)
 
 // isAboutBots reports whether the host is a bot in some rows of a type.
 func isAboutBots(kind string) bool { return shadowserverClaims[kind] >= Infected }
@@ -162,7 +166,9 @@ func (e *Event) takeShadowserverType(kind string, r Record, prefix string) {
 		e.Protocol = "http"
 	}
 	e.Type = kind
-	e.Claim = cmp.Or(shadowserverClaims[kind], Harmless)
+	claim, isKnown := shadowserverClaims[kind]
+	e.Claim = cmp.Or(claim, Harmless)
+	e.hasUnknownType = !isKnown && !slices.Contains(harmlessShadowserverTypes, kind)
 	switch e.Claim {
 	case Requests:
 		e.hasExploit = isStated(r.get(prefix+"vulnerabilityid", "productvulnerabilities", prefix+"vulnerabilityenum", prefix+"vulnerabilityclass", prefix+"filesha256"))

@@ -42,11 +42,13 @@ func TestShadowserverTypes(t *testing.T) {
 	f("a", eventReport(",attack", "tcp", "ddos-participant"), "ddos-participant")
 	f("a", strings.TrimSuffix(eventReport(",attack,http_method", "tcp", "ddos-participant"), "\n")+"GET\n", "!ddos-participant")
 	f("a", "timestamp,dst_ip,src_ip,infection,attack\n2026-09-30,203.0.113.1,192.0.2.10,mirai,syn\n", "honeypot-ddos-target")
-	f("a", eventReport(",novel", "tcp", "mirai"), "unknown")
+	wantUnread(t, eventReport(",novel", "tcp", "mirai"), errUnknownType)
 
 	f("2026-09-30-event4_ddos_participant-example-asn.csv", eventReport(",attack", "tcp", ""), "ddos-participant")
-	if r := read(t, "2026-09-30-event4_novel-example-asn.csv", eventReport(",ssl_cipher", "tcp", "mirai")); r.Problem == nil {
-		t.Errorf("a new type: got %s, want it unread", show(r))
+	for _, kind := range []string{"novel", "honeypot_ssh_scan"} {
+		if r := read(t, "2026-09-30-event4_"+kind+"-example-asn.csv", eventReport(",ssl_cipher", "tcp", "mirai")); r.Problem == nil {
+			t.Errorf("the new type %s: got %s, want it unread", kind, show(r))
+		}
 	}
 	f("event6_microsoft_sinkhole_20260930.csv", eventReport(",novel", "tcp", "mirai"), "!sinkhole")
 	f("event4_sinkhole.csv", eventReport(",query_type", "tcp", "mirai"), "sinkhole-dns")
@@ -61,6 +63,6 @@ func TestShadowserverTypes(t *testing.T) {
 	f("a", host("url,sender,src_ip,src_geo"), "spam-url")
 	f("a", host("protocol,port,family,detected_since"), "compromised-website")
 	f("a", host("protocol,port,family,malpubkey_sha256"), "!compromised-iot")
-	f("a", host("family,novel"), "unknown")
+	wantUnread(t, host("family,novel"), errUnknownType)
 	f("a", "timestamp,http_referer_ip,dst_ip,infection\n2026-09-30,192.0.2.10,203.0.113.1,kovter\n", "sinkhole-http-referer")
 }

@@ -62,7 +62,16 @@ func wordsOf(text string) []string {
 var phrases = strings.NewReplacer("login attack", "loginattack", "login attempts", "loginattack", "login attempt", "loginattack")
 
 // meaningOf returns what a type says. It may repeat the name of the family.
-func meaningOf(text, family string) (m meaning) {
+func meaningOf(text, family string) meaning {
+	m := meaningOfWords(text, family)
+	if m == unknownWords && isDefinedAsNoBot(text) {
+		return otherTopic
+	}
+	return m
+}
+
+// meaningOfWords is [meaningOf] for a text that may be a family's name, such as backdoor.
+func meaningOfWords(text, family string) (m meaning) {
 	words := strings.Fields(phrases.Replace(strings.Join(wordsOf(text), " ")))
 	for _, word := range words {
 		known, ok := vocabulary[word]

@@ -59,9 +59,57 @@ Port: '22'
 func TestXARFText(t *testing.T) {
 	wantRows(t, xarfTextReport, xarfTextRow)
 	wantRows(t, xarfTextReport+xarfTextReport, xarfTextRow+", "+xarfTextRow)
-	wantRows(t, strings.Replace(xarfTextReport, "login-attack", "malware-attack", 1), "malware-attack"+strings.TrimPrefix(xarfTextRow, "!login-attack"))
+	wantRows(t, strings.Replace(xarfTextReport, "login-attack", "malware-attack", 1), "!malware-attack"+strings.TrimPrefix(xarfTextRow, "!login-attack"))
 	wantRows(t, xarfTextReport+"Download-Link: http://a.example/x\n", xarfTextRow[1:])
 	if r := read(t, "report.txt", xarfTextReport).Rows[0]; !r.IsAttack || r.Details != nil {
 		t.Errorf("got %+v, want an attack without the reporter's user agent", r)
 	}
+}
+
+func TestBotInfectionOfXARFText(t *testing.T) {
+	report := changed(xarfTextReport, "login-attack", "bot-infection", "Service: ssh", "Bot-Name: Andromeda",
+		"Port: '22'", "Source-Port: 4379\nDestination-Port: 80")
+	const row = " 192.0.2.10:4379>80 10:00:00=andromeda by hoster-example"
+	wantRows(t, report, "!bot-infection"+row)
+	wantRows(t, changed(report, "Category: abuse", "Category: outdated"), "bot-infection"+row)
+	wantRows(t, changed(report, "Category: abuse", "Category: fraud", "bot-infection", "infected"), "infected"+row)
+	wantRows(t, report+"URI: http://a.example/\n", "bot-infection"+row)
+}
+
+func TestUnknownTypeOfXARF(t *testing.T) {
+	wantUnread(t, changed(xarfTextReport, "login-attack", "iot-infection"), errUnknownType)
+	wantUnread(t, changed(xarf3Report, "Botnet", "IotBot"), errUnknownType)
+	wantUnread(t, changed(xarfReport, "botnet", "iot_bot"), errUnknownType)
+	wantUnread(t, changed(xarfReport, `"botnet"`, `"infected_host", "bot_type": "archiver"`), errUnknownType)
+}
+
+func TestFieldsThatLimitXARF(t *testing.T) {
+	f := func(accuses bool, report string, changes ...string) {
+		t.Helper()
+		if r := read(t, "report", changed(report, changes...)); len(r.Rows) != 1 || r.Rows[0].Accuses != accuses {
+			t.Errorf("%q: got %s, %v, want accused: %t", changes, show(r), r.Problem, accuses)
+		}
+	}
+	f(false, xarfReport, "botnet", "vulnerability_scan", `"tcp"`, `"mixed"`)
+	f(false, xarfReport, `"botnet"`, `"ddos", "attack_vector": "http_reflection"`)
+	f(false, xarfReport, `"botnet"`, `"ddos", "attack_vector": "http_flood", "amplification_factor": 40`)
+	f(true, xarfReport, `"botnet"`, `"infected_host", "bot_type": "unknown"`)
+	f(false, xarfReport, `"botnet"`, `"infected_host", "bot_type": "unknown", "verification_status": "verified"`)
+	f(false, xarfReport, `"botnet"`, `"infected_host", "bot_type": "unknown", "behavior_pattern": "legitimate_crawling"`)
+	f(true, xarfReport, `"botnet"`, `"infected_host", "bot_type": "malicious", "verification_status": "verified"`)
+	f(true, xarf3Report, "Botnet", "Spam", "Content", "Activity")
+	f(false, xarf3Report, "Botnet", "Spam")
+	f(false, xarf3Report, `"Botnet"`, `"PortScan", "Protocol": "udp"`)
+	f(false, xarf3Report, `"Botnet"`, `"Botnet", "SourceUrl": "http://192.0.2.10/gate"`)
+}
+
+func TestTimeOfXARFLiesWithinItsSightings(t *testing.T) {
+	f := func(want, sightings string) {
+		t.Helper()
+		wantRows(t, changed(xarfReport, `"first_seen": "2026-09-01T00:00:00Z"`, sightings), "!botnet 192.0.2.10:4379>80/6 "+want+"=mirai by example-cert")
+	}
+	f("10:00:00", `"first_seen": "2026-09-30T07:00:00Z", "last_seen": "2026-09-30T11:00:00Z"`)
+	f("08:00:00", `"first_seen": "2026-09-30T07:00:00Z", "last_seen": "2026-09-30T08:00:00Z"`)
+	f("11:00:00", `"first_seen": "2026-09-30T11:00:00Z"`)
+	f("10:00:00", `"last_seen": "2026-09-30"`)
 }

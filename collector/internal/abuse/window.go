@@ -1,0 +1,43 @@
+package abuse
+
+import "time"
+
+// Some formats say only that an event lies between two times. The holder at either end may be another subscriber.
+
+const (
+	// sameMoment is how far around a row's time its address must have had no other holder.
+	sameMoment = time.Minute
+	// longestWindow lies within the date of its middle, since a date stands for that day in all zones.
+	longestWindow = 24 * time.Hour
+	// vagueTime is no time that can be read, so its row is invalid.
+	vagueTime = "vague"
+)
+
+// timeWithin returns the time of a row whose event lies somewhere from start to end. It names only a subscriber
+// who had the address all that while.
+func timeWithin(start, end time.Time) string {
+	length := end.Sub(start)
+	middle := start.Add(length / 2).UTC()
+	switch {
+	case length < 0, length > longestWindow: // so too if one bound is the zero time
+		return vagueTime
+	case length > 2*sameMoment:
+		return middle.Format(time.DateOnly)
+	}
+	return middle.Format(time.RFC3339)
+}
+
+// instantOf returns the time of a text that has a time of day and a zone, and the zero time for any other.
+func instantOf(text string) time.Time {
+	at, form := parseTime(text)
+	if form != instant {
+		return time.Time{}
+	}
+	return at
+}
+
+// isLater reports whether two texts are instants, and the first is more than a moment after the second.
+func isLater(text, than string) bool {
+	other := instantOf(than)
+	return !other.IsZero() && instantOf(text).Sub(other) > sameMoment
+}
