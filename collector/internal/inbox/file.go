@@ -111,7 +111,7 @@ func (r Reader) newFile(name string, v version, report abuse.Report) *file {
 		x.Time = cmp.Or(x.Time, written)
 		c.rows = append(c.rows, row{x, isUndated})
 	}
-	if report.IsAboutBots {
+	if report.IsAboutBots && report.Problem == nil { // the unread part may name a customer that the rest lacks
 		c.issue = cmp.Or(beginOf(c.rows), written)
 	}
 	f := &file{name: name, version: v, content: c}
