@@ -149,48 +149,6 @@ func (t *Table) Tell(b flow.PortBlock, nowMS int64) {
 	t.take(&c, []place{p})
 }
 
-// SetLines makes some lines the static ones. They are proven from now on, and the first lines of a table
-// are assumed since ever.
-func (t *Table) SetLines(lines []Line, now time.Time) {
-	at := secondOf(now)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	wanted := make(map[place]string, len(lines))
-	for _, line := range lines {
-		if p, ok := t.placeOf(line.Prefix); ok && line.Name != "" && len(line.Name) <= MaxText {
-			wanted[p] = line.Name
-		}
-	}
-	since := second(0)
-	for i := range t.all {
-		l := &t.all[i]
-		if l.flags&static == 0 {
-			continue
-		}
-		since = at
-		switch {
-		case l.flags&ended != 0:
-		case wanted[l.place] == string(t.spellingOf(l)):
-			delete(wanted, l.place)
-		default:
-			t.end(leaseRef(i), at)
-		}
-	}
-	for _, line := range lines { // in their order, so that each run builds the same table
-		p, _ := t.placeOf(line.Prefix)
-		if name, isNew := wanted[p]; isNew {
-			delete(wanted, p)
-			t.addLine(p, name, since, at)
-		}
-	}
-}
-
-func (t *Table) addLine(p place, name string, since, now second) {
-	c := claim{name: name}
-	c.addr, c.holder = t.subscriber(name)
-	t.open(&c, lease{place: p, from: since, settled: now, sure: now, until: forever, flags: static})
-}
-
 // Clear removes all leases of a table that no [Store] keeps.
 func (t *Table) Clear() {
 	t.mu.Lock()

@@ -12,14 +12,14 @@ const maxShown = 5
 // that it describes. The zero value has none.
 type Faults struct {
 	count int
-	first []string
+	first []error
 }
 
 // Add notes a fault. Its text must quote no name or address.
 func (f *Faults) Add(err error) {
 	f.count++
 	if len(f.first) < maxShown {
-		f.first = append(f.first, err.Error())
+		f.first = append(f.first, err)
 	}
 }
 
@@ -34,9 +34,16 @@ func (f *Faults) Err() error {
 	return f
 }
 
+// Unwrap returns the first faults.
+func (f *Faults) Unwrap() []error { return f.first }
+
 // Error describes the first faults on one line.
 func (f *Faults) Error() string {
-	text := strings.Join(f.first, "; ")
+	var texts []string
+	for _, err := range f.first {
+		texts = append(texts, err.Error())
+	}
+	text := strings.Join(texts, "; ")
 	if more := f.count - len(f.first); more > 0 {
 		text += fmt.Sprintf("; and %d more", more)
 	}

@@ -117,7 +117,7 @@ const (
 	stopped               // that was the end of its session
 	updated               // an interim update has named it
 	yielded               // it ends only because another lease begins: its own end is lost
-	static                // it is a static line
+	static                // it is a [Row]; that of a session has an origin
 	contested             // another holder has the place at the same time
 	vouched               // it is from format 12 and not settled yet, see [Table.settleFormat12]
 	divided               // it names nobody, and says that several routers use the address, see [realm.divide]
@@ -144,6 +144,9 @@ func (l *lease) source() source {
 	}
 	return fromServer
 }
+
+// isFixed reports whether a lease is a row of the table of holders that needs no further record.
+func (l *lease) isFixed() bool { return l.source() == fromList && l.origin == 0 }
 
 // fits reports whether a lease may have been in force at some time of a span. It ended before the second
 // after until, and a flow's time is off by less than clocks.

@@ -13,7 +13,7 @@ func (ls *leases) proves(l *lease, at second) bool {
 	}
 	n := &ls.nases[l.nas]
 	switch {
-	case at <= l.sure || l.source() == fromList:
+	case at <= l.sure || l.isFixed():
 		return true
 	case l.source() == fromServer && l.isPrefix(): // DHCP gives an address away until its lease expires
 		return n.heard == 0 || at <= n.heard
@@ -49,8 +49,10 @@ func (ls *leases) patience(l *lease) second {
 func (ls *leases) due(l *lease, at second) second {
 	n := &ls.nases[l.nas]
 	switch {
-	case l.source() == fromList:
+	case l.isFixed():
 		return 0
+	case l.source() == fromList:
+		return l.sure + nextExport
 	case l.source() == fromServer && l.isPrefix():
 		return min(at, n.heard) + leastPatience
 	case n.interval == 0:
@@ -68,7 +70,7 @@ func (ls *leases) due(l *lease, at second) second {
 // suggests that its end was missed.
 func (ls *leases) mayAssume(l *lease, at second) bool {
 	n := &ls.nases[l.nas]
-	hasRecords := l.source() == fromSession || l.isPorts()
+	hasRecords := l.source() == fromSession || l.source() == fromServer && l.isPorts()
 	isAfterGap := !n.hasNoGap(l.sure, at) || n.isSilent(at)
 	endIsUnknown := l.flags&yielded != 0 || l.flags&(ended|stopped) == ended
 	switch {

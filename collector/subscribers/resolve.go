@@ -1,6 +1,7 @@
 package subscribers
 
 import (
+	"math"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -70,7 +71,9 @@ func (ls *leases) fitPort(a *flow.Addr, proto uint8, port uint16, from, to secon
 		return m
 	}
 	for ref := range ls.ports.overlapping(a, port, port, from) {
-		if l := &ls.all[ref]; l.proto == 0 || l.proto == proto {
+		l := &ls.all[ref]
+		mayBeOtherPort := port == 0 && l.last != math.MaxUint16 // 0 is a port that is not known
+		if (l.proto == 0 || l.proto == proto) && !mayBeOtherPort {
 			ls.consider(&m, ref, from, to)
 		}
 	}
@@ -79,7 +82,13 @@ func (ls *leases) fitPort(a *flow.Addr, proto uint8, port uint16, from, to secon
 
 // subscriberAt takes both steps of a flow: from a port to its holder, and from an address to its holder.
 func (ls *leases) subscriberAt(a *flow.Addr, proto uint8, port uint16, at second) match {
-	if proto == 0 && port != 0 {
+	if !ls.ports.mayShare(a) {
+		return ls.fitAddress(a, at, at)
+	}
+	if ls.contradictsTable(a, at) {
+		return match{ambiguous: true, lasting: true}
+	}
+	if proto == 0 {
 		return ls.subscriberOfEitherProtocol(a, port, at)
 	}
 	m := ls.fitPort(a, proto, port, at, at)
@@ -93,6 +102,22 @@ func (ls *leases) subscriberAt(a *flow.Addr, proto uint8, port uint16, at second
 	behind := ls.fitAddress(inside, at, at)
 	behind.block = m.lease
 	return behind
+}
+
+// contradictsTable reports whether somebody holds all of an address whose ports the table of holders gives to others.
+// One of the two is out of date.
+func (ls *leases) contradictsTable(a *flow.Addr, at second) bool {
+	whole := ls.fitAddress(a, at, at)
+	if whole.lease == 0 {
+		return false
+	}
+	for ref := range ls.ports.overlapping(a, 0, math.MaxUint16, at) {
+		l := &ls.all[ref]
+		if l.source() == fromList && l.fits(at, at) && l.holder != ls.all[whole.lease].holder {
+			return true
+		}
+	}
+	return false
 }
 
 // subscriberOfEitherProtocol is subscriberAt for a report that does not say whether its port is one of TCP or UDP.

@@ -30,6 +30,7 @@ type user struct {
 	session string
 	client  client
 	leased  place
+	began   second // of a session in the table of holders, which has no id
 }
 
 // evidence returns the user of a lease, and until when that was there. It returns 0 for a lease that shows nothing.
@@ -43,6 +44,9 @@ func (ls *leases) byRecords(l *lease) (user, second) {
 		return user{session: string(ls.textAt(l.session))}, l.sure
 	case fromServer:
 		return user{leased: l.place}, l.sure
+	}
+	if isListedSession := l.origin != 0 && l.isPrefix(); isListedSession {
+		return user{began: l.origin}, l.sure
 	}
 	return user{}, 0
 }

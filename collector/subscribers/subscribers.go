@@ -145,14 +145,14 @@ func (t *Table) holding(s Sighting) Holding {
 	defer t.mu.RUnlock()
 	found := t.subscriberAt(&addr, s.Proto, s.Port, second)
 	if !found.lasting {
-		return t.holdingOf(found, second)
+		return t.holdingOf(found, s)
 	}
 	own, divider := t.inRealmOf(&s.Host, t.wholeAddress(found, &addr), second)
 	if divider == 0 {
-		return t.holdingOf(found, second)
+		return t.holdingOf(found, s)
 	}
 	own.block = found.block
-	holding := t.holdingOf(own, second)
+	holding := t.holdingOf(own, s)
 	if mayBeGuess := second < t.all[divider].from; mayBeGuess && !holding.Subscriber.IsZero() {
 		holding.Certainty, holding.Assumed, holding.Awaited = Unconfirmed, false, false
 		holding.Due = (second + leastPatience).time() // a later flow is no guess
@@ -160,8 +160,8 @@ func (t *Table) holding(s Sighting) Holding {
 	return holding
 }
 
-// holdingOf says how sure a match is at a time.
-func (t *Table) holdingOf(found match, second second) Holding {
+// holdingOf says how sure a match is for a sighting.
+func (t *Table) holdingOf(found match, s Sighting) Holding {
 	if found.ambiguous {
 		return Holding{Certainty: Ambiguous, Lasting: found.lasting}
 	}
@@ -173,11 +173,16 @@ func (t *Table) holdingOf(found match, second second) Holding {
 		Certainty: Confirmed, Subscriber: t.holders[l.holder].addr,
 		Name: string(t.spellingOf(l)), Session: string(t.textAt(l.session)),
 	}
-	holding.Static = l.source() == fromList && found.block == 0
+	block, at := &t.all[found.block], secondOf(s.Time)
+	holding.Static = l.isFixed() && (found.block == 0 || block.isFixed())
 	t.bound(&holding, l)
-	t.weaken(&holding, l, second)
-	if found.block != 0 {
-		t.weaken(&holding, &t.all[found.block], second)
+	t.weaken(&holding, l, at)
+	isOlderThanTable := s.IsReport && block.isFixed() && at < block.settled // as the first reports are
+	switch {
+	case isOlderThanTable && holding.Certainty == Confirmed:
+		holding.Certainty, holding.Assumed = Unconfirmed, true
+	case found.block != 0 && !isOlderThanTable:
+		t.weaken(&holding, block, at)
 	}
 	return holding
 }
@@ -187,7 +192,7 @@ func (ls *leases) bound(h *Holding, l *lease) {
 	if l.began() > 0 { // a static line may hold since ever
 		h.From = l.began().time()
 	}
-	if l.source() != fromList {
+	if !l.isFixed() {
 		h.LastRecord = l.sure.time()
 	}
 	if l.until < forever {
