@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // maxHeading is how many lines of text may stand above the rows: a title, and the header.
@@ -17,7 +18,7 @@ var (
 	// addressLike matches what was meant as an address, so that a mistyped first row is not taken for a header.
 	addressLike = regexp.MustCompile(`^[\s"']*\d+\.\d|\d\.\d+\.\d+\.\d|::|(:[[:xdigit:]]+){3}`)
 
-	errSessions = errors.New("the header is that of sessions or leases: want a list of fixed addresses")
+	errSessions = errors.New(`the header is that of sessions or leases: want fixed addresses, or the columns "start" and "end"`)
 	errHeader   = errors.New(`the header has more than two columns: want "prefix" and "name" among them`)
 )
 
@@ -30,6 +31,14 @@ type layout struct {
 	columns                int
 	addresses              []int // the main column first
 	name, customer, status int
+
+	written      time.Time // of the file
+	isOfNAT      bool      // the main column has the public addresses of a NAT, and is -1 if no row has one
+	isOfSessions bool      // by its titles
+	inside, nas  int
+	ports        portColumns
+	times        timeColumns
+	refused      []refusal
 }
 
 // position is the start of a line.
@@ -49,22 +58,26 @@ func (p position) next() position {
 }
 
 // findLayout finds the columns by the header, or else by the first row with a prefix.
-func findLayout(text string) (*layout, error) {
+func findLayout(text string, written time.Time) (*layout, error) {
 	heading, body := cutHeading(position{rest: text})
 	first, separator := firstRow(body)
 	for _, header := range slices.Backward(heading) {
-		l := layoutOfHeader(header, first)
+		l := layoutOfHeader(header, first, written)
 		if l == nil {
 			continue
 		}
-		if !l.isBasic() && columnOf(l.titles, sessionTitles) >= 0 {
+		l.isOfSessions = !l.isBasic() && columnOf(l.titles, sessionTitles) >= 0
+		if l.isOfSessions && len(l.times.starts) == 0 && len(l.refused) == 0 {
 			return nil, errSessions
 		}
 		l.keepBasicOrder(split(first, l.separator))
 		return l, nil
 	}
 
-	l := &layout{body: body, separator: separator, columns: 2, addresses: []int{0}, name: 1, customer: -1, status: -1}
+	l := &layout{
+		body: body, separator: separator, columns: 2, addresses: []int{0}, name: 1,
+		customer: -1, status: -1, inside: -1, nas: -1, ports: noPorts,
+	}
 	if first != "" {
 		return l, l.orderColumns(heading, split(first, separator))
 	}
@@ -108,23 +121,44 @@ func firstRow(p position) (string, rune) {
 	return "", ','
 }
 
-// layoutOfHeader returns nil unless a line has the titles of an address and a name. Two columns need no
+// layoutOfHeader returns nil unless a line has the titles of an address and a holder. Two columns need no
 // header, so there the separator of the first row counts.
-func layoutOfHeader(header position, first string) *layout {
+func layoutOfHeader(header position, first string, written time.Time) *layout {
 	for _, separator := range separators {
 		titles := split(strings.ToLower(header.line()), separator)
 		l := &layout{
 			body: header.next(), separator: separator, titles: titles, columns: len(titles),
 			addresses: columnsOf(titles, addressTitles), name: columnOf(titles, nameTitles),
 			customer: columnOf(titles, customerTitles), status: columnOf(titles, statusTitles),
+			written: written, inside: -1, nas: columnOf(titles, nasTitles), ports: noPorts,
 		}
 		fitsRows := l.columns > 2 || first == "" || strings.ContainsRune(first, separator)
-		if len(l.addresses) > 0 && l.name >= 0 && fitsRows {
+		if l.columns < 2 || !fitsRows {
+			continue
+		}
+		if len(l.addresses) > 0 {
 			l.chooseAddresses()
+		}
+		if isPair := l.columns == 2 && l.name >= 0; !isPair {
+			l.findLimits(split(header.line(), separator))
+		}
+		hasHolders := l.name >= 0 || l.inside >= 0 && l.addresses[0] >= 0
+		if len(l.addresses) > 0 && hasHolders {
 			return l
 		}
 	}
 	return nil
+}
+
+// findLimits finds the columns with ports and times, and the two sides of a NAT.
+func (l *layout) findLimits(titles []string) {
+	columns := l.otherColumns(titles)
+	l.findPorts(columns)
+	l.findTimes(columns)
+	// Without ports, the public address beside a line's own may be one that many share.
+	if hasOwnAddresses := len(l.addresses) > 0 && l.name >= 0; !hasOwnAddresses || l.ports.exist() {
+		l.findSides(columns)
+	}
 }
 
 // orderColumns finds the order of two columns that the header does not name.
@@ -142,7 +176,7 @@ func (l *layout) orderColumns(heading []position, first []string) error {
 
 // keepBasicOrder lets the first row of two columns overrule a title that release 0.5.0 did not know.
 func (l *layout) keepBasicOrder(first []string) {
-	if l.columns != 2 || len(first) != 2 || isBasic(l.titles[l.name]) && isBasic(l.titles[l.addresses[0]]) {
+	if l.isOfNAT || l.columns != 2 || len(first) != 2 || isBasic(l.titles[l.name]) && isBasic(l.titles[l.addresses[0]]) {
 		return
 	}
 	if column := addressColumn(l.titles, first); isPrefix(first[column]) {
@@ -216,9 +250,12 @@ func (l *layout) surroundsOthers(column int) bool {
 	return false
 }
 
-// isBasic reports whether release 0.5.0 found the name and the main address. Whatever the
-// other columns say, such a file keeps the lines that it had then.
+// isBasic reports whether release 0.5.0 found the name and the main address. Unless ports or
+// times limit them, such a file keeps the lines that it had then.
 func (l *layout) isBasic() bool {
+	if l.isOfNAT || l.name < 0 {
+		return false
+	}
 	return l.columns == 2 || isBasic(l.titles[l.name]) && isBasic(l.titles[l.addresses[0]])
 }
 

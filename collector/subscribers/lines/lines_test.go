@@ -148,7 +148,7 @@ func TestContestedAddressHasNoName(t *testing.T) {
 func TestNoList(t *testing.T) {
 	for file, want := range map[string]string{
 		"203.0.113.1 alice\n": "line 1: want an address",
-		"username,acctstarttime,framedipaddress\nalice,2026-03-05,203.0.113.1\n": "the header is that of sessions",
+		"username,acctsessionid,framedipaddress\nalice,81000a2f,203.0.113.1\n": "the header is that of sessions",
 		"\nalice\nbob\n": "line 2: want an address",
 		"from,to,owner\n203.0.113.1,203.0.113.9,alice\n": "the header has more than two columns",
 	} {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -12,17 +13,25 @@ import (
 
 // row is a subscriber's line, and its place in the file.
 type row struct {
-	subscribers.Line
+	subscribers.Row
 	number   int
 	customer string // tells apart the subscribers of one name; may be empty
 	// yields says that the prefix gives way to those of other names: it is not in the main address
 	// column, or its service has ended.
 	yields bool
+
+	// Of a row that may be a session; see [tenure].
+	updated             time.Time
+	hasClock, lacksZone bool
+	nas                 string
 }
 
 // readRows returns a row for each prefix in the body.
-func (l *layout) readRows(faults *subscribers.Faults) []row {
-	var rows []row
+func (l *layout) readRows(faults *subscribers.Faults) []*row {
+	for _, refused := range l.refused {
+		faults.Add(refused.err())
+	}
+	var rows []*row
 	for r := range l.records {
 		more, err := l.parse(r)
 		if err != nil {
@@ -34,7 +43,7 @@ func (l *layout) readRows(faults *subscribers.Faults) []row {
 }
 
 // parse returns the rows of a record. With an error they are none, or those of a basic file's main column.
-func (l *layout) parse(r *record) ([]row, error) {
+func (l *layout) parse(r *record) ([]*row, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -43,36 +52,62 @@ func (l *layout) parse(r *record) ([]row, error) {
 		return nil, fmt.Errorf("%d columns, want %d: quote a name that contains %q, or name the columns in a header",
 			len(r.cells), l.columns, l.separator)
 	}
-	hasEnded := slices.Contains(endedStatuses, strings.ToLower(r.cell(l.status)))
-	if hasEnded && !l.isBasic() {
+	if l.isRefused(r) || l.ports.isPortless(r) {
+		return nil, nil
+	}
+	held, timeErr := l.times.parse(r)
+	if timeErr == nil && l.isOfSessions && !held.hasClock {
+		timeErr = errNoStart
+	}
+	hasEnded := held.until.IsZero() && slices.Contains(endedStatuses, strings.ToLower(r.cell(l.status)))
+	if hasEnded && (!l.isBasic() || held.hasClock) {
 		return nil, nil
 	}
 
-	each := row{number: r.number, customer: nameIn(r.cell(l.customer))}
+	each := row{number: r.number, customer: nameIn(r.cell(l.customer)), yields: hasEnded, nas: r.cell(l.nas)}
+	each.From, each.Until = held.from, held.until
+	each.updated, each.hasClock, each.lacksZone = held.updated, held.hasClock, held.lacksZone
 	each.Name = nameIn(r.cell(l.name))
 	if l.isBasic() {
 		each.Name = strings.Map(plainSpace, r.cell(l.name))
 	}
-	var rows []row
-	var cellErr error
+	rows, mains, err := l.rowsOf(r, each)
+	if err == nil && l.isOfNAT {
+		rows, err = l.translate(r, each, rows, mains)
+	}
+	if len(rows) == 0 {
+		return nil, err
+	}
+	if timeErr != nil {
+		return nil, timeErr
+	}
+	if isNameless := len(rows) == 1 && rows[0].Inside.IsValid(); !isNameless {
+		if err := checkName(each.Name); err != nil {
+			return nil, err
+		}
+	}
+	return rows, err
+}
+
+// rowsOf returns a row like each for every address of a record, and how many of them are from the main column.
+func (l *layout) rowsOf(r *record, each row) (rows []*row, mains int, err error) {
 	for i, column := range l.addresses {
 		prefixes, err := parseCell(r.cell(column))
 		if err != nil && (i == 0 || !l.isBasic()) { // the cells may be shifted, and the name cut
-			return nil, err
+			return nil, 0, err
 		}
 		if err != nil {
-			cellErr = fmt.Errorf("column %d: %w", column+1, err)
-			break
+			return rows, mains, fmt.Errorf("column %d: %w", column+1, err)
 		}
-		each.yields = i > 0 || hasEnded
 		for _, each.Prefix = range prefixes {
-			rows = append(rows, each)
+			rows = append(rows, new(each))
 		}
+		if i == 0 {
+			mains = len(rows)
+		}
+		each.yields = true
 	}
-	if err := checkName(each.Name); err != nil && len(rows) > 0 {
-		return nil, err
-	}
-	return rows, cellErr
+	return rows, mains, nil
 }
 
 // nameIn returns "" for a placeholder, which would make one subscriber of all who have it.
@@ -105,15 +140,17 @@ func checkName(name string) error {
 
 // separateNamesakes finds the names that several customers have. The column "subscriber" then names them,
 // and all others keep their names. Any other column only causes a warning.
-func (l *layout) separateNamesakes(rows []row, faults *subscribers.Faults) []row {
+func (l *layout) separateNamesakes(rows []*row, faults *subscribers.Faults) []*row {
 	if l.customer < 0 || l.customer == l.name {
 		return rows
 	}
 	renames := l.titles[l.customer] == "subscriber"
 	first := map[string]*row{}
 	isShared := map[string]bool{}
-	for i := range rows {
-		r := &rows[i]
+	for _, r := range rows {
+		if r.Inside.IsValid() {
+			continue
+		}
 		other := first[r.Name]
 		if other == nil || other.customer == "" {
 			first[r.Name] = r
@@ -132,7 +169,7 @@ func (l *layout) separateNamesakes(rows []row, faults *subscribers.Faults) []row
 		return rows
 	}
 
-	kept := make([]row, 0, len(rows))
+	kept := make([]*row, 0, len(rows))
 	for _, r := range rows {
 		if isShared[r.Name] {
 			r.Name = r.customer

@@ -23,7 +23,7 @@ var (
 	})
 	// A login comes before a number, as RADIUS knows the subscriber by it.
 	nameTitles = slices.Concat(basicNameTitles, []string{"login", "user name", "user", "circuit id"}, customerTitles,
-		[]string{"customer", "client", "circuit name", "customer name", "client name", "subscriber name"})
+		[]string{"customer", "client", "circuit name", "customer name", "client name", "subscriber name", "holder"})
 	// customerTitles are those of columns that differ for two customers of one name.
 	customerTitles = []string{
 		"subscriber", "subscriber id", "customer id", "customer number", "client id", "account", "account id", "account number",
@@ -33,10 +33,11 @@ var (
 	// sessionTitles show a table of sessions or leases, whose addresses are held only for a time.
 	sessionTitles = []string{"valid lifetime", "acct start time", "acct stop time", "acct session id", "session id", "lease time"}
 	statusTitles  = []string{"status", "state", "service status"}
+	nasTitles     = []string{"nas", "nas ip address", "nas ip", "nas identifier", "nas id", "bng", "bras", "router"}
 )
 
 // endedStatuses say that a service no longer has its addresses. A blocked or suspended one keeps them.
-var endedStatuses = []string{"terminated", "cancelled", "canceled", "ended", "closed", "archived", "deleted", "disabled", "inactive"}
+var endedStatuses = []string{"terminated", "cancelled", "canceled", "ended", "closed", "archived", "deleted", "disabled", "inactive", "released"}
 
 // placeholders stand in exports for no value.
 var placeholders = []string{"", "-", "null", `\n`, "n/a", "none", "dynamic", "dhcp"}

@@ -1,0 +1,96 @@
+package lines
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// A title alone does not tell whether a column limits its row: "port" may be that of a switch, and "bis" an end.
+// So the values count too. A column that seems to limit a row and is not understood costs the rows that fill it.
+
+// ErrLimits is among the faults of a file if its rows have ports or times that cannot be used.
+var ErrLimits = errors.New("until then, such rows name nobody")
+
+// column is one that has neither the name nor an address of a row.
+type column struct {
+	index   int
+	title   string   // as it is written
+	key     string   // see [lettersOf]
+	sample  []string // its first filled cells
+	hasGaps bool     // some cells are not filled
+}
+
+// refusal says why a column can be neither used nor ignored.
+type refusal struct {
+	column int
+	why    string
+}
+
+func (r refusal) err() error { return fmt.Errorf("column %d %s; %w", r.column+1, r.why, ErrLimits) }
+
+func (l *layout) refuse(c *column, why string) { l.refused = append(l.refused, refusal{c.index, why}) }
+
+// isRefused reports whether a record has a limit that is not understood.
+func (l *layout) isRefused(r *record) bool {
+	return slices.ContainsFunc(l.refused, func(x refusal) bool { return isFilled(r.cell(x.column)) })
+}
+
+// otherColumns returns the columns beside the name, the customer and the status.
+func (l *layout) otherColumns(titles []string) (columns []*column) {
+	const sampleSize = 100
+	for i, title := range titles {
+		if i != l.name && i != l.customer && i != l.status {
+			columns = append(columns, &column{index: i, title: title, key: lettersOf(strings.ToLower(title))})
+		}
+	}
+	for r := range l.records {
+		for _, c := range columns {
+			switch cell := r.cell(c.index); {
+			case !isFilled(cell):
+				c.hasGaps = c.hasGaps || r.err == nil
+			case len(c.sample) < sampleSize:
+				c.sample = append(c.sample, cell)
+			}
+		}
+	}
+	return columns
+}
+
+// mostly reports whether more than half of the filled cells fit, so that a typing error changes nothing.
+func (c *column) mostly(fits func(cell string) bool) bool {
+	fitting := 0
+	for _, cell := range c.sample {
+		if fits(cell) {
+			fitting++
+		}
+	}
+	return 2*fitting > len(c.sample)
+}
+
+// mentions reports whether the title contains one of some words.
+func (c *column) mentions(words ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(c.key, word) })
+}
+
+// endsIn reports whether a word is the last of the title.
+func (c *column) endsIn(word string) bool {
+	rest, has := strings.CutSuffix(strings.ToLower(c.title), word)
+	return has && strings.TrimRightFunc(rest, unicode.IsLetter) == rest
+}
+
+// isFilled is false for a cell that states no limit.
+func isFilled(cell string) bool {
+	const longestWord = len("unlimited")
+	if strings.HasPrefix(cell, "0000-00-00") { // MySQL's empty date
+		return false
+	}
+	if len(cell) > longestWord {
+		return true
+	}
+	return !isPlaceholder(cell) && !slices.Contains(noLimits, strings.ToLower(cell))
+}
+
+var noLimits = []string{"0", "never", "open", "active", "online", "infinity", "unlimited", "all", "any", "*"}
