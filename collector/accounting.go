@@ -169,12 +169,12 @@ func (h *holders) flaw() string {
 		return counts.silentFiles[0] + " gets no more DHCP leases, so new ones are unknown: check the DHCP server"
 	case pastErr != nil:
 		return "the files of former holders cannot be kept up to date: " + pastErr.Error()
-	case counts.keepsLines:
-		return keepsLines
+	case counts.linesFlaw != "":
+		return counts.linesFlaw
 	case counts.conflicts > 0:
 		return fmt.Sprintf(conflictNotice, counts.conflicts)
 	}
-	return ""
+	return staleLines(counts.linesProven, h.now())
 }
 
 // subscribersNotice says why the table of subscribers is falling behind, "" if it is not.

@@ -178,7 +178,7 @@ func (c *Collector) Reload(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("collector: %w", err)
 	}
-	static, err := cfg.Subscribers.readLines()
+	static, err := cfg.Subscribers.readLines(c.deps.Now())
 	if err != nil {
 		return fmt.Errorf("collector: %w", err)
 	}

@@ -24,8 +24,8 @@ type Subscribers struct {
 	RADIUS radius.Config `yaml:"radius"`
 	// Kea configures reading the lease files of a DHCP server: Kea or ISC dhcpd.
 	Kea kea.Config `yaml:"kea"`
-	// Lines is a CSV file with the prefix and the name of each subscriber with fixed addresses, such as
-	// a billing export. A reload (SIGHUP) reads it again. A bad row is skipped, and a file without any line
+	// Lines is the table of holders: a CSV file with static lines, the port blocks of a CGNAT, or exported
+	// sessions. A reload (SIGHUP) reads it again. A bad row is skipped, and a file without any line
 	// leaves the earlier ones in force. Default: empty.
 	Lines string `yaml:"lines"`
 	// File is the path of the encrypted file that keeps subscribers and CGNAT port blocks across
@@ -63,7 +63,7 @@ func (s Subscribers) Validate() error {
 // CheckFiles returns what is wrong with the files without which the collector does not start.
 // The secret comes last, so that a caller who may not read it still learns about the rest.
 func (s Subscribers) CheckFiles() error {
-	if _, err := s.readLines(); err != nil {
+	if _, err := s.readLines(time.Now()); err != nil {
 		return err
 	}
 	if s.RADIUS.Listen != "" {
@@ -104,7 +104,9 @@ type holderCounts struct {
 
 	saveErr, keaErr  error  // of the last try
 	records, refused growth // acknowledged RADIUS records, and leases without room
-	keepsLines       bool   // the file of static lines had none, and the table has those of an earlier one
+
+	linesFlaw   string    // why the file of static lines is not in force as it is
+	linesProven time.Time // see [staticLines.lastProof]
 
 	conflicts        int // leases
 	conflictsCounted time.Time
@@ -119,7 +121,7 @@ func (c *Collector) openHolders(keys *pseudonym.Keys) error {
 	if c.cfg.Templates.File == noTemplates && !cfg.Configured() {
 		path = ""
 	}
-	static, err := cfg.readLines()
+	static, err := cfg.readLines(c.deps.Now())
 	if err != nil {
 		return err
 	}

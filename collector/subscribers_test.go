@@ -141,7 +141,7 @@ func TestStaticLinesAreReloaded(t *testing.T) {
 		visitLater(40002)
 
 		reload("203.0.113.256,carl\n203.0.113.0/29,ben\n")
-		if got := r.holders.read(); got.lineFaults != 2 || got.keepsLines {
+		if got := r.holders.read(); got.lineFaults != 2 || got.linesFlaw != "" {
 			t.Errorf("got %+v, want two bad rows in all, and the new lines", got)
 		}
 		if got := r.cfg.Subscribers.LineWarnings(); len(got) != 1 || !strings.Contains(got[0], "line 1") || strings.Contains(got[0], "carl") {

@@ -125,7 +125,7 @@ average. The cluster is the group's number in the list of groups, or 0 for none.
 	sampling := cmd.Flags().Int("sampling", 0, "the routers sample 1 in `N` packets, where the files state no rate; 1 means unsampled")
 	cmd.Flags().StringArrayVar(&f.c2, "c2", nil, "`file` of C2 servers, read like a feed with the role c2; flags the hosts that connect to them; may be repeated")
 	cmd.Flags().StringArrayVar(&f.reports, "reports", nil, "`file` or folder of abuse reports, read like a feed with the role infected; adds the scoreboard; may be repeated")
-	cmd.Flags().StringArrayVar(&f.subscribers, "subscribers", nil, "`file` that says who held which address: FreeRADIUS's detail file or a directory of them, leases of Kea or ISC dhcpd, or a CSV of prefix and name; may be repeated")
+	cmd.Flags().StringArrayVar(&f.subscribers, "subscribers", nil, "`file` that says who held which address: FreeRADIUS's detail file or a directory of them, leases of Kea or ISC dhcpd, or a CSV table of static lines, port blocks or sessions; may be repeated")
 	exempt := cmd.Flags().StringArray("exempt", nil, "`kind=prefixes`: hosts to exempt from one kind of finding, as in spam=192.0.2.25,192.0.2.26 or spam=subscriber:alice; may be repeated")
 	cmd.Flags().DurationVar(&f.slice, "slice", 0, "`length` of a slice, as in the configuration (default 5m; 10s for files that cover less than 15 minutes)")
 	transitionRules := addTransitionFlags(cmd)

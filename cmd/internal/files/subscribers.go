@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/cmd/flowhound/replay"
@@ -34,10 +35,12 @@ type accounts struct {
 	radiusName, keaName string // what names a subscriber
 	notes               io.Writer
 
-	lines      []subscribers.Line
+	lines      []subscribers.Row
 	lastRecord time.Time // of RADIUS accounting
+	lastRow    time.Time // until when the table of holders proves sessions
 	isTimed    bool      // the table has sessions or leases
-	isWithheld bool      // it had, but the times of the flows are not known
+	isZoneless bool      // the times of the flows are not known
+	isWithheld bool      // so its sessions and leases are removed
 	// Of the current file:
 	records, unnamed, partial int
 }
@@ -62,7 +65,7 @@ func (f *graphFlags) readSubscribers(notes io.Writer) (a accounts, missing, err 
 	if missing != nil {
 		missing = fmt.Errorf("not applied: %w", missing)
 	}
-	a.table.SetLines(a.lines, time.Time{})
+	a.table.SetRows(a.lines, time.Time{})
 	if refused := a.table.Refused(); refused > 0 {
 		return accounts{}, nil, fmt.Errorf("subscribers: no room for %d sessions and leases: analyse a shorter period", refused)
 	}
@@ -130,7 +133,7 @@ func (a *accounts) readFile(path string, details *radacct.Set) error {
 	}
 	defer file.Close()
 	if err == nil {
-		err = a.read(path, text, head)
+		err = a.read(path, text, head, lines.Written(file, time.Now()))
 	}
 	err = a.warnOfFaults(path, err)
 	a.endFile(path, err)
@@ -161,13 +164,13 @@ func openWithHead(file io.Reader) (text *bufio.Reader, head []byte, err error) {
 	return text, head, err
 }
 
-func (a *accounts) read(path string, text *bufio.Reader, head []byte) error {
+func (a *accounts) read(path string, text *bufio.Reader, head []byte, written time.Time) error {
 	if kea.IsLeases(head) {
 		return kea.ReadWithEarlier(path, text, a.keaName, a.add)
 	}
 	binary := textfile.WhyNotText(head)
 	wasLeases := kea.IsAltered(head) // reading overwrites head
-	more, err := lines.Read(text)
+	more, err := lines.ReadTable(text, written)
 	isUnusable := err != nil && len(more) == 0
 	if isUnusable && binary != nil {
 		return binary
@@ -175,14 +178,17 @@ func (a *accounts) read(path string, text *bufio.Reader, head []byte) error {
 	if isUnusable && wasLeases {
 		return errors.New("a lease file that was edited: want it as Kea writes it, with its header in line 1 and unquoted cells between commas")
 	}
+	if isUnusable && errors.Is(err, lines.ErrLimits) {
+		return err
+	}
 	if isUnusable {
 		return fmt.Errorf("%w (read as a CSV of prefix and name, as it is no lease file of Kea or ISC dhcpd and no detail file of FreeRADIUS)", err)
 	}
-	for _, l := range more {
-		a.count(l.Name, l.Prefix.Bits())
+	for i := range more {
+		a.countRow(&more[i])
 	}
 	var overlaps error
-	a.lines, overlaps = lines.Join(a.lines, more)
+	a.lines, overlaps = lines.JoinTables(a.lines, more)
 	return errors.Join(err, overlaps)
 }
 
@@ -217,6 +223,19 @@ func (a *accounts) add(u subscribers.Update) {
 	a.count(u.Name, shortest)
 }
 
+// countRow counts a row of the table of holders. Other files may have the name of an inside address.
+func (a *accounts) countRow(r *subscribers.Row) {
+	a.isTimed = a.isTimed || r.IsSession()
+	if r.Seen.After(a.lastRow) {
+		a.lastRow = r.Seen
+	}
+	if r.Inside.IsValid() {
+		a.records++
+		return
+	}
+	a.count(r.Name, r.Prefix.Bits())
+}
+
 // count counts a record by its name, and by the length of its shortest prefix.
 func (a *accounts) count(name string, bits int) {
 	a.records++
@@ -248,14 +267,31 @@ func (a *accounts) endFile(path string, err error) {
 
 // keepOnlyLines removes what holds only for a time, and reports whether there was any.
 func (a *accounts) keepOnlyLines() bool {
-	if !a.isTimed {
+	wasTimed := a.isTimed
+	isDated := func(r subscribers.Row) bool { return !r.From.IsZero() || !r.Until.IsZero() }
+	if a.isZoneless || !wasTimed && !slices.ContainsFunc(a.lines, isDated) {
 		return false
 	}
+	a.lines = slices.DeleteFunc(a.lines, func(r subscribers.Row) bool { return r.IsSession() })
+	for i := range a.lines {
+		holdInAnyZone(&a.lines[i])
+	}
 	a.table.Clear()
-	a.table.SetLines(a.lines, time.Time{})
-	a.lastRecord = time.Time{}
-	a.isTimed, a.isWithheld = false, true
-	return true
+	a.table.SetRows(a.lines, time.Time{})
+	a.lastRecord, a.lastRow = time.Time{}, time.Time{}
+	a.isTimed, a.isZoneless, a.isWithheld = false, true, wasTimed
+	return wasTimed
+}
+
+// holdInAnyZone shortens a row by as much as the time of a flow is wrong if it is local.
+func holdInAnyZone(r *subscribers.Row) {
+	const mostAhead, mostBehind = 14 * time.Hour, 12 * time.Hour
+	if !r.From.IsZero() {
+		r.From = r.From.Add(mostAhead)
+	}
+	if !r.Until.IsZero() {
+		r.Until = r.Until.Add(-mostBehind)
+	}
 }
 
 // explain says what the subscribers did to a replay, and whether their files cover it.
@@ -264,10 +300,17 @@ func (a *accounts) explain(r *replay.Result, note func(string)) {
 		return
 	}
 	note(subscribersLine(r))
+	if a.table.Len() > 0 && !a.table.InUse() {
+		note("the port blocks lead to inside addresses, and nothing names these: add their accounting, or a column \"name\"")
+	}
 	endsEarly := !a.lastRecord.IsZero() && r.To.Sub(a.lastRecord) > longestSilence
 	if endsEarly {
 		note(fmt.Sprintf("the accounting ends at %s UTC, the flows at %s UTC: the later flows may be given to former holders; add the next detail file",
 			a.lastRecord.UTC().Format(time.DateTime), r.To.UTC().Format(time.DateTime)))
+	}
+	if !a.lastRow.IsZero() && r.To.Sub(a.lastRow) > longestSilence {
+		note(fmt.Sprintf("the table's sessions end at %s UTC, the flows at %s UTC: the later flows have no subscriber; export it again",
+			a.lastRow.UTC().Format(time.DateTime), r.To.UTC().Format(time.DateTime)))
 	}
 }
 
