@@ -32,6 +32,8 @@ type document struct {
 	hasInnocents bool // a row says that its host is no bot
 	hasTimes     bool
 	isLog        bool // a row has a time of day, and more than a list has
+
+	newestUnzoned Row // of those whose zone the file does not state
 }
 
 // pendingRow is a row whose time and port the rest of its document may change.

@@ -24,8 +24,16 @@ func (r *reader) newest(rows []Row) (row Row, isFuture bool) {
 			newest, row = at, rows[i]
 		}
 	}
-	// A file has no rows from after it was written, however late it is read. If they are ahead by more than a
-	// zone can be, it is the time of the file that is wrong.
-	afterWriting := newest.Sub(r.Written)
-	return row, newest.Sub(r.Now) > clockSkew || afterWriting > clockSkew && afterWriting <= mostAhead+clockSkew
+	if newest.Sub(r.Now) > clockSkew {
+		return row, true
+	}
+	// A file has no rows from after it was written, however late it is read. If they state their zone, or are ahead
+	// by more than a zone can be, it is the time of the file that is wrong.
+	for _, d := range r.documents {
+		afterWriting := time.Unix(int64(d.newestUnzoned.Time), 0).Sub(r.Written)
+		if d.newestUnzoned.Time != 0 && afterWriting > clockSkew && afterWriting <= mostAhead+clockSkew {
+			return d.newestUnzoned, true
+		}
+	}
+	return row, false
 }

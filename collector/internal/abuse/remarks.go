@@ -18,7 +18,7 @@ var (
 		`(?:^|[\s(=]|:\d\d)([+-]\d\d:?[034][05])\b|^[#; ]*([+-]\d\d?)$|` +
 		`\b(?:WES?T|[ECMP][SD]T|A[ECW][SD]T|NZ[SD]T|MSK|[JKBIAH]ST|BRT|SGT|HKT|ICT|WIB|SAST)\b`)
 	// aboutZones finds words that speak of a zone.
-	aboutZones = regexp.MustCompile(`(?i)time.?zone|zeitzone|\btz\b|\btime(?:stamp)?s (?:are|in)\b|\bzeiten (?:sind|in)\b|` +
+	aboutZones = regexp.MustCompile(`(?i)time.?zone|zeitzone|\btz\b|\btime(?:stamp)?s (?:are|in|UTC)\b|\bzeiten (?:sind|in)\b|` +
 		`ortszeit|sommerzeit|local.?time|(?:standard|summer|daylight|european|eastern|central|pacific) time`)
 	// qualifier finds words that make a zone beside them another one.
 	qualifier   = regexp.MustCompile(`(?i)\b(?:not|nicht|local|ahead|behind|plus|minus|offset|hours?|stunden?)\b`)
@@ -72,7 +72,7 @@ func (r *remarks) zones() zoneRemarks {
 		for _, x := range r.lines {
 			for _, sentence := range sentenceEnd.Split(x.text, -1) {
 				words := strings.Fields(dashes.Replace(html.UnescapeString(sentence)))
-				z.note(strings.Join(words, " "), x.isProse)
+				z.noteSentence(strings.Join(words, " "), x.isProse)
 			}
 		}
 		r.said = &z
@@ -93,7 +93,34 @@ type zoneRemarks struct {
 	isCut     bool             // there are too many to read
 }
 
-// note reads a sentence. In prose, a zone counts as stated only beside words about zones.
+var (
+	clauseEnd = regexp.MustCompile(`[,;|] | - `)
+	// officeHours finds the hours in which a reporter can be reached.
+	officeHours = regexp.MustCompile(`(?i:(?:desk|office|business|opening|working|support) hours|(?:büro|sprech|geschäfts)zeit|` +
+		`\bmo\pL* ?(?:-|to|bis) ?fr)|(?:^|\s)\d\d?(?:am|h)? ?(?:-|to|bis) ?\d\d? ?(?:pm|h|Uhr)? \(?[A-Z]{3,4}\b`)
+)
+
+// noteSentence reads a sentence. The zone of an export or of office hours is only mentioned, and casts no doubt on
+// another clause that states the zone of the times.
+func (z *zoneRemarks) noteSentence(line string, isProse bool) {
+	var asides, rest []string
+	for _, clause := range clauseEnd.Split(line, -1) {
+		hasOwnTime := officeHours.MatchString(clause) || clockInText.MatchString(clause)
+		if hasOwnTime && mention.MatchString(clause) && !aboutZones.MatchString(clause) {
+			asides = append(asides, clause)
+		} else {
+			rest = append(rest, clause)
+		}
+	}
+	if len(asides) == 0 {
+		z.note(line, isProse)
+		return
+	}
+	z.note(strings.Join(asides, ", "), true)
+	z.note(strings.Join(rest, ", "), true)
+}
+
+// note reads some clauses. In prose, a zone counts as stated only beside words about zones.
 func (z *zoneRemarks) note(line string, isProse bool) {
 	const mostZones = 16
 	isAboutZones := aboutZones.MatchString(line)
@@ -186,6 +213,10 @@ func (d *document) settleZone() error {
 			if !row.setTime(inZone(wall, zones[row.isUTC])) {
 				d.fault(unreadableTime)
 				continue
+			}
+			isUnzoned := !row.isUTC && len(d.remarks.zones().stated) == 0
+			if isUnzoned && row.Time > d.newestUnzoned.Time {
+				d.newestUnzoned = row.Row
 			}
 		}
 		kept = append(kept, row)

@@ -77,3 +77,16 @@ func TestRowFromTheFutureDiscreditsItsFile(t *testing.T) {
 		}
 	}
 }
+
+func TestZoneOfAnAsideIsNotThatOfTheRows(t *testing.T) {
+	for _, remark := range []string{"desk hours 9-17 CET, times are UTC", "Times are UTC; we answer 9 to 5 EST", "Mo-Fr, 9-17 Uhr MEZ\n# Zeiten in UTC"} {
+		wantRows(t, "# "+remark+"\n"+localRow, "!list 192.0.2.10 12:00:00=zeus")
+	}
+	wantRows(t, "# Events of 1-30 September (CEST)\n"+localRow, "!list 192.0.2.10 10:00:00=zeus")
+	for _, remark := range []string{
+		"We answer 9-17 CET", "Times are UTC, plus two hours", "From 00:00 to 24:00 CEST, by our UTC host",
+		"Times are CEST from 02:00, and times are UTC before",
+	} {
+		wantUnread(t, "# "+remark+"\n"+localRow, errUnclearZone)
+	}
+}
