@@ -116,6 +116,8 @@ func (p Paths) With(others Feeds) Feeds {
 func (f Feed) Content(now time.Time) (feed.Feed, error) {
 	read := feed.ReadFile
 	switch f.Role {
+	case "":
+		read = feed.ReadHosts
 	case wire.Shared:
 		read = feed.ReadNetworks
 	case wire.Infected:

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/internal/abuse"
@@ -45,24 +44,27 @@ func (f Feed) readInfectedFile(now time.Time) (infectedFile, error) {
 	if err != nil || report.IsKnown {
 		return infectedFile{report: report}, err
 	}
-	list, err := feed.Read(content, f.Path, now)
-	isDownload := f.URL != ""
-	isList := !report.HasInnocents && (!report.IsLog || isDownload)
-	switch {
-	case err == nil && list.IsKnown:
+	list, listErr := feed.Read(content, f.Path, now)
+	if listErr == nil && list.IsKnown {
 		return infectedFile{list: &list}, nil
-	case !isList, err != nil && len(report.Rows) > 0:
-		return infectedFile{report: report}, nil
+	}
+	vouched, err := readRows(true)
+	own := infectedFile{vouched, &list}
+	isDownload := f.URL != ""
+	isLog := report.IsLog && vouched.IsLog && !isDownload // vouched, it may have a header that was not known
+	// A published list, or one without times, may have any words in its comments and its further columns.
+	mayHaveAnyWords := isDownload || !own.hasTimes()
+	hasInnocents := report.HasInnocents || vouched.HasInnocents && !mayHaveAnyWords
+	hasWrongTimes := vouched.IsKnown
+	switch {
 	case err != nil:
 		return infectedFile{}, err
-	case !report.HasTimes:
-		return infectedFile{list: &list}, nil
+	case isLog, hasInnocents, hasWrongTimes:
+		return infectedFile{report: vouched}, nil
+	case listErr != nil && len(vouched.Rows) > 0:
+		return infectedFile{report: vouched}, nil
 	}
-	report, err = readRows(true)
-	if hasWrongTimes := report.IsKnown; hasWrongTimes {
-		return infectedFile{report: report}, err
-	}
-	return infectedFile{report, &list}, err
+	return own, listErr
 }
 
 // seekable returns the content of a file, which may be a pipe, and when it was written.
@@ -116,34 +118,4 @@ func (l Loader) readInfected(name string, f Feed) (revision, wire.Feed, error) {
 	r, state := l.ofReports(l.reader(f).Single(f.Path, changed, report))
 	r.isDownload = f.URL != ""
 	return r, state, nil
-}
-
-// ofOwnList is read for a list. Its rows name static lines, and with a time of day any subscriber.
-func (l Loader) ofOwnList(f Feed, file infectedFile, changed time.Time) (revision, wire.Feed, error) {
-	if file.list.ErrorPage != nil && f.URL != "" {
-		return revision{}, wire.Feed{}, file.list.ErrorPage
-	}
-	r, state := l.ofList(f, *file.list)
-	rows := file.report
-	hasTime := func(row abuse.Row) bool { return row.Accuses && row.Time != 0 && !row.IsDate }
-	if slices.ContainsFunc(rows.Rows, hasTime) {
-		for i := range r.stated { // an entry does not know the zone of its time
-			r.stated[i].IsReport = r.stated[i].Prefix.IsSingleIP()
-		}
-	} else if !slices.ContainsFunc(rows.Rows, func(row abuse.Row) bool { return row.Accuses && row.IsDate }) {
-		rows = undatedRows(r.stated, l.Now)
-	}
-	r.folder = l.reader(f).Single(f.Path, changed, rows)
-	return r, state, nil
-}
-
-// undatedRows returns a row for each single address that some entries list without a doubt.
-func undatedRows(entries []Entry, now time.Time) (report abuse.Report) {
-	for _, e := range entries {
-		if e.Prefix.IsSingleIP() && e.seed("").At(now).Doubt == "" {
-			report.Rows = append(report.Rows, abuse.Row{Addr: e.Prefix.Addr(), Family: e.Family, Type: abuse.ListType, Accuses: true})
-		}
-	}
-	report.IsAboutBots = len(report.Rows) > 0
-	return report
 }

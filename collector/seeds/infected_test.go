@@ -43,7 +43,7 @@ func TestOwnListIsTheOperatorsWord(t *testing.T) {
 		`{"Attribute": [{"type": "ip-src", "value": "198.51.100.1", "to_ids": true}]}`,
 	} {
 		d := newDesk(t)
-		d.session("anna", "198.51.100.1", "0h", "61h")
+		d.session("anna", "198.51.100.1", "-15h", "61h")
 		if got := d.loadSingle("cve-vulnerable.txt", text); got != "anna" || d.loader.Previous.Err != nil {
 			t.Errorf("%q: got %q, %v, want anna listed", text, got, d.loader.Previous.Err)
 		}

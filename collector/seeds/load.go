@@ -196,6 +196,7 @@ func (l Loader) read(name string, f Feed) (revision, wire.Feed, error) {
 		return revision{}, wire.Feed{}, err
 	}
 	r, state := l.ofList(f, content)
+	l.dateEntries(f, r.stated, content.Mentions)
 	return r, state, nil
 }
 

@@ -33,6 +33,12 @@ type document struct {
 	hasTimes     bool
 	isLog        bool // a row has a time of day, and more than a list has
 
+	// These are of the operator's own file.
+	vouched       []int  // the places of the rows that accuse only on the operator's word
+	guessedHost   string // the name of the column of the hosts, unless it is one of the hostNames
+	hasRivalHosts bool   // another column may have them too
+	hasOtherEnds  bool   // a row has only the address of a target or a server
+
 	newestUnzoned Row // of those whose zone the file does not state
 }
 
@@ -46,6 +52,9 @@ type pendingRow struct {
 
 // read reads a text in the format that its beginning shows.
 func (d *document) read(in *bufio.Reader) error {
+	if d.IsVouched {
+		defer d.settleVouched()
+	}
 	begin, _ := in.Peek(peekSize)
 	if comments := commentsBeforeJSON(begin); len(comments) > 0 {
 		d.noteComments(string(comments))
@@ -97,6 +106,15 @@ func formatAmongAll(r Record) *Format {
 
 // record reads a row.
 func (d *document) record(format *Format, r Record) {
+	if d.IsVouched && format == &certTables {
+		d.ownRecord(r)
+		return
+	}
+	d.add(d.eventOf(format, r), r)
+}
+
+// eventOf returns what a row states, and notes what it tells of its file.
+func (d *document) eventOf(format *Format, r Record) Event {
 	d.hasStructure = true
 	e := format.Event(r, d.named)
 	isFirst := len(d.rows) == 0
@@ -107,7 +125,7 @@ func (d *document) record(format *Format, r Record) {
 	} else {
 		d.isReport = true
 	}
-	d.add(e, r)
+	return e
 }
 
 // add takes an event. r has its details, and may be nil.

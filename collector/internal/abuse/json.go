@@ -165,7 +165,7 @@ func (d *document) object(object map[string]any, around Record, depth int) {
 		d.record(format, append(own, around...))
 		return
 	}
-	if depth == deepest {
+	if d.ownObject(object, own, around) || depth == deepest {
 		return
 	}
 	own = nil // without the members of the objects in it

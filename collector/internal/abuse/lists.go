@@ -12,8 +12,11 @@ import (
 const ListType = "list"
 
 // listNames are the fields of an operator's list.
-var listNames = slices.Concat(hostNames, familyNames, timeNames, zoneNames, noteNames, ConfidenceNames,
-	strings.Fields(`port reason added dateadded expires until status count`))
+var listNames = slices.Concat(hostNames, familyNames, timeNames, zoneNames, noteNames, ConfidenceNames, UpkeepNames,
+	strings.Fields(`port reason expires expiresat expiry validuntil until status count`))
+
+// UpkeepNames are the fields that say when somebody worked on an entry of a list, and not when its host was seen.
+var UpkeepNames = strings.Fields(`added dateadded updated updatedat lastupdated modified lastmodified`)
 
 // isMoment reports whether a field has the date and the time of day of an event. Those of a first and a last
 // sighting are also in lists.
@@ -25,14 +28,9 @@ func isMoment(f Field) bool {
 	return isEpoch || timeLike.MatchString(f.Value) && moment.MatchString(f.Value)
 }
 
-// noteKind notes what a row of a CERT's table or a list says of its file. In a list, it gives the row the
-// operator's word.
+// noteKind notes what a row of a CERT's table or a list says of its file.
 func (d *document) noteKind(e *Event, r Record) {
-	hasOnlyListFields := r.hasOnly(listNames)
-	if e.Claim == Unstated && e.Type == "" && d.IsVouched && hasOnlyListFields {
-		e.Claim = Infected
-	}
-	if !d.isLog && !hasOnlyListFields {
+	if !d.isLog && !r.hasOnly(listNames) {
 		d.isLog = slices.ContainsFunc(r, isMoment)
 	}
 	if isInnocent := e.Claim != Unstated && e.Claim < Infected; isInnocent && !d.hasInnocents {

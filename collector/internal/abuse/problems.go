@@ -15,7 +15,7 @@ var (
 	errNoReport   = errors.New("an unknown format: no table or JSON object with a field such as ip or src_ip")
 	errNoColumns  = errors.New("addresses without column names, so it is not known what they did, or when; for your own list, add a feed with this file as its path")
 	errNoClaim    = errors.New("no row says that its host is infected or attacked somebody: want a field such as malware, or a type such as bot")
-	errVictims    = errors.New("its name or a comment speaks of victims, and its rows only name a family: name that column malware, or add a type")
+	errVictims    = errors.New("its name or a comment speaks of victims or open services, and its rows do not say that their hosts are bots: add a column malware or type")
 	errUnreadTime = errors.New("a possible time in a field whose name is not known: name it timestamp")
 	errLooseTimes = errors.New("lines without column names, such as a log, with a time that cannot be used")
 )
@@ -31,9 +31,11 @@ func (d *document) problem() error {
 		return errNoColumns
 	case !d.hasStructure:
 		return errNoReport
+	case d.lacksHosts():
+		return errWhichHost
 	case len(d.rows) > 0 && !d.isUnderstood:
 		return errNoClaim
-	case d.hasWeakClaim && !d.IsVouched && d.remarks.namesVictims():
+	case d.hasWeakClaim && d.remarks.namesVictims():
 		return errVictims
 	case d.hasUnreadTime:
 		return errUnreadTime
@@ -53,6 +55,7 @@ const (
 	cutRow
 	longLine
 	notJSON
+	mayBeNoBot
 	unknownType // see [document.unknownTypes]
 
 	faults
@@ -67,6 +70,7 @@ var faultTexts = [faults]string{
 	cutRow:         "a last line without a line break, which may be cut",
 	longLine:       "a line longer than the limit of 64 KiB",
 	notJSON:        "not valid JSON",
+	mayBeNoBot:     "no claim, and words or ports that fit an open service, a server or a clean host: if it is a bot, add a column malware or type",
 }
 
 // lineCount counts the lines that have a fault.

@@ -20,11 +20,12 @@ type table struct {
 	again     []string // lines to read before those of in
 	isUnended bool     // the last line of in has no line break
 
-	header   header // that is in force
-	cells    []cells.Cell
-	row      Record
-	width    int    // cells of the first row
-	lastCell string // of the previous row
+	header    header // that is in force
+	lastNames header // of the last line that may have column names, but of no format
+	cells     []cells.Cell
+	row       Record
+	width     int    // cells of the first row
+	lastCell  string // of the previous row
 }
 
 // header is a line of column names.
@@ -86,7 +87,7 @@ func (t *table) take(line string) {
 	case t.isComment(text):
 		h, ok := headerOf(strings.TrimLeft(line, "#;/ "))
 		if !ok || h.format == nil || t.header.format != nil && !t.header.isComment {
-			t.remarks.note(line, false)
+			t.noteText(line, h, ok)
 			return
 		}
 		h.isComment = true
@@ -136,21 +137,30 @@ func headerOf(line string) (h header, ok bool) {
 
 func (t *table) adopt(h header) {
 	t.header = h
+	t.lastNames = header{}
 	t.width = 0
 	t.hasStructure = t.hasStructure || h.format != nil && !h.isComment
 }
 
 // takeText takes a line that is no row of a table that can be read.
 func (t *table) takeText(line string) {
-	if h, ok := headerOf(line); ok && h.format != nil {
+	h, ok := headerOf(line)
+	switch {
+	case ok && h.format != nil:
 		t.adopt(h)
-		return
+	case !hasAddress(line):
+		t.noteText(line, h, ok)
+	case !t.takeOwnRow(line):
+		t.noteLooseAddress(line)
 	}
-	if !hasAddress(line) {
-		t.remarks.note(line, false)
-		return
+}
+
+// noteText notes a remark. If it may be a header, h has its names.
+func (t *table) noteText(line string, h header, mayBeHeader bool) {
+	t.remarks.note(line, false)
+	if mayBeHeader && h.format == nil {
+		t.lastNames = h
 	}
-	t.noteLooseAddress(line)
 }
 
 func (t *table) takeRow(line string) {

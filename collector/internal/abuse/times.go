@@ -61,15 +61,16 @@ func (r Record) hasRivalTime(e *Event) bool {
 
 // Parts of patterns.
 const (
-	anyMonth = `(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*`
-	anyDate  = `20\d\d[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]20\d\d|\d\d?[-/ ]` + anyMonth + `[-/ ]20\d\d|` + anyMonth + ` +\d\d?\b(?:,? 20\d\d)?`
-	anyClock = `\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?`
-	anyEpoch = `1[5-9]\d{8}(?:\d{3}){0,3}(?:\.\d+)?|20\d\d[01]\d[0-3]\d(?:T?\d{6}Z?)?`
+	anyMonth  = `(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*`
+	anyDate   = `20\d\d[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]20\d\d|\d\d?[-/ ]` + anyMonth + `[-/ ]20\d\d|` + anyMonth + ` +\d\d?\b(?:,? 20\d\d)?`
+	shortDate = `\d\d?[./]\d\d?[./][23]\d(?:$| )`
+	anyClock  = `\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?`
+	anyEpoch  = `1[5-9]\d{8}(?:\d{3}){0,3}(?:\.\d+)?|20\d\d[01]\d[0-3]\d(?:T?\d{6}Z?)?`
 )
 
 var (
 	// timeLike matches a value that begins with a date or a time.
-	timeLike = regexp.MustCompile(`^\[?(?:[A-Z][a-z]{2,8},? )?(?:` + anyDate + `|` + anyClock + `$|(?:` + anyEpoch + `)$)`)
+	timeLike = regexp.MustCompile(`^\[?(?:[A-Z][a-z]{2,8},? )?(?:` + anyDate + `|` + shortDate + `|` + anyClock + `$|(?:` + anyEpoch + `)$)`)
 	// moment finds a date with a time of day.
 	moment = regexp.MustCompile(`\b(?:(?:` + anyDate + `)[T:_,;|@\s]+` + anyClock + `|20\d{6}T?\d{6})`)
 )

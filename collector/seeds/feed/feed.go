@@ -7,6 +7,7 @@
 //	record.go   records of an unknown structure
 //	columns.go  which of several fields has the listed host
 //	doubts.go   confidence, status and dates of a record
+//	mentions.go times beside an entry, wherever they stand
 //	ports.go    the ports of a record
 //	schemas.go  records of MISP and abuse.ch
 //	events.go   records of Shadowserver, IntelMQ, XARF and Cowrie
@@ -95,6 +96,8 @@ type Feed struct {
 	ErrorPage error
 	// IsKnown says that the file has a format that the maker of a program or of a feed defines.
 	IsKnown bool
+	// Mentions has the times beside the entries, unless the format is known. Only [Read] and [ReadHosts] fill it.
+	Mentions map[netip.Prefix]Mention
 
 	// Only [ReadReports] fills the rest.
 
@@ -139,7 +142,7 @@ func readFile(path string, p *parser) (Feed, error) {
 // Read reads a feed, packed or not. It refuses a file that has as many bad lines as good ones.
 // Errors and warnings begin with name:line.
 func Read(in io.Reader, name string, now time.Time) (Feed, error) {
-	return (&parser{now: now}).read(in, name)
+	return hostsParser(now).read(in, name)
 }
 
 func (p *parser) read(in io.Reader, name string) (Feed, error) {
@@ -166,9 +169,13 @@ func (p *parser) read(in io.Reader, name string) (Feed, error) {
 	if p.known == 0 && isErrorPage(begin, len(p.sure.entries)) {
 		errorPage = fmt.Errorf("%s:1: %w", name, errErrorPage)
 	}
+	if p.known > 0 {
+		p.mentions = nil
+	}
 	return Feed{
 		Entries: p.sure.entries, Revoked: p.revoked, Newest: p.newest, Ending: p.ending, ErrorPage: errorPage,
 		IsKnown:     p.known > 0,
+		Mentions:    p.mentions,
 		Skipped:     append(p.sure.warnings(name), p.uncertainties(name)...),
 		UnusedPorts: p.unusedPorts.warning(name, errUnusedPort),
 	}, nil
@@ -231,6 +238,7 @@ type parser struct {
 	fields     addressFields
 	stix       indicators
 	revoked    []Entry
+	mentions   map[netip.Prefix]Mention // nil if they are not wanted
 }
 
 // revoke notes addresses that the feed takes back.

@@ -38,9 +38,11 @@ func (p *parser) lines(r io.Reader) error {
 	for t.next() {
 		p.line = t.read
 		line := t.current
+		before := len(p.sure.entries)
 		if err := cmp.Or(t.take(line), p.full()); err != nil {
 			return err
 		}
+		t.noteLineMention(line, p.sure.entries[before:])
 		t.noteAnyAddress(line)
 		t.heading = t.heading && p.sure.taken.count+p.guessed.taken.count+p.known == 0
 	}

@@ -127,6 +127,7 @@ func (p *parser) unknownRecord(r record) bool {
 		describe(entries, 0, r.get(familyNames...), r.role())
 		entries = onPorts(entries, ports)
 		p.qualify(entries, r)
+		p.noteFieldMentions(r, entries)
 	}
 	p.guessed.put(p.line, entries, why)
 	return true
