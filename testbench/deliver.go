@@ -7,6 +7,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/flowhound/flowhound/internal/again"
 	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/exporter"
 )
@@ -42,7 +43,12 @@ func startDemoAppliance(ctx context.Context, progress io.Writer, c ApplianceConf
 
 // deliver sends records from three routers that sample 1:sampling, and waits until they are ranked. It
 // reads the records twice.
-func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], sampling uint32, progress io.Writer) (d Delivery, err error) {
+func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], sampling uint32, progress io.Writer) (Delivery, error) {
+	return deliverApart(ctx, a, sampling, progress, records)
+}
+
+// deliverApart is [deliver] for parts of which no two share a slice.
+func deliverApart(ctx context.Context, a *Appliance, sampling uint32, progress io.Writer, parts ...iter.Seq[flow.Record]) (d Delivery, err error) {
 	protocols := []exporter.Protocol{exporter.NetFlow5, exporter.NetFlow9, exporter.IPFIX}
 	t, err := openRouters(a.NetFlow, protocols, sampling, exporter.NewPace(demoRate))
 	if err != nil {
@@ -50,13 +56,15 @@ func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], s
 	}
 	defer func() { _ = t.close() }() // everything was sent by then
 	var total, missing uint64        // missing records are taken for lost
-	for range records {
-		if total++; total%(1<<16) == 0 && ctx.Err() != nil {
-			return d, ctx.Err()
+	for _, records := range parts {
+		for range records {
+			if total++; total%(1<<16) == 0 && ctx.Err() != nil {
+				return d, ctx.Err()
+			}
 		}
 	}
 	bar := NewProgress(progress, "sending NetFlow v5, v9 and IPFIX", total, "flows")
-	err = t.sendRecords(ctx, records, func(sent uint64) error {
+	pause := func(sent uint64) error {
 		bar.At(sent)
 		// Nothing for a while means that packets were lost: go on without.
 		want := sent - min(sent, demoAhead+missing)
@@ -67,12 +75,19 @@ func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], s
 			missing = sent - received
 		}
 		return nil
-	})
-	if err != nil {
-		return d, err
 	}
-	if err := AwaitProgress(ctx, a.Received, t.sent, 2*time.Second); err != nil {
-		return d, err
+	for i, records := range parts {
+		if i > 0 {
+			if err := a.awaitNextSlice(ctx); err != nil {
+				return d, err
+			}
+		}
+		if err := t.sendRecords(ctx, records, pause); err != nil {
+			return d, err
+		}
+		if err := AwaitProgress(ctx, a.Received, t.sent, 2*time.Second); err != nil {
+			return d, err
+		}
 	}
 	d = Delivery{Flows: t.sent, Lost: t.sent - min(t.sent, a.Received()), Packets: t.packets()}
 	_, _ = fmt.Fprintln(progress, "all flows sent, waiting for the analysis")
@@ -80,4 +95,9 @@ func deliver(ctx context.Context, a *Appliance, records iter.Seq[flow.Record], s
 		return d, err
 	}
 	return d, a.updateSessions(ctx)
+}
+
+func (a *Appliance) awaitNextSlice(ctx context.Context) error {
+	sliceMS := a.slice.Milliseconds()
+	return again.Sleep(ctx, time.Duration(sliceMS-time.Now().UnixMilli()%sliceMS)*time.Millisecond)
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"net/netip"
 	"slices"
 	"time"
@@ -17,7 +16,6 @@ import (
 	"github.com/flowhound/flowhound/detector/finding"
 	"github.com/flowhound/flowhound/detector/result"
 	"github.com/flowhound/flowhound/internal/again"
-	"github.com/flowhound/flowhound/internal/flow"
 	"github.com/flowhound/flowhound/testbench/botnet"
 	"github.com/flowhound/flowhound/testbench/subscriber"
 	"github.com/flowhound/flowhound/testbench/traffic"
@@ -153,8 +151,9 @@ func startDemo(ctx context.Context, c DemoConfig) (*Demo, error) {
 	}
 	records, singles := playSingles(c, n)
 	campaign := playCampaign(c, n, singles)
-	day := followedBy(c.Around.Records(n, traffic.Span{ToMS: traffic.DayMS}), slices.Concat(records, campaign))
-	sent, err := deliver(ctx, a, endingNow(day), 1, c.Progress)
+	// A day's failed connections in one slice can look like an outage, which would excuse those of the spammers.
+	day, bots := c.Around.Records(n, traffic.Span{ToMS: traffic.DayMS}), slices.Values(slices.Concat(records, campaign))
+	sent, err := deliverApart(ctx, a, 1, c.Progress, endingNow(day), endingNow(bots))
 	if err != nil {
 		return nil, errors.Join(err, a.Stop())
 	}
@@ -219,17 +218,6 @@ func (c DemoConfig) network() (traffic.Config, error) {
 	}
 	background = background.Infect(c.Botnet, c.Share)
 	return background, background.Validate()
-}
-
-func followedBy(first iter.Seq[flow.Record], last []flow.Record) iter.Seq[flow.Record] {
-	return func(yield func(flow.Record) bool) {
-		for r := range first {
-			if !yield(r) {
-				return
-			}
-		}
-		slices.Values(last)(yield)
-	}
 }
 
 // AwaitProgress waits until received reaches want, or does not move for the
