@@ -62,7 +62,7 @@ func (ls *leases) fitAddress(a *flow.Addr, from, to second) (m match) {
 	if m.source == fromFlows {
 		m.ambiguous, m.lasting = true, true
 	}
-	return m
+	return ls.unlessDisproven(m)
 }
 
 // fitPort finds who held a port of a shared address during a span of time.
@@ -76,6 +76,14 @@ func (ls *leases) fitPort(a *flow.Addr, proto uint8, port uint16, from, to secon
 		if (l.proto == 0 || l.proto == proto) && !mayBeOtherPort {
 			ls.consider(&m, ref, from, to)
 		}
+	}
+	return ls.unlessDisproven(m)
+}
+
+// unlessDisproven returns no match for a row that has lost its end, see [Table.doubtOpenRows]. It still contests others.
+func (ls *leases) unlessDisproven(m match) match {
+	if l := &ls.all[m.lease]; l.flags&(static|yielded) == static|yielded && !l.isFixed() && !m.ambiguous {
+		return match{}
 	}
 	return m
 }
@@ -186,7 +194,7 @@ func (t *Table) Identify(a *flow.Addr, fromMS, toMS int64) (subscriber flow.Addr
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	m := t.fitAddress(a, secondOfMS(fromMS), secondOfMS(toMS))
-	if m.lasting {
+	if m.lasting || t.ports.mayShare(a) && t.contradictsTable(a, secondOfMS(fromMS)) {
 		return subscriber, false
 	}
 	if m.ambiguous {

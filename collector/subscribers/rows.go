@@ -92,6 +92,32 @@ func (t *Table) SetRows(all []Row, now time.Time) {
 		}
 		t.addRow(row, since, at, gone)
 	}
+	t.doubtOpenRows()
+}
+
+// doubtOpenRows takes the proof from each open session whose place another holder has got since, by any source. Its
+// end is lost. The flag keeps that known when the other lease has gone to a day file.
+func (t *Table) doubtOpenRows() {
+	for ref := leaseRef(1); int(ref) < len(t.all); ref++ {
+		l := &t.all[ref]
+		isOpenRow := l.source() == fromList && !l.isFixed() && l.sure < l.until
+		if isOpenRow && l.flags&yielded == 0 && t.hasSuccessor(l) {
+			l.flags |= yielded
+			l.sure = l.from
+			t.save(ref)
+		}
+	}
+}
+
+func (ls *leases) hasSuccessor(l *lease) bool {
+	for ref := range ls.rivals(l) {
+		other := &ls.all[ref]
+		beganMeanwhile := l.from < other.began() && other.began()+clocks < l.sure
+		if isWithdrawn := other.until < other.began(); beganMeanwhile && !isWithdrawn {
+			return true
+		}
+	}
+	return false
 }
 
 // listedOf returns the valid rows, and the one that counts of those that repeat a listing.
@@ -177,11 +203,16 @@ func (t *Table) renew(ref leaseRef, row *listed, now second) {
 // date gives a lease the end and the proof of a row.
 func (row *listed) date(l *lease, now second) {
 	l.until = row.until
-	if row.seen != 0 {
-		l.origin, l.sure = row.from, row.seen
-		return
+	isOpen := row.seen != 0 && row.seen < row.until
+	if !isOpen {
+		l.flags &^= yielded
 	}
-	l.origin, l.sure = 0, min(l.sure, l.until, now)
+	switch {
+	case row.seen == 0:
+		l.origin, l.sure = 0, min(l.sure, l.until, now)
+	case l.flags&yielded == 0: // see [Table.doubtOpenRows]
+		l.origin, l.sure = row.from, row.seen
+	}
 }
 
 // unlist ends a lease whose row is gone: a session with its proof, and any other now.

@@ -105,6 +105,25 @@ func TestContestedPortsNameNobody(t *testing.T) {
 	table.Apply(accounting(Start, "dora", "1", "2h", cgnAddress), accounting(Stop, "dora", "1", "4h", cgnAddress))
 	wantReported(t, table, cgnAddress, 2047, "1h", "anna", "3h", nobody)
 	wantReported(t, table, cgnAddress, 0, "3h", nobody)
+	if _, ok := table.Identify(new(addr(cgnAddress)), at("3h").UnixMilli(), at("3h").UnixMilli()); ok {
+		t.Error("the flows of the shared address count for one subscriber")
+	}
+}
+
+// SQL accounting has lost a Stop, and shows the session as open in each export.
+func TestSuccessorDisprovesAnOpenRow(t *testing.T) {
+	table, anna := newTable(t), rowOfLine("anna", poolAddress)
+	table.SetRows([]Row{anna.open("1h", "2h")}, at("2h"))
+	table.Apply(accounting(Start, "ben", "1", "3h", poolAddress), accounting(Stop, "ben", "1", "4h", poolAddress))
+	table.SetRows([]Row{anna.open("1h", "6h")}, at("6h"))
+	wantReported(t, table, poolAddress, 0, "210m", "ben", "5h", nobody)
+	wantHolders(t, table, poolAddress, "5h", nobody)
+
+	table.forget(secondOf(at("5h")), 0)
+	table.SetRows([]Row{anna.open("1h", "40h")}, at("40h"))
+	wantReported(t, table, poolAddress, 0, "39h", nobody)
+	table.SetRows([]Row{anna.closed("1h", "150m")}, at("41h"))
+	wantReported(t, table, poolAddress, 0, "2h", "anna")
 }
 
 func TestListedSessions(t *testing.T) {
