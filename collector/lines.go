@@ -91,7 +91,7 @@ func (h *holders) useLines(static staticLines) {
 	}
 	h.counts.linesProven = static.lastProof()
 	if static.faults != nil {
-		h.logger.Warn("cannot use all rows of the static lines", "path", static.path, "err", static.faults)
+		h.logger.Warn("cannot use all rows of the table of holders", "path", static.path, "err", static.faults)
 		h.counts.lineFaults += uint64(static.faults.Len())
 	}
 }

@@ -18,7 +18,7 @@ func TestUnusableLimitsEndTheLines(t *testing.T) {
 		dir := t.TempDir()
 		for i, table := range []string{
 			"login,ip\nanna,203.0.113.1\n",
-			"login,ip,inicio,fim\nanna,203.0.113.1,2019-12-30 10:00,2019-12-30 11:00\n",
+			"login,ip,alku,loppu\nanna,203.0.113.1,2019-12-30 10:00,2019-12-30 11:00\n",
 		} {
 			path := filepath.Join(dir, "lines.csv")
 			if err := os.WriteFile(path, []byte(table), 0o600); err != nil {

@@ -178,7 +178,7 @@ func (a *accounts) read(path string, text *bufio.Reader, head []byte, written ti
 	if isUnusable && wasLeases {
 		return errors.New("a lease file that was edited: want it as Kea writes it, with its header in line 1 and unquoted cells between commas")
 	}
-	if isUnusable && errors.Is(err, lines.ErrLimits) {
+	if _, hasLayout := errors.AsType[*subscribers.Faults](err); isUnusable && hasLayout {
 		return err
 	}
 	if isUnusable {

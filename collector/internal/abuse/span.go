@@ -2,6 +2,7 @@ package abuse
 
 import (
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -23,6 +24,7 @@ var (
 
 // LooksLikeTime reports whether a cell begins with a date or a time, even one that cannot be read.
 func LooksLikeTime(cell string) bool {
+	cell = strings.TrimLeft(cell, `[("' `) // as in a range of PostgreSQL
 	return timeLike.MatchString(cell) || shortYear.MatchString(cell)
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
 // A title alone does not tell whether a column limits its row: "port" may be that of a switch, and "bis" an end.
@@ -27,15 +29,52 @@ type column struct {
 type refusal struct {
 	column int
 	why    string
+	// isOfPast says that the column is at worst an end. It spares the rows whose date is to come, or whose status is active.
+	isOfPast bool
 }
 
-func (r refusal) err() error { return fmt.Errorf("column %d %s; %w", r.column+1, r.why, ErrLimits) }
+func (l *layout) refuse(c *column, why string) {
+	l.refused = append(l.refused, refusal{column: c.index, why: why})
+}
 
-func (l *layout) refuse(c *column, why string) { l.refused = append(l.refused, refusal{c.index, why}) }
+// reportRefusals adds a fault for each column that costs rows. These come first, as only the first faults are shown.
+func (l *layout) reportRefusals(faults *subscribers.Faults) {
+	if len(l.refused) == 0 {
+		return
+	}
+	costs := map[*refusal]int{}
+	for r := range l.records {
+		costs[l.refusalOf(r)]++
+	}
+	for i := range l.refused {
+		if x := &l.refused[i]; costs[x] > 0 {
+			faults.Add(fmt.Errorf("column %d %s; %w (%d in all)", x.column+1, x.why, ErrLimits, costs[x]))
+		}
+	}
+}
 
-// isRefused reports whether a record has a limit that is not understood.
-func (l *layout) isRefused(r *record) bool {
-	return slices.ContainsFunc(l.refused, func(x refusal) bool { return isFilled(r.cell(x.column)) })
+// refusalOf returns why a record has a limit that is not understood, nil if it has none.
+func (l *layout) refusalOf(r *record) *refusal {
+	for i := range l.refused {
+		x := &l.refused[i]
+		cell := r.cell(x.column)
+		if !isFilled(cell) {
+			continue
+		}
+		if !x.isOfPast || l.hasPassed(cell) && !l.isActive(r) {
+			return x
+		}
+	}
+	return nil
+}
+
+// isActive reports whether a record says that its service goes on. Without a status of the service, another will do.
+func (l *layout) isActive(r *record) bool {
+	column := l.status
+	if column < 0 {
+		column = slices.IndexFunc(l.titles, func(title string) bool { return strings.Contains(title, "status") })
+	}
+	return slices.Contains(activeStatuses, strings.ToLower(r.cell(column)))
 }
 
 // otherColumns returns the columns beside the name, the customer and the status.

@@ -19,7 +19,7 @@ var (
 	addressLike = regexp.MustCompile(`^[\s"']*\d+\.\d|\d\.\d+\.\d+\.\d|::|(:[[:xdigit:]]+){3}`)
 
 	errSessions = errors.New(`the header is that of sessions or leases: want fixed addresses, or the columns "start" and "end"`)
-	errHeader   = errors.New(`the header has more than two columns: want "prefix" and "name" among them`)
+	errHeader   = errors.New(`the header has more than two columns: want "prefix" and "name", or "inside" and "public", among them`)
 )
 
 // layout says where a file has its prefixes and names. Columns count from 0, and -1 is none.

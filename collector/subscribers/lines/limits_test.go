@@ -85,6 +85,11 @@ func TestPortBlocks(t *testing.T) {
 	}
 }
 
+func TestOneInsideAddressInTwoVRFs(t *testing.T) {
+	wantTable(t, "name,inside,public,ports\nalice,100.64.0.1,203.0.113.1,1024-2047\nbob,100.64.0.1,203.0.113.2,1024-2047\n",
+		"alice 203.0.113.1:1024-2047; bob 203.0.113.2:1024-2047", "the prefixes overlap")
+}
+
 func TestSharedPortsStayContested(t *testing.T) {
 	wantTable(t, "inside,public\n100.64.0.1,203.0.113.1\n100.64.0.2,203.0.113.1\n100.64.0.3,203.0.113.1\n",
 		"100.64.0.1 203.0.113.1:0-65535; 100.64.0.2 203.0.113.1:0-65535", "lines 2 and 3: the ports overlap")
@@ -109,11 +114,11 @@ func TestSessions(t *testing.T) {
 	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17 06:00,\n", alice, "line 3: the times of the sessions have no zone")
 	wantTable(t, aliceRow+"bob,198.51.100.2,,2026-12-17T06:00Z\n", alice, "line 3: a session wants a start")
 	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17T06:00Z,2026-12-17T05:00Z\n", alice, "line 3: the end is before")
-	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17T06:00Z,noon\n", alice, "line 3: want a time")
+	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17T06:00Z,noon\n", alice, "line 3: want a date")
 	wantTable(t, aliceRow+"bob,198.51.100.2,2062-12-17T06:00Z,\n", alice, "line 3: the session starts after")
 	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17T13:00Z,\n", "", "the zone of all times is wrong")
 	wantTable(t, header+"alice,198.51.100.1,2026-12-17T06:00Z,2026-12-17T18:00Z\n", "alice 198.51.100.1 06:00(12:00)18:00", "")
-	wantTable(t, header+"alice,198.51.100.1,46373.25,46373.5\n", "", "line 2: want a time")
+	wantTable(t, header+"alice,198.51.100.1,46373.25,46373.5\n", "", "line 2: want a date")
 	wantTable(t, "username,acctstarttime,framedipaddress\nalice,2026-03-05,203.0.113.1\n", "", "line 2: a session wants a start")
 }
 
@@ -126,6 +131,17 @@ func TestLostEnd(t *testing.T) {
 		"alice 198.51.100.1 06:00(11:00); bob 198.51.100.1 09:00(12:00)", "")
 	wantTable(t, header+"alice,100.64.0.1,2026-12-17T06:00Z,,,a\nbob,100.64.0.1,2026-12-17T09:00Z,,,b\n",
 		"alice 100.64.0.1 06:00(12:00); bob 100.64.0.1 09:00(12:00)", "")
+}
+
+func TestLostEndInAnotherFile(t *testing.T) {
+	read := func(row string) []subscribers.Row {
+		rows, _ := ReadTable(strings.NewReader("name,ip,start,end\n"+row), written)
+		return rows
+	}
+	rows, err := JoinTables(read("alice,198.51.100.1,2026-12-17T06:00Z,"), read("bob,198.51.100.1,2026-12-17T09:00Z,2026-12-17T10:00Z"))
+	if got, want := show(rows), "alice 198.51.100.1 06:00(06:00)09:00; bob 198.51.100.1 09:00(10:00)10:00"; got != want || err != nil {
+		t.Errorf("got %s and %v, want %s", got, err, want)
+	}
 }
 
 func TestOldCopyProvesNothingNew(t *testing.T) {
@@ -163,7 +179,10 @@ func TestOtherColumns(t *testing.T) {
 	for _, ignored := range [][3]string{
 		{"created_at,updated_at,last_online", "2019-03-01 10:00:00,2026-12-01 10:00:00,2026-12-17 10:00:00", "2020-01-01 10:00:00,,"},
 		{"discount_end_date,paid_until,birthday", "2020-01-01,2026-11-30,2001-02-03", ",2027-01-31,"},
-		{"angelegt", "01.03.2019", "02.04.2020"},
+		{"angelegt,zahlung", "01.03.2019,01.12.2026", "02.04.2020,02.12.2026"},
+		{"card_expires,current_period_end,ultima_atualizacao", "2026-08-31,2026-09-28T09:14:00Z,2026-12-16 10:00:00", ",,2026-12-16 11:00:00"},
+		{"contract end,account status", "2025-05-01,Active", "2027-05-01,"},
+		{"window", "1300-1700", "1400-1800"},
 		{"port,ports,olt port", "3,1-4,1/2/13", "24,5-8,1/2/14"},
 		{"port", "8291", "8291"},
 		{"ssh port", "2222", "2223"},
@@ -175,10 +194,12 @@ func TestOtherColumns(t *testing.T) {
 		wantTable(t, file(ignored[0], ignored[1], ignored[2]), "alice 198.51.100.1; bob 198.51.100.2", "")
 	}
 	for _, refused := range [][3]string{
-		{"inicio,fim", "2026-12-15,2026-12-16", "2026-12-15,"},
+		{"alku,loppu", "2026-12-15,2026-12-16", "2026-12-15,"},
 		{"timestamp", "2026-12-16 10:00:00", "2026-12-16 11:00:00"},
-		{"gueltig", "2026-12-01", "2027-12-01"},
+		{"contract end", "2025-12-01", "2026-12-01"},
+		{"during", `"[""2026-12-16 01:00+00"",""2026-12-16 05:00+00"")"`, `"[""2026-12-16 05:00+00"",)"`},
 		{"duration,start", "3600,2026-12-16T10:00Z", "60,2026-12-16T10:00Z"},
+		{"did block", "4400-4499", "4500-4599"},
 		{"bloco", "1024-3038", "3039-5053"},
 		{"a,b", "1024,2047", "2048,4095"},
 		{"port", "40000", "51234"},
@@ -192,7 +213,8 @@ func TestOtherColumns(t *testing.T) {
 			t.Errorf("%q: got %v, want ErrLimits", text, err)
 		}
 	}
-	wantTable(t, file("gekündigt", "", "2026-11-30"), "alice 198.51.100.1", "column 3 has times")
+	wantTable(t, file("gekündigt", "", "2026-11-30"), "alice 198.51.100.1", "column 3 has dates that have passed")
+	wantTable(t, file("gueltig", "2027-12-01", "2026-11-30"), "alice 198.51.100.1", "column 3 has dates that have passed")
 	wantTable(t, "name,ip,saida,ports\nalice,100.64.0.1,203.0.113.1,1024-2047\n", "", `give these the title "public"`)
 }
 

@@ -54,6 +54,7 @@ func ReadTable(r io.Reader, written time.Time) ([]subscribers.Row, error) {
 	var faults subscribers.Faults
 	rows := l.readRows(&faults)
 	rows = l.separateNamesakes(rows, &faults)
+	chooseHolders(rows)
 	if l.isOfSessions || areSessions(rows, written) {
 		rows = withoutUntimely(rows, written, &faults)
 		proveSessions(rows, written)
@@ -83,6 +84,7 @@ func JoinTables(earlier, more []subscribers.Row) ([]subscribers.Row, error) {
 	for _, r := range slices.Concat(earlier, more) {
 		rows = append(rows, &row{Row: r})
 	}
+	endAtSuccessors(slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return isPrivate(r.Prefix.Addr()) })) // their routers are not known
 	var faults subscribers.Faults
 	table := settle(rows, func(_, _ *row) { faults.Add(errJoin) })
 	return table, faults.Err()

@@ -111,15 +111,39 @@ func (l *layout) translate(r *record, each row, rows []*row, publics int) ([]*ro
 	return rows, nil
 }
 
-// giveBlock limits a row to some ports. A NAT knows only the inside address, so accounting about that outranks the name.
+// giveBlock limits a row to some ports.
 func giveBlock(r *subscribers.Row, ports block, insides []netip.Prefix) error {
 	r.FirstPort, r.LastPort, r.Proto = ports.first, ports.last, ports.proto
 	isOneLine := len(insides) == 1 && (insides[0].IsSingleIP() || insides[0].Addr().Is6())
 	switch {
 	case isOneLine:
-		r.Name, r.Inside = "", insides[0].Addr()
+		r.Inside = insides[0].Addr()
 	case r.Name == "" && len(insides) > 0:
 		return errInside
 	}
 	return nil
+}
+
+// chooseHolders leaves each port block its inside address or its name. A NAT knows only the address, so accounting about
+// that outranks the table. But an address that has several names, as in two VRFs, tells less than each of them.
+func chooseHolders(rows []*row) {
+	names := map[netip.Addr]string{}
+	hasSeveral := map[netip.Addr]bool{}
+	for _, r := range rows {
+		if !r.Inside.IsValid() || r.Name == "" {
+			continue
+		}
+		if name, isKnown := names[r.Inside]; isKnown && name != r.Name {
+			hasSeveral[r.Inside] = true
+		}
+		names[r.Inside] = r.Name
+	}
+	for _, r := range rows {
+		switch {
+		case r.Name != "" && hasSeveral[r.Inside]:
+			r.Inside = netip.Addr{}
+		case r.Inside.IsValid():
+			r.Name = ""
+		}
+	}
 }

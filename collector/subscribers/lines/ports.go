@@ -50,7 +50,7 @@ func (l *layout) findPorts(columns []*column) {
 		case c.mentions("psid") && c.mostly(isNumber), l.ports.exist() && c.mentions(strideWords...) && c.mostly(isAboveOne):
 			l.refuse(c, "splits a range of ports: want one row for each run of ports")
 		case areBlocks(c.sample):
-			l.refuse(c, `seems to have port blocks: want them in one column "ports", or remove it`)
+			l.refuse(c, `seems to have port blocks: want them in one column "ports", with a column "protocol" if TCP and UDP differ, or remove it`)
 		case l.ports.exist():
 		case c.hasSinglePorts(), hasNext && areBlocks(rangesOf(c.sample, columns[i+1].sample)):
 			l.refuse(c, `seems to have ports: want the columns "first port" and "last port", or remove it`)
@@ -96,7 +96,8 @@ func (c *column) hasRanges() bool {
 		return slices.ContainsFunc(c.sample, hasSharedPort) && !c.mostly(isNumber)
 	}
 	isRange := func(cell string) bool { return portRange.MatchString(cell) && hasSharedPort(cell) }
-	return c.mentions(portWords...) && c.mostly(isRange)
+	isOfPorts := c.mentions("port") || slices.Contains(portWords, c.key) // there are blocks of telephone numbers too
+	return isOfPorts && c.mostly(isRange)
 }
 
 // hasSinglePorts reports whether a column may have the first port of a block, or that of a NAT's session.
@@ -107,23 +108,22 @@ func (c *column) hasSinglePorts() bool {
 	return c.mostly(isSharedPort) && (isOfNAT || isPlain && !isOneService)
 }
 
-// areBlocks reports whether most cells are ranges as a NAT cuts them: of a round size, or of that of the one before.
-// Numbers of contracts and years are not, and neither are two rates such as 1024 and 2048.
+// areBlocks reports whether most cells are ranges as a NAT cuts them: of a round size, or one after the other.
+// Numbers of contracts and opening hours are not, and neither are two rates such as 1024 and 2048.
 func areBlocks(cells []string) bool {
 	const smallest = 32
-	blocks, before := 0, 0
-	for i, cell := range cells {
+	blocks, next := 0, -1
+	for _, cell := range cells {
 		first, last, err := parseRange(cell)
 		if err != nil || last < firstShared {
 			continue
 		}
 		size := int(last-first) + 1
 		isRound := size%16 == 0 || size%100 == 0
-		isCutAlike := size == before && cell != cells[i-1]
-		if size >= smallest && (isRound || isCutAlike) {
+		if size >= smallest && (isRound || int(first) == next) {
 			blocks++
 		}
-		before = size
+		next = int(last) + 1
 	}
 	return blocks > 0 && 2*blocks >= len(cells)
 }

@@ -28,9 +28,7 @@ type row struct {
 
 // readRows returns a row for each prefix in the body.
 func (l *layout) readRows(faults *subscribers.Faults) []*row {
-	for _, refused := range l.refused {
-		faults.Add(refused.err())
-	}
+	l.reportRefusals(faults)
 	var rows []*row
 	for r := range l.records {
 		more, err := l.parse(r)
@@ -52,7 +50,7 @@ func (l *layout) parse(r *record) ([]*row, error) {
 		return nil, fmt.Errorf("%d columns, want %d: quote a name that contains %q, or name the columns in a header",
 			len(r.cells), l.columns, l.separator)
 	}
-	if l.isRefused(r) || l.ports.isPortless(r) {
+	if l.refusalOf(r) != nil || l.ports.isPortless(r) {
 		return nil, nil
 	}
 	held, timeErr := l.times.parse(r)
@@ -81,7 +79,7 @@ func (l *layout) parse(r *record) ([]*row, error) {
 	if timeErr != nil {
 		return nil, timeErr
 	}
-	if isNameless := len(rows) == 1 && rows[0].Inside.IsValid(); !isNameless {
+	if isNameless := each.Name == "" && rows[0].Inside.IsValid(); !isNameless {
 		if err := checkName(each.Name); err != nil {
 			return nil, err
 		}
@@ -148,7 +146,7 @@ func (l *layout) separateNamesakes(rows []*row, faults *subscribers.Faults) []*r
 	first := map[string]*row{}
 	isShared := map[string]bool{}
 	for _, r := range rows {
-		if r.Inside.IsValid() {
+		if r.Name == "" {
 			continue
 		}
 		other := first[r.Name]

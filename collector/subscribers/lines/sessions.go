@@ -137,7 +137,9 @@ func endAtSuccessors(rows []*row) {
 			continue
 		}
 		r.Until = next.From
-		r.Seen = between(r.From, r.updated, r.Until)
+		if !r.Seen.Before(next.From) {
+			r.Seen = between(r.From, r.updated, r.Until)
+		}
 	}
 }
 

@@ -1,7 +1,7 @@
 package lines
 
 import (
-	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -9,32 +9,34 @@ import (
 	"github.com/flowhound/flowhound/collector/internal/abuse"
 )
 
-// The titles of columns with times. One of the titles counts whatever the cells have, and one that only contains a word
-// if they look like times.
+// A billing export has many dates, and few say who has an address. So a title must say "start" or "end" of nothing
+// else: the end of a contract's term, or of a card, ends no line.
+
+// filler is what such a title may have beside its verb.
+const filler = `(?:date|time|stamp|at|on|of|valid|active|service|lease|session|acct|pppoe|ip|address|block|nat|assigned|assignment|allocation|data|fecha|de)*`
+
 var (
-	startTitles = []string{"start", "starttime", "startdate", "acctstarttime", "begin", "from", "since", "validfrom", "von", "ab"}
-	endTitles   = []string{"end", "endtime", "enddate", "acctstoptime", "stop", "stoptime", "to", "until", "validuntil", "validto", "lastday", "bis"}
-	startWords  = []string{"start", "begin", "from", "since", "firstseen", "alloc", "assigned", "connected", "login", "logon", "opened"}
-	endWords    = []string{
-		"end", "stop", "until", "till", "expir", "releas", "dealloc", "unassigned", "disconnect",
-		"logout", "logoff", "closed", "terminat", "cancel", "delet", "deactivat",
-	}
+	startTitle = regexp.MustCompile(`^` + filler + `(?:start(?:ed|s)?|begin[ns]?|from|since|alloc|allocated|assigned|connected|login|logon|opened|` +
+		`firstseen|von|ab|inicio|desde)` + filler + `$`)
+	endTitle = regexp.MustCompile(`^` + filler + `(?:end(?:ed|s|e)?|stop(?:ped)?|to|until|till|expir(?:e[ds]?|y|ation)|released?|deallocated|` +
+		`unassigned|disconnected|logout|logoff|closed|terminated|cancell?ed|deleted|deactivated|lastday|bis|fi[mn]|hasta)` + filler + `$`)
+	// sureTitles count even if their cells do not look like times.
+	sureTitles = []string{"start", "starttime", "startdate", "acctstarttime", "end", "endtime", "enddate", "acctstoptime", "stop", "stoptime", "until"}
+
 	// updateWords are those of the last time at which a session was open.
 	updateWords = []string{"acctupdate", "lastupdate", "lastseen", "interim"}
 	// createdWords are those of a start if the table has ends, and else of the date of an entry.
-	createdWords = []string{"creat", "added", "install", "activat", "regist", "signup", "signed", "joined"}
+	createdWords = []string{"creat", "added", "install", "activated", "activation", "regist", "signup", "signed", "joined"}
 	// bookkeepingWords are those of dates that say nothing about who has an address.
 	bookkeepingWords = []string{
-		"last", "next", "updat", "modif", "chang", "edit", "export", "birth", "dob", "invoice", "bill", "pay", "paid", "due",
-		"discount", "promo", "trial", "warranty", "renew", "order", "number", "comment", "note", "blocked", "suspend",
+		"last", "next", "updat", "modif", "chang", "edit", "export", "birth", "invoice", "bill", "pay", "paid", "due", "card", "period",
+		"discount", "promo", "trial", "warranty", "renew", "order", "number", "comment", "note", "blocked", "suspend", "minimum",
+		"ultim", "atualiz", "actualiz", "venc", "letzt", "laufzeit",
 	}
+	// endWords are those of a date that may end a line, or something else.
+	endWords = []string{"end", "stop", "until", "expir", "terminat", "cancel", "bis"}
 	// durationWords are those of a column that ends a row after its start.
 	durationWords = []string{"duration", "sessiontime", "lifetime", "leasetime", "seconds", "ttl"}
-)
-
-var (
-	errTime  = errors.New("want a time such as 2026-12-17T10:03:21Z, or a date")
-	errOrder = errors.New("the end is before the start")
 )
 
 // timeColumn is a column with times.
@@ -50,27 +52,21 @@ type timeColumns struct{ starts, ends, updates []timeColumn }
 func (l *layout) findTimes(columns []*column) {
 	t := &l.times
 	var created []timeColumn
-	var unknown []*column
+	var known, unknown []*column
 	for _, c := range columns {
 		title, zone := abuse.CutZone(c.title)
 		key := lettersOf(strings.ToLower(title))
 		found := timeColumn{c.index, zone}
-		isOfText := (key == "from" || key == "to") && c.mostly(hasNoDigit)
-		mayHaveTimes := !isOfText && !c.hasAddresses() && !c.mostly(isSharedPort)
+		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() && !c.mostly(isSharedPort)
 		switch {
-		case l.ports.has(c):
-		case slices.Contains(startTitles, key) && mayHaveTimes:
-			t.starts = append(t.starts, found)
-		case slices.Contains(endTitles, key) && mayHaveTimes:
-			t.ends = append(t.ends, found)
-		case !c.mostly(abuse.LooksLikeTime):
+		case !isSure && !c.mostly(abuse.LooksLikeTime):
+		case endTitle.MatchString(key):
+			t.ends, known = append(t.ends, found), append(known, c)
+		case startTitle.MatchString(key):
+			t.starts, known = append(t.starts, found), append(known, c)
 		case c.mentions(updateWords...):
 			t.updates = append(t.updates, found)
 		case c.mentions(bookkeepingWords...), c.mentions(unrelatedWords...), c.endsIn("id"):
-		case c.mentions(endWords...), c.endsIn("to"):
-			t.ends = append(t.ends, found)
-		case c.mentions(startWords...):
-			t.starts = append(t.starts, found)
 		case c.mentions(createdWords...):
 			created = append(created, found)
 		default:
@@ -80,26 +76,61 @@ func (l *layout) findTimes(columns []*column) {
 	if len(t.starts) == 0 && len(t.ends) > 0 {
 		t.starts = created
 	}
-	l.refuseTimes(unknown)
+	l.refuseTimes(unknown, known)
 	l.refuseDurations(columns)
 }
 
-func hasNoDigit(cell string) bool { return !digits.MatchString(cell) }
-
-// refuseTimes refuses columns of times whose titles are not known.
-func (l *layout) refuseTimes(unknown []*column) {
-	isPastDate := func(cell string) bool {
-		span, ok := abuse.SpanOf(cell, nil)
-		return ok && !span.HasClock && span.Earliest.Before(l.written)
-	}
-	isAlone := len(unknown) == 1 && len(l.times.starts)+len(l.times.ends) == 0
+// refuseTimes judges the columns of times whose titles do not tell their meaning.
+func (l *layout) refuseTimes(unknown, known []*column) {
+	const advice = `: if it starts or ends the use of the address, give it the title "start" or "end", and else the title "note"`
+	hasBothLimits := len(l.times.starts) > 0 && len(l.times.ends) > 0
 	for _, c := range unknown {
+		isToCome := func(cell string) bool { return !l.hasPassed(cell) }
 		// A date that all customers have behind them is no end.
-		isAnniversary := !c.hasGaps && !slices.ContainsFunc(c.sample, func(cell string) bool { return !isPastDate(cell) })
-		if !isAlone || !isAnniversary {
-			l.refuse(c, `has times that may limit a row: give it the title "start" or "end", or remove it`)
+		mayBeEnd := c.mentions(endWords...) || c.hasGaps || slices.ContainsFunc(c.sample, isToCome)
+		switch {
+		case !hasBothLimits && c.mayBeOfSessions(slices.Concat(unknown, known)):
+			l.refuse(c, "has times as sessions do"+advice)
+		case mayBeEnd:
+			l.refused = append(l.refused, refusal{column: c.index, why: "has dates that have passed" + advice, isOfPast: true})
 		}
 	}
+}
+
+// hasPassed is false for a cell that is surely a time after the file was written.
+func (l *layout) hasPassed(cell string) bool {
+	span, ok := abuse.SpanOf(cell, nil)
+	return !ok || span.Earliest.Before(l.written)
+}
+
+// mayBeOfSessions reports whether the times of a column are close together, as those of a log are, and have a time of
+// day or are close to another column's too. The dates of customers are years apart.
+func (c *column) mayBeOfSessions(all []*column) bool {
+	middle, ok := c.middleTime()
+	if !ok {
+		return true
+	}
+	isClose := func(cell string) bool {
+		span, ok := abuse.SpanOf(cell, time.UTC)
+		return ok && span.Earliest.Sub(middle.Earliest).Abs() < longSession
+	}
+	isPartner := func(other *column) bool { return other != c && other.mostly(isClose) }
+	return c.mostly(isClose) && (middle.HasClock || slices.ContainsFunc(all, isPartner))
+}
+
+// middleTime returns the median of the times that can be read.
+func (c *column) middleTime() (middle abuse.Span, ok bool) {
+	var spans []abuse.Span
+	for _, cell := range c.sample {
+		if span, ok := abuse.SpanOf(cell, time.UTC); ok {
+			spans = append(spans, span)
+		}
+	}
+	if len(spans) == 0 {
+		return middle, false
+	}
+	slices.SortFunc(spans, func(a, b abuse.Span) int { return a.Earliest.Compare(b.Earliest) })
+	return spans[len(spans)/2], true
 }
 
 // refuseDurations refuses a column that is all that ends the rows.
@@ -112,54 +143,4 @@ func (l *layout) refuseDurations(columns []*column) {
 			l.refuse(c, `says how long a row lasts: want a column "end" instead`)
 		}
 	}
-}
-
-// tenure is when a row surely holds, in whichever way its times may be read. Each time is zero if the row has none.
-type tenure struct {
-	from, until, updated time.Time
-	hasClock             bool // its start has a time of day
-	lacksZone            bool // one of its times of day has no zone
-}
-
-// parse returns the tenure of a record. It may end before it begins, if its times are not exact.
-func (t timeColumns) parse(r *record) (tenure, error) {
-	start, errStart := spanOf(r, t.starts)
-	end, errEnd := spanOf(r, t.ends)
-	update, errUpdate := spanOf(r, t.updates)
-	if errStart != nil || errEnd != nil {
-		return tenure{}, errTime
-	}
-	if !end.Latest.IsZero() && end.Latest.Before(start.Earliest) {
-		return tenure{}, errOrder
-	}
-	held := tenure{from: start.Latest, until: end.Earliest, updated: update.Earliest, hasClock: start.HasClock}
-	if errUpdate != nil {
-		held.updated = held.from
-	}
-	held.lacksZone = start.HasClock && !start.HasZone || end.HasClock && !end.HasZone
-	return held, nil
-}
-
-// spanOf returns a span around the times in some cells, so that all of them limit the row.
-func spanOf(r *record, columns []timeColumn) (all abuse.Span, err error) {
-	all.HasZone = true
-	for _, c := range columns {
-		cell := r.cell(c.index)
-		if !isFilled(cell) {
-			continue
-		}
-		span, ok := abuse.SpanOf(cell, c.zone)
-		if !ok {
-			return abuse.Span{}, errTime
-		}
-		if all.Earliest.IsZero() || span.Earliest.Before(all.Earliest) {
-			all.Earliest = span.Earliest
-		}
-		if span.Latest.After(all.Latest) {
-			all.Latest = span.Latest
-		}
-		all.HasClock = all.HasClock || span.HasClock
-		all.HasZone = all.HasZone && (span.HasZone || !span.HasClock)
-	}
-	return all, nil
 }

@@ -39,6 +39,9 @@ var (
 // endedStatuses say that a service no longer has its addresses. A blocked or suspended one keeps them.
 var endedStatuses = []string{"terminated", "cancelled", "canceled", "ended", "closed", "archived", "deleted", "disabled", "inactive", "released"}
 
+// activeStatuses say that it has them now.
+var activeStatuses = []string{"active", "enabled", "online", "aktiv", "ativo", "activo"}
+
 // placeholders stand in exports for no value.
 var placeholders = []string{"", "-", "null", `\n`, "n/a", "none", "dynamic", "dhcp"}
 

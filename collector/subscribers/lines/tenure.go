@@ -1,0 +1,63 @@
+package lines
+
+import (
+	"errors"
+	"time"
+
+	"github.com/flowhound/flowhound/collector/internal/abuse"
+)
+
+var (
+	errTime  = errors.New("want a date, or a time such as 2026-12-17T10:03:21Z in one cell")
+	errOrder = errors.New("the end is before the start")
+)
+
+// tenure is when a row surely holds, in whichever way its times may be read. Each time is zero if the row has none.
+type tenure struct {
+	from, until, updated time.Time
+	hasClock             bool // its start has a time of day
+	lacksZone            bool // one of its times of day has no zone
+}
+
+// parse returns the tenure of a record. It may end before it begins, if its times are not exact.
+func (t timeColumns) parse(r *record) (tenure, error) {
+	start, errStart := spanOf(r, t.starts)
+	end, errEnd := spanOf(r, t.ends)
+	update, errUpdate := spanOf(r, t.updates)
+	if errStart != nil || errEnd != nil {
+		return tenure{}, errTime
+	}
+	if !end.Latest.IsZero() && end.Latest.Before(start.Earliest) {
+		return tenure{}, errOrder
+	}
+	held := tenure{from: start.Latest, until: end.Earliest, updated: update.Earliest, hasClock: start.HasClock}
+	if errUpdate != nil {
+		held.updated = held.from
+	}
+	held.lacksZone = start.HasClock && !start.HasZone || end.HasClock && !end.HasZone
+	return held, nil
+}
+
+// spanOf returns a span around the times in some cells, so that all of them limit the row.
+func spanOf(r *record, columns []timeColumn) (all abuse.Span, err error) {
+	all.HasZone = true
+	for _, c := range columns {
+		cell := r.cell(c.index)
+		if !isFilled(cell) {
+			continue
+		}
+		span, ok := abuse.SpanOf(cell, c.zone)
+		if !ok {
+			return abuse.Span{}, errTime
+		}
+		if all.Earliest.IsZero() || span.Earliest.Before(all.Earliest) {
+			all.Earliest = span.Earliest
+		}
+		if span.Latest.After(all.Latest) {
+			all.Latest = span.Latest
+		}
+		all.HasClock = all.HasClock || span.HasClock
+		all.HasZone = all.HasZone && (span.HasZone || !span.HasClock)
+	}
+	return all, nil
+}
