@@ -192,10 +192,16 @@ radius:
 mail:
   files: ["!**/cmd/internal/desk/report/smtp/*.go"]
   deny: {github.com/wneessen/go-mail: see .depguard.yaml}
+mail-decoder:
+  files: ["!**/collector/internal/email/*.go"]
+  deny:
+    github.com/emersion/go-message: see .depguard.yaml
+    golang.org/x/net/html: see .depguard.yaml
 mail-server:
   files: ["!**/cmd/internal/desk/report/smtp/smtptest/*.go"]
   deny:
-    github.com/emersion: see .depguard.yaml
+    github.com/emersion/go-sasl: see .depguard.yaml
+    github.com/emersion/go-smtp: see .depguard.yaml
     github.com/flowhound/flowhound/cmd/internal/desk/report/smtp/smtptest: it is only for tests
 ristretto:
   files: ["!**/collector/blind/*.go"]
