@@ -68,6 +68,14 @@ func (r Reports) valid() bool {
 	return isBounded && CheckName(r.Collector) == nil && validFeeds(r.Inboxes)
 }
 
+// The types in [Rows.Skipped] that no reporter has stated.
+const (
+	// OrdinaryMail counts mails without a report, each as one.
+	OrdinaryMail = "ordinary-mail"
+	// OwnNotice counts the rows that FlowHound wrote itself.
+	OwnNotice = "own-notice"
+)
+
 // Rows says what became of the rows of a feed. Each row is in one count.
 type Rows struct {
 	Feed string `json:"feed"`

@@ -2,10 +2,12 @@
 // somebody, and a file that is not understood has no rows.
 //
 //	unpack.go, mail.go   archives and mails give texts, within the limits of one file
+//	inline.go, extent.go the prose of a mail gives its tables
 //	table.go, json.go    a text gives records
 //	formats.go           a record gives an [Event]: Shadowserver, IntelMQ, XARF, IDEA, and the tables of CERTs
 //	event.go             [Event.Accuses] judges it
 //	document.go          an event gives a [Row]; remarks.go and ports.go settle what only all rows tell
+//	mailbox.go, own.go   which mails count, and what FlowHound wrote itself
 //	problems.go          why a text or a row is not understood
 //	lists.go             whether a text may be an operator's own list
 //
@@ -18,6 +20,7 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/reportfile"
@@ -54,6 +57,12 @@ type Report struct {
 	// Future is the newest row, if the Problem is [ErrFuture].
 	Future Row
 
+	// IsMail says that the file is a mail or an mbox, or an archive of them. Its report is the [Join] of its Messages.
+	IsMail   bool
+	Messages []Report
+	// Ordinary counts the mails without a report, and Discarded those that are marked as deleted or as junk.
+	Ordinary, Discarded int
+
 	// IsKnown says that the file is a mail, or has a format that only reports have.
 	IsKnown bool
 	// HasInnocents says that a row calls its host something other than a bot.
@@ -62,6 +71,14 @@ type Report struct {
 	HasTimes bool
 	// IsLog says that rows have a time of day, and more beside it than a list of addresses has.
 	IsLog bool
+}
+
+// IsRead reports whether a report in the file is understood, also one without rows.
+func (all *Report) IsRead() bool {
+	if all.IsMail {
+		return slices.ContainsFunc(all.Messages, func(m Report) bool { return m.Ordinary+m.Discarded == 0 && m.IsRead() })
+	}
+	return all.Problem == nil || len(all.Rows) > 0
 }
 
 // Options say how a file is read.
@@ -80,9 +97,11 @@ type Options struct {
 // reader reads one file.
 type reader struct {
 	Options
-	documents []*document
-	rowCount  int
-	isMail    bool
+	texts    []text // outside of mails
+	messages []*message
+	sender   string // of the text at hand, see [part]
+	rowCount int
+	isMail   bool
 
 	fields          fieldNames
 	families, types names
@@ -116,13 +135,9 @@ func Read(ctx context.Context, in io.ReaderAt, size int64, name string, o Option
 		return Report{}, file.err
 	}
 	if problem != nil {
-		return Report{Problem: problem, IsKnown: r.isMail || errors.Is(problem, ErrLimit)}, nil
+		return Report{Problem: problem, IsMail: r.isMail, IsKnown: r.isMail || errors.Is(problem, ErrLimit)}, nil
 	}
-	report := r.report()
-	if row, isFuture := r.newest(report.Rows); isFuture {
-		return Report{Problem: ErrFuture, Future: row, IsKnown: true}, nil
-	}
-	return report, nil
+	return r.report(), nil
 }
 
 // full returns an error once the file has too many rows.
@@ -133,13 +148,26 @@ func (r *reader) full() error {
 	return nil
 }
 
-var errNoAttachment = errors.New("an e-mail without a report among its attachments: its headers and its text accuse nobody")
-
-// report puts the documents together.
+// report returns what the file states.
 func (r *reader) report() Report {
-	all := Report{IsKnown: r.isMail, Rows: make([]Row, 0, r.rowCount)}
-	hasReport := false
-	for _, d := range r.documents {
+	if len(r.messages) == 0 {
+		return r.reportOf(r.texts)
+	}
+	var messages []Report
+	for _, m := range r.messages {
+		messages = append(messages, r.reportOfMessage(m))
+	}
+	if others := slices.DeleteFunc(r.texts, text.isOpaque); len(others) > 0 { // beside the mails in an archive
+		messages = append(messages, r.reportOf(others))
+	}
+	return Join(messages)
+}
+
+// reportOf puts some texts together.
+func (r *reader) reportOf(texts []text) Report {
+	var all Report
+	for _, t := range texts {
+		d := t.document
 		all.IsKnown = all.IsKnown || d.isReport
 		all.HasInnocents = all.HasInnocents || d.hasInnocents
 		all.HasTimes = all.HasTimes || d.hasTimes
@@ -147,20 +175,16 @@ func (r *reader) report() Report {
 		problem := d.problem()
 		if problem == nil {
 			problem = all.take(d)
-			hasReport = true
 		}
-		// A mail has pictures, signatures and logs beside its report.
-		isIntact := d.err == nil || errors.Is(d.err, errNoText) || errors.Is(d.err, ErrEmpty)
-		isEnclosure := r.isMail && isIntact && !d.hasStructure
-		if problem != nil && !isEnclosure && all.Problem == nil {
+		if problem != nil && all.Problem == nil {
 			all.Problem = d.locate(problem)
 		}
 	}
-	if !hasReport && all.Problem == nil {
+	if len(texts) == 0 {
 		all.Problem = ErrEmpty
-		if r.isMail {
-			all.Problem = errNoAttachment
-		}
+	}
+	if row, isFuture := r.newest(all.Rows, texts); isFuture {
+		return Report{Problem: ErrFuture, Future: row, IsKnown: true}
 	}
 	return all
 }
@@ -185,6 +209,7 @@ func (all *Report) take(d *document) error {
 		all.Warnings = append(all.Warnings, d.locate(err))
 	}
 	all.IsAboutBots = all.IsAboutBots || d.isAboutBots
+	all.Rows = slices.Grow(all.Rows, len(d.rows))
 	for i := range d.rows {
 		all.Rows = append(all.Rows, d.rows[i].Row)
 	}

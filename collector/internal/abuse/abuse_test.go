@@ -139,6 +139,7 @@ func FuzzRead(f *testing.F) {
 		"# All times are UTC+2\nDate;Time (CET);IP;Port;Malware\n30.09.26;10:00 PM;192.0.2.10;\"1\n2\";zeus\n",
 		`{"source.ip": "192.0.2.10", "classification.type": "scanner", "extra": "{\"a\": 1}"}` + "\n{\n",
 		mailWith(attachment("a.zip", zipped(f, "a.csv", certReport))), gzipped(certReport),
+		mboxOf(plainMail("Subject: =?utf-8?q?CEST?=", "Hello\n\n"+localRow+"\nBye\n"), mailWith(htmlTable)),
 	} {
 		f.Add(text)
 	}

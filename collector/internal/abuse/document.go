@@ -125,6 +125,7 @@ func (d *document) eventOf(format *Format, r Record) Event {
 	} else {
 		d.isReport = true
 	}
+	d.disown(&e, r)
 	return e
 }
 

@@ -9,7 +9,7 @@ import (
 var ErrFuture = errors.New("a time in the future, so none of its times can be trusted: if they are local, give its reporter a feed with a timezone")
 
 // newest returns the newest row, and whether it is newer than it can be.
-func (r *reader) newest(rows []Row) (row Row, isFuture bool) {
+func (r *reader) newest(rows []Row, texts []text) (row Row, isFuture bool) {
 	const (
 		clockSkew = 5 * time.Minute
 		mostAhead = 14 * time.Hour // of all zones
@@ -29,7 +29,7 @@ func (r *reader) newest(rows []Row) (row Row, isFuture bool) {
 	}
 	// A file has no rows from after it was written, however late it is read. If they state their zone, or are ahead
 	// by more than a zone can be, it is the time of the file that is wrong.
-	for _, d := range r.documents {
+	for _, d := range texts {
 		afterWriting := time.Unix(int64(d.newestUnzoned.Time), 0).Sub(r.Written)
 		if d.newestUnzoned.Time != 0 && afterWriting > clockSkew && afterWriting <= mostAhead+clockSkew {
 			return d.newestUnzoned, true

@@ -2,139 +2,151 @@ package abuse
 
 import (
 	"bytes"
-	"cmp"
-	"encoding/base64"
 	"errors"
+	"fmt"
 	"io"
-	"mime"
-	"mime/multipart"
-	"mime/quotedprintable"
-	"net/mail"
-	"net/textproto"
 	"regexp"
-	"strings"
-	"unicode"
+	"slices"
 
-	"golang.org/x/text/runes"
-	"golang.org/x/text/transform"
+	"github.com/flowhound/flowhound/collector/internal/email"
+	"github.com/flowhound/flowhound/internal/textfile"
 )
 
-// Of a mail, only the attachments are read. Its headers have the addresses of relays, and its text those of victims.
+// Of a mail, the attachments and the tables in its text are read. Its headers have the addresses of relays, and its
+// prose those of victims: they only tell the zone.
 
 var (
-	firstHeader = regexp.MustCompile(`^(?:From \S|[A-Za-z][\w-]*:)`)
-	// mailHeader finds a field that only mails have.
-	mailHeader = regexp.MustCompile(`(?im)^(?:(?:Received|Return-Path|Message-ID|MIME-Version|Delivered-To|Content-Type):|From:.*(?:\n[ \t].*)?@)`)
-	emptyLine  = regexp.MustCompile(`\n\r?\n`)
-	// mboxSeparator begins each message of an mbox.
-	mboxSeparator = regexp.MustCompile(`(?m)^From \S+ +[A-Z][a-z]{2} .*\n`)
+	errMail      = errors.New("a mail whose structure is damaged: open it in a mail program, and save its report as a file")
+	errMailParts = fmt.Errorf("%w for the parts of a mail: save its report as a file", ErrLimit)
+	errEncrypted = errors.New("an encrypted mail: decrypt it, and save its report as a file")
 )
 
-var errMail = errors.New("an e-mail whose structure is damaged")
+// message is a mail of a mailbox, with the mails that are attached to it.
+type message struct {
+	place       string
+	texts       []text // in the order in which they were found
+	attachments int
+	isDiscarded bool
+	isSpam      bool
+	isGarbled   bool // see [email.Message]
+}
 
-// isMail reports whether a text begins with the header of a mail (RFC 5322).
-func isMail(begin []byte) bool {
-	begin = bytes.TrimLeft(begin, "\r\n")
-	if !firstHeader.Match(begin) {
-		return false
-	}
-	if end := emptyLine.FindIndex(begin); end != nil {
-		begin = begin[:end[0]]
-	}
-	return mailHeader.Match(begin)
+// What mail counts against the limit, in bytes: each byte and each line that is searched, and the buffers of each part.
+const (
+	byteCost = 2
+	lineCost = 128
+	partCost = 4 << 10
+)
+
+// affords counts a mail or one of its texts against the limit, and reports whether that still holds.
+func (u *unpacker) affords(text []byte) bool {
+	u.bytesLeft -= int64(partCost + byteCost*len(text) + lineCost*bytes.Count(text, []byte("\n")))
+	return u.bytesLeft >= 0
 }
 
 // openMails reads a message, or those of an mbox.
 func (u *unpacker) openMails(p part, in io.Reader) error {
 	u.isMail = true
-	text, err := u.readNested(in)
+	file, err := u.readNested(in)
 	if err != nil {
 		return err
 	}
-	if isText := bytes.IndexByte(text, 0) < 0; isText { // its lines may end in both ways
-		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
-	}
-	messages := []string{strings.TrimLeft(string(text), "\r\n")}
-	if strings.HasPrefix(messages[0], "From ") {
-		_, rest, _ := strings.Cut(messages[0], "\n")
-		messages = mboxSeparator.Split(rest, -1)
-	}
-	attachments := 0
-	for _, text := range messages {
-		message, err := mail.ReadMessage(strings.NewReader(text))
-		if err != nil {
-			return errMail
+	number := 0
+	for raw := range email.Split(file) {
+		if !u.affords(raw) {
+			return errUnpacked
 		}
-		inner := p
-		inner.around = &remarks{outer: p.around}
-		inner.around.note(message.Header.Get("Subject"), true)
-		if err := u.openEntity(inner, textproto.MIMEHeader(message.Header), message.Body, &attachments); err != nil {
+		mail, err := email.Decode(raw)
+		if err != nil {
+			return errMailParts
+		}
+		u.bytesLeft -= partCost * int64(len(mail.Parts))
+		number++
+		if p.message != nil {
+			err = u.openAttachedMail(p, mail)
+		} else {
+			err = u.openMessage(p, mail, number)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// openEntity reads the body of a mail, or one of its parts (RFC 2046), and counts the attachments.
-func (u *unpacker) openEntity(p part, header textproto.MIMEHeader, body io.Reader, attachments *int) error {
-	mediaType, parameters, _ := mime.ParseMediaType(header.Get("Content-Type"))
-	disposition, more, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
-	name := decodedName(cmp.Or(more["filename"], parameters["name"]))
-	body = decoded(body, header.Get("Content-Transfer-Encoding"))
-	isText := mediaType == "" || mediaType == "text/plain" || mediaType == "text/html"
-	switch {
-	case strings.HasPrefix(mediaType, "multipart/"):
-		return u.openMultipart(p, multipart.NewReader(body, parameters["boundary"]), attachments)
-	case isText && name == "" && disposition != "attachment":
-		p.around.noteProse(body)
-		return nil
-	case strings.HasPrefix(mediaType, "image/"):
+// openMessage reads the nth mail of a mailbox.
+func (u *unpacker) openMessage(p part, mail *email.Message, n int) error {
+	if n > 1 {
+		p.place = fmt.Sprintf("%s, message %d", p.place, n)
+	}
+	p.message = &message{place: p.place, isDiscarded: mail.IsDiscarded(), isSpam: mail.IsSpam()}
+	u.messages = append(u.messages, p.message)
+	if p.message.isDiscarded {
 		return nil
 	}
-	*attachments++
-	return u.open(part{place: p.place, depth: p.depth, around: p.around}.within("attachment", *attachments, name), body)
+	p.around = &remarks{outer: p.around}
+	p.sender = outsideSender(mail)
+	return u.openMail(p, mail)
 }
 
-func (u *unpacker) openMultipart(p part, parts *multipart.Reader, attachments *int) error {
-	const mostLevels = 3 * maxLayers
-	u.levels++
-	defer func() { u.levels-- }()
-	if u.levels > mostLevels {
-		return errMail
-	}
-	for {
-		inner, err := parts.NextRawPart()
-		if err != nil { // some senders leave out the last boundary, and a cut attachment fails by itself
-			return nil
+// openAttachedMail reads a mail within another one. One that has only prose may explain the reports beside it.
+func (u *unpacker) openAttachedMail(p part, mail *email.Message) error {
+	outer, partsBefore := p.around, u.parts
+	p.around = &remarks{outer: outer}
+	p.sender = ""
+	err := u.openMail(p, mail)
+	for _, x := range p.around.lines {
+		if u.parts == partsBefore && aboutZones.MatchString(x.text) {
+			outer.note(x.text, true)
 		}
-		if err := u.openEntity(p, inner.Header, inner, attachments); err != nil {
+	}
+	return err
+}
+
+func (u *unpacker) openMail(p part, mail *email.Message) error {
+	if isOwnMail(mail) {
+		return nil
+	}
+	if mail.IsDamaged {
+		u.failed(p, errMail)
+	}
+	p.message.isGarbled = p.message.isGarbled || mail.IsGarbled || mail.IsDamaged
+	for _, caption := range mail.Captions {
+		p.around.note(caption, true)
+	}
+	p.isDisputed = p.isDisputed || mail.IsReply()
+	var texts []email.Part
+	for i, x := range mail.Parts {
+		// The first text may begin with the header of a mail that it complains of.
+		isAttachedMail := i > 0 && email.IsMail(x.Content[:min(len(x.Content), peekSize)])
+		if x.IsText && !isAttachedMail {
+			texts = append(texts, x)
+		} else if err := u.openAttachment(p, x); err != nil {
 			return err
 		}
 	}
+	p.isDisputed = p.isDisputed || mail.IsForward() // its text is quoted, but its attachments are as they came
+	return u.openTexts(p, texts)
 }
 
-// noteProse notes the paragraphs of a mail's text, whose lines may be wrapped anywhere.
-func (r *remarks) noteProse(body io.Reader) {
-	text, _ := io.ReadAll(io.LimitReader(body, maxRemarks)) // what can be decoded will do
-	for _, paragraph := range emptyLine.Split(string(text), -1) {
-		r.note(paragraph, true)
-	}
-}
+var pictureType = regexp.MustCompile(`^(?:image|audio|video)/`)
 
-func decoded(body io.Reader, encoding string) io.Reader {
-	switch strings.ToLower(strings.TrimSpace(encoding)) {
-	case "base64":
-		return base64.NewDecoder(base64.StdEncoding, transform.NewReader(body, runes.Remove(runes.In(unicode.White_Space))))
-	case "quoted-printable":
-		return quotedprintable.NewReader(body)
+func (u *unpacker) openAttachment(p part, x email.Part) error {
+	isPicture := pictureType.MatchString(x.Type) && !email.IsPacked(x.Content) && textfile.WhyNotText(x.Content) != nil
+	if isRichText := bytes.HasPrefix(x.Content, []byte(`{\rtf`)); isPicture || isRichText { // which would pass for bad JSON
+		return nil
 	}
-	return body
-}
-
-// decodedName undoes RFC 2047, which many programs use for the names of files.
-func decodedName(name string) string {
-	if plain, err := new(mime.WordDecoder).DecodeHeader(name); err == nil {
-		return plain
+	p.message.attachments++
+	p = p.within("attachment", p.message.attachments, x.Name)
+	p.mayBeCut = x.MayBeCut
+	switch {
+	case slices.Contains([]string{"application/pgp-encrypted", "application/pkcs7-mime", "application/x-pkcs7-mime"}, x.Type):
+		u.failed(p, errEncrypted)
+	case x.IsBroken:
+		p.message.isGarbled = true // it may be the README of the others
+		u.failed(p, errDamaged)
+	default:
+		return u.open(p, bytes.NewReader(x.Content))
 	}
-	return name
+	return nil
 }

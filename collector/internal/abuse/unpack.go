@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
 
+	"github.com/flowhound/flowhound/collector/internal/email"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -41,7 +41,8 @@ var (
 	errTar      = errors.New("a tar archive: extract it first")
 	errOffice   = errors.New("a spreadsheet or a document: save it as CSV")
 	errPassword = errors.New("a zip archive with a password: extract it first")
-	errDamaged  = errors.New("a damaged or incomplete archive or attachment")
+	errDamaged  = errors.New("a damaged or incomplete archive or attachment: fetch it again, or ask its reporter for it")
+	errClosed   = errors.New("an archive or a document such as 7z, RAR, XLS or winmail.dat: extract it, or save it as CSV")
 )
 
 // watchedFile remembers whether an error came from the file itself, and not from its content.
@@ -61,23 +62,6 @@ func (f *watchedFile) ReadAt(b []byte, at int64) (n int, err error) {
 	return n, err
 }
 
-// part is a file, or something that is packed in it.
-type part struct {
-	title  string // its name, which may tell the type of its rows
-	place  string // for messages
-	depth  int
-	around *remarks // of its mail, and of the other texts in its archive
-}
-
-// within returns the nth part of p.
-func (p part) within(noun string, n int, name string) part {
-	inner := part{title: path.Base(name), place: fmt.Sprintf("%s, %s %d", p.place, noun, n), depth: p.depth + 1, around: p.around}
-	if NamedType(inner.title) == "" {
-		inner.title = p.title + " " + inner.title
-	}
-	return inner
-}
-
 // unpacker finds the texts in a file.
 type unpacker struct {
 	// text reads one, and failed takes a part that has none.
@@ -86,7 +70,7 @@ type unpacker struct {
 
 	bytesLeft int64
 	parts     int
-	levels    int // open parts of mails
+	messages  []*message
 	isMail    bool
 }
 
@@ -110,15 +94,17 @@ func (r *reader) unpack(file *io.SectionReader, name string) error {
 		return err
 	}
 	if err := trial.open(part{around: new(remarks)}, file); err != nil {
+		r.isMail = trial.isMail
 		return err
 	}
 
 	u := unpacker{bytesLeft: room, text: r.readDocument}
 	u.failed = func(p part, err error) {
-		r.documents = append(r.documents, &document{reader: r, place: p.place, err: err})
+		r.keep(p, &document{reader: r, place: p.place, err: err})
 	}
 	err := u.open(part{title: name, around: new(remarks)}, io.NewSectionReader(file, 0, file.Size()))
 	r.isMail = u.isMail
+	r.messages = u.messages
 	return err
 }
 
@@ -138,10 +124,14 @@ func (c *lineCounter) Write(b []byte) (int, error) {
 
 // readDocument reads a text.
 func (r *reader) readDocument(p part, in *bufio.Reader) error {
-	d := &document{reader: r, place: p.place, named: NamedType(p.title), isPacked: p.depth > 0}
+	d := &document{reader: r, place: p.place, named: NamedType(p.title), isPacked: p.depth > 0 && !p.mayBeCut}
 	d.remarks.note(strings.ReplaceAll(p.title, "_", " "), true)
 	d.remarks.outer = p.around
-	r.documents = append(r.documents, d)
+	for _, paragraph := range p.prose {
+		d.remarks.note(paragraph, true)
+	}
+	r.sender = p.sender
+	r.keep(p, d)
 	if d.err = d.read(in); errors.Is(d.err, ErrLimit) {
 		return d.err
 	}
@@ -196,7 +186,9 @@ func (u *unpacker) openContent(p part, in io.Reader) error {
 		return err
 	case isTar(begin):
 		return errTar
-	case isMail(begin):
+	case isClosed(begin):
+		return errClosed
+	case email.IsMail(begin):
 		return u.openMails(p, text)
 	}
 	return u.text(p, text)
@@ -250,6 +242,13 @@ func (u *unpacker) openZip(p part, file io.ReaderAt, size int64) error {
 func isTar(begin []byte) bool {
 	const magicAt = 257
 	return len(begin) > magicAt && begin[magicAt-1] == 0 && bytes.HasPrefix(begin[magicAt:], []byte("ustar"))
+}
+
+// isClosed reports whether a file begins as 7z, RAR, an old document of Office or Outlook's TNEF. In a mail, it would
+// pass for a picture, and its report would be lost without a word.
+func isClosed(begin []byte) bool {
+	begins := func(magic string) bool { return bytes.HasPrefix(begin, []byte(magic)) }
+	return slices.ContainsFunc([]string{"7z\xbc\xaf", "Rar!\x1a", "\xd0\xcf\x11\xe0", "\x78\x9f\x3e\x22"}, begins)
 }
 
 // readNested reads a mail or an archive into memory.

@@ -104,9 +104,9 @@ func TestMailGivesItsAttachments(t *testing.T) {
 }
 
 func TestHeadersAndProseNeverAccuse(t *testing.T) {
-	wantUnread(t, mailWith("Content-Type: text/plain\n\n"+certReport), errNoAttachment)
-	wantUnread(t, "From: desk@example.org\nSubject: 192.0.2.10\n\n"+xarfTextReport, errNoAttachment)
-	wantUnread(t, mailWith(attachment("ips.txt", "192.0.2.10\n")), errNoAttachment)
+	wantUnread(t, mailWith("Content-Type: text/plain\n\nThe bot 192.0.2.10 has the malware tinba.\n"), ErrOrdinary)
+	wantUnread(t, "From: desk@example.org\nSubject: ip,malware\n 192.0.2.10,tinba\n\nHello\n", ErrOrdinary)
+	wantUnread(t, mailWith(attachment("ips.txt", "192.0.2.10\n")), errLooseRows)
 	wantUnread(t, mailWith(attachment("a.csv", "ip,timestamp\n192.0.2.10,2026-09-30\n")), errNoClaim)
 	whole := mailWith("Content-Type: text/csv\n\ntype,ip\nbot,192.0.2.123\n")
 	wantUnread(t, whole[:strings.Index(whole, ".123")+3], errDamaged)

@@ -26,6 +26,9 @@ func (d *Discredited) Check(report abuse.Report, now time.Time) abuse.Report {
 	if d == nil {
 		return report
 	}
+	if len(report.Messages) > 0 { // one message discredits no other
+		return d.checkMessages(report.Messages, now)
+	}
 	expiry := cmp.Or(d.Expiry, now)
 	d.Rows = slices.DeleteFunc(d.Rows, func(r reportfile.Row) bool { return expiry.Sub(r.Time) > wire.ReportLasts+day })
 	type sighting struct {
@@ -46,4 +49,14 @@ func (d *Discredited) Check(report abuse.Report, now time.Time) abuse.Report {
 		return abuse.Report{Problem: abuse.ErrFuture, IsKnown: true}
 	}
 	return report
+}
+
+func (d *Discredited) checkMessages(messages []abuse.Report, now time.Time) abuse.Report {
+	messages = slices.Clone(messages)
+	for i, m := range messages {
+		if len(m.Rows) > 0 || errors.Is(m.Problem, abuse.ErrFuture) {
+			messages[i] = d.Check(m, now)
+		}
+	}
+	return abuse.Join(messages)
 }
