@@ -3628,7 +3628,7 @@ components:
           description: Rows whose customers exceed the limit.
           type: integer
         skipped:
-          description: Rows that accuse nobody, by their type.
+          description: Rows that accuse nobody, by their type. `ordinary-mail` counts the mails without a report, and `own-notice` the rows that FlowHound wrote.
           type: object
           additionalProperties: {type: integer}
         issues:

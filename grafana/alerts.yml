@@ -415,7 +415,7 @@ groups:
           summary: "The feed {{ $labels.feed }} has {{ $value }} unread files. The newest is {{ $labels.file }}: {{ $labels.problem }}."
           runbook: >-
             These abuse reports accuse nobody. Run `flowhound feeds` to see each file and why it was
-            not read. Correct it, or handle it yourself and delete it.
+            not read. Correct it, or handle it yourself and delete it. Ordinary mail does not count.
 
       - alert: FlowHoundAlarmBudgetExceeded
         expr: flowhound_detector_suspects_left_out > 0

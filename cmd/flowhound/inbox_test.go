@@ -128,7 +128,7 @@ func TestReportedBotsLeadToTheirServer(t *testing.T) {
 		}
 	}
 	x.drop("today", rows...)
-	if err := os.WriteFile(filepath.Join(x.feed, "complaint.eml"), []byte("From: desk@example.org\n\nHello\n"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(x.feed, "complaint.eml"), []byte("From: desk@example.org\n\nip,port\n192.0.2.1,22\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	x.hook.await(x.appliance, "notices", &x.hook.accepted, campaignScanners)
@@ -163,5 +163,5 @@ func TestReportedBotsLeadToTheirServer(t *testing.T) {
 	x.wantScoreboard(campaignScanners-1, len(c.quiet()), 1)
 
 	v := reviewer{peer.Browse(t), t, "http://" + x.http + "/"}
-	v.look("feeds", "12 rows in 1 file: 12 named", "complaint.eml", "an e-mail without a report", "Scoreboard", "All families", "andromeda")
+	v.look("feeds", "12 rows in 1 file: 12 named", "complaint.eml", "no row says", "Scoreboard", "All families", "andromeda")
 }

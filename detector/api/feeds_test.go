@@ -16,6 +16,14 @@ func TestFeedWarningNamesOtherWays(t *testing.T) {
 	}
 }
 
+func TestOrdinaryMailIsNoRow(t *testing.T) {
+	got := SayRows(wire.Rows{Files: 1, Skipped: map[string]int{wire.OrdinaryMail: 5, wire.OwnNotice: 2}})
+	const want = "2 rows in 1 file: 2 skipped (FlowHound wrote it); 5 ordinary mails"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestSkippedRowsHaveAReason(t *testing.T) {
 	got := SayRows(wire.Rows{Files: 1, Skipped: map[string]int{"exempt": 1, "scan": 2}})
 	const want = "3 rows in 1 file: 1 skipped (the address is exempt), 2 skipped (the report type scan shows no infection)"

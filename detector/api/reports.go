@@ -85,6 +85,8 @@ func saySkipped(rowType string) string {
 	switch rowType {
 	case "exempt":
 		return "skipped (the address is exempt)"
+	case wire.OwnNotice:
+		return "skipped (FlowHound wrote it)"
 	case "other":
 		return "skipped (the report type is not known to show an infection)"
 	}
@@ -96,6 +98,9 @@ func SayRows(r wire.Rows) string {
 	var parts []string
 	total := 0
 	for _, o := range Outcomes(r) {
+		if o.Type == wire.OrdinaryMail { // a mail is no row
+			continue
+		}
 		total += o.Rows
 		if o.Rows > 0 {
 			parts = append(parts, finding.English.Sprintf("%d %s", o.Rows, o.words))
@@ -104,6 +109,9 @@ func SayRows(r wire.Rows) string {
 	text := finding.Plural(total, "row") + " in " + finding.Plural(r.Files, "file")
 	if total > 0 {
 		text += ": " + strings.Join(parts, ", ")
+	}
+	if n := r.Skipped[wire.OrdinaryMail]; n > 0 {
+		text += "; " + finding.Plural(n, "ordinary mail")
 	}
 	if r.BadFiles > 0 {
 		text += "; " + finding.Plural(r.BadFiles, "file") + " not read"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"slices"
 	"time"
 
@@ -24,7 +25,8 @@ type file struct {
 
 // content is what a file states.
 type content struct {
-	isRead          bool // else all of it is a problem
+	isRead          bool // else all of it is a problem, or mail without a report
+	isMail          bool
 	arrived         time.Time
 	rows            []row          // that accuse, and are not too old
 	skipped         map[string]int // rows that accuse nobody, by type
@@ -44,17 +46,17 @@ func (f *file) isDue(v version, now time.Time) bool {
 }
 
 // readFile reads the file at path. known is what it stated before, and may be nil. So may the result.
-func (r Reader) readFile(ctx context.Context, path, name string, e entry, isGrowing bool, known *file) *file {
+func (r Reader) readFile(ctx context.Context, path string, e entry, isGrowing bool, known *file) *file {
 	report, err := abuse.ReadFile(ctx, path, abuse.Options{Now: r.Now, Zone: r.Zone, IsGrowing: isGrowing})
 	if err != nil {
 		e.err = err
-		if ctx.Err() != nil {
+		if hasMoved := errors.Is(err, fs.ErrNotExist); hasMoved || ctx.Err() != nil {
 			return known
 		}
-		return r.failed(name, e, known)
+		return r.failed(e, known)
 	}
-	report = r.Discredited.Check(report, r.Now)
-	f := r.newFile(name, e.version, report).since(r.oldestRow())
+	report = asInMailbox(r.Discredited.Check(report, r.Now), path, e.name, known)
+	f := r.newFile(e.name, e.version, report).since(r.oldestRow())
 	isDiscredited := errors.Is(report.Problem, abuse.ErrFuture)
 	if isGrowing {
 		f.recheck = e.modified().Add(r.Settle)
@@ -65,6 +67,7 @@ func (r Reader) readFile(ctx context.Context, path, name string, e entry, isGrow
 	// A file that is downloaded again is empty at first, and then has the beginning of its rows.
 	rewriteEnds := e.modified().Add(rewriteLasts * r.Settle)
 	switch {
+	case report.Discarded > 0: // then somebody has deleted the rows that are missing
 	case known == nil || isDiscredited || !f.isBeginningOf(known.since(r.oldestRow())):
 	case errors.Is(report.Problem, abuse.ErrEmpty):
 		f.content = known.content
@@ -78,10 +81,26 @@ func (r Reader) readFile(ctx context.Context, path, name string, e entry, isGrow
 	return f
 }
 
+// asInMailbox returns the report of a file without what is normal in a mailbox: discarded mail, ordinary mail as a
+// problem, and an mbox that has been emptied. known may be nil.
+func asInMailbox(report abuse.Report, path, name string, known *file) abuse.Report {
+	isEmpty := errors.Is(report.Problem, abuse.ErrEmpty)
+	wasMail := known != nil && known.isMail
+	switch {
+	case (report.IsMail || isEmpty) && isInDiscardFolder(name):
+		return abuse.Report{IsMail: true}
+	case isEmpty && (wasMail || isMbox(path)):
+		return abuse.Report{IsMail: true}
+	case errors.Is(report.Problem, abuse.ErrOrdinary):
+		report.Problem = nil
+	}
+	return report
+}
+
 // failed returns a file that cannot be read now. That takes back none of its rows.
-func (r Reader) failed(name string, e entry, known *file) *file {
+func (r Reader) failed(e entry, known *file) *file {
 	cause := causeOf(e.err)
-	f := &file{name: name, version: e.version, problem: cause.Error(), recheck: r.Now}
+	f := &file{name: e.name, version: e.version, problem: cause.Error(), recheck: r.Now}
 	if known != nil {
 		f.content = known.content
 		f.isUnknown = known.isUnknown
@@ -90,14 +109,18 @@ func (r Reader) failed(name string, e entry, known *file) *file {
 		f.isUnknown = true
 	}
 	if known == nil || known.problem != f.problem {
-		r.warnOf(name, abuse.Report{Problem: cause})
+		r.warnOf(e.name, abuse.Report{Problem: cause})
 	}
 	return f
 }
 
 func (r Reader) newFile(name string, v version, report abuse.Report) *file {
 	c := &content{arrived: v.modified(), skipped: map[string]int{}, invalid: report.Invalid}
-	c.isRead = report.Problem == nil || len(report.Rows) > 0
+	c.isRead = report.IsRead()
+	c.isMail = report.IsMail
+	if report.Ordinary > 0 {
+		c.skipped[wire.OrdinaryMail] = report.Ordinary
+	}
 	if report.IsAboutBots {
 		c.rows = make([]row, 0, len(report.Rows))
 	}
@@ -140,6 +163,16 @@ func beginOf(rows []row) (begin uint32) {
 func (f *file) isBeginningOf(other *file) bool {
 	isSame := func(a, b row) bool { return a.Addr == b.Addr && (a.isUndated || a.Time == b.Time) }
 	return len(f.rows) < len(other.rows) && slices.EqualFunc(f.rows, other.rows[:len(f.rows)], isSame)
+}
+
+// movedTo returns the file under the path that it has now.
+func (f *file) movedTo(name string) *file {
+	if f.name == name {
+		return f
+	}
+	moved := *f
+	moved.name = name
+	return &moved
 }
 
 // since returns the file without the rows from before a time.

@@ -2,6 +2,7 @@
 // contact log who is reported.
 //
 //	folder.go, list.go, file.go   which files there are, and when each is read
+//	mailbox.go                    which of them a mail server keeps, and nobody means as reports
 //	downloads.go                  which files there should be, if FlowHound downloads them
 //	reports.go                    each row to its holder
 //	reported.go                   the counts and the newest rows, for the log and for the report file
@@ -27,7 +28,7 @@ import (
 type Folder struct {
 	path  string
 	zone  string
-	files map[string]*file // by their paths in the folder
+	files map[string]*file // by their keys, see [keyOf]
 	// oldest is the time before which rows were dropped.
 	oldest time.Time
 	// changing says since when each file is being written, without having been read.
@@ -91,18 +92,18 @@ func (r Reader) Read(ctx context.Context, path string, previous *Folder) (*Folde
 		mayLackRows := wasClockAhead && known != nil && known.tooOld > 0
 		switch {
 		case entry.err != nil:
-			known = r.failed(name, entry, known)
+			known = r.failed(entry, known)
 		case known != nil && !known.isDue(entry.version, r.Now) && !mayLackRows:
 		case isGrowing && !isFirst && r.Now.Sub(since) < growsAfter*r.Settle:
 			next.changing[name] = since
 		default:
-			known = r.readFile(ctx, filepath.Join(path, name), name, entry, isGrowing, known)
+			known = r.readFile(ctx, filepath.Join(path, entry.name), entry, isGrowing, known)
 		}
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		if known != nil {
-			next.files[name] = known.since(r.oldestRow())
+			next.files[name] = known.since(r.oldestRow()).movedTo(entry.name)
 		}
 	}
 	r.keepMissing(next, previous, listed)
@@ -124,7 +125,7 @@ func (r Reader) keepMissing(next, previous *Folder, listed map[string]entry) {
 			continue
 		}
 		isHidden := false
-		for dir := filepath.Dir(name); dir != "."; dir = filepath.Dir(dir) {
+		for dir := filepath.Dir(known.name); dir != "."; dir = filepath.Dir(dir) {
 			isHidden = isHidden || listed[dir].err != nil
 		}
 		mayHaveMoved := r.Settle > 0 && !previous.missing[name] && len(known.rows) > 0

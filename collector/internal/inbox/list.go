@@ -21,6 +21,7 @@ func (v version) modified() time.Time { return time.Unix(0, v.modifiedNS) }
 
 // entry is a file of a listing, or with err something that cannot be looked at.
 type entry struct {
+	name string // its path in the folder
 	version
 	err error
 }
@@ -38,7 +39,7 @@ type lister struct {
 	folders []fs.FileInfo // that were listed, so that links make no loop
 }
 
-// list returns the files of a folder by their paths in it.
+// list returns the files of a folder by their keys, see [keyOf].
 func (r Reader) list(root string) (map[string]entry, error) {
 	l := lister{Reader: r, root: root, entries: map[string]entry{}}
 	info, err := os.Stat(root)
@@ -60,24 +61,33 @@ func (l *lister) folder(name string, info fs.FileInfo) error {
 	if err != nil {
 		return err
 	}
-	hasFolder := func(want string) bool {
-		return slices.ContainsFunc(children, func(c fs.DirEntry) bool { return c.Name() == want && c.IsDir() })
+	inMaildir := isMaildir(filepath.Join(l.root, name))
+	flags := ""
+	if hasMails(filepath.Join(l.root, name)) {
+		flags = discardFlags(filepath.Join(l.root, name, ".."))
 	}
-	isMaildir := hasFolder("new") && (hasFolder("cur") || hasFolder("tmp"))
 	for _, child := range children {
-		hasSuffix := func(suffix string) bool { return strings.HasSuffix(child.Name(), suffix) }
-		isIgnored := strings.HasPrefix(child.Name(), ".") || slices.ContainsFunc(unfinished, hasSuffix)
-		if !isIgnored && !(isMaildir && isOfMailServer(child.Name())) {
-			l.child(filepath.Join(name, child.Name()))
+		inner := filepath.Join(name, child.Name())
+		isDiscarded := flags != "" && hasFlag(child.Name(), flags)
+		if !isDiscarded && !isIgnored(filepath.Join(l.root, inner), inMaildir) {
+			l.child(inner)
 		}
 	}
 	return nil
 }
 
-// isOfMailServer reports whether a name in a Maildir is that of its unfinished mails, or of an index.
-func isOfMailServer(name string) bool {
-	isIndex := strings.HasPrefix(name, "dovecot") || strings.HasPrefix(name, "courier") || strings.HasPrefix(name, "maildir")
-	return isIndex || name == "tmp" || name == "subscriptions"
+// isIgnored reports whether a file or a folder has no reports, by its name.
+func isIgnored(path string, inMaildir bool) bool {
+	name := filepath.Base(path)
+	switch {
+	case slices.ContainsFunc(unfinished, func(suffix string) bool { return strings.HasSuffix(name, suffix) }):
+		return true
+	case isOfMailServer(name, inMaildir):
+		return true
+	case strings.HasPrefix(name, "."):
+		return isDiscardFolder(name) || !isMailFolder(path, inMaildir)
+	}
+	return isDiscardFolder(name) && isMaildir(path)
 }
 
 func (l *lister) child(name string) {
@@ -93,11 +103,19 @@ func (l *lister) child(name string) {
 	case !info.Mode().IsRegular():
 		err = errNoFile
 	case l.Now.Sub(info.ModTime()) <= fileLasts || l.AnyAge:
-		l.entries[name] = entry{version: version{info.Size(), info.ModTime().UnixNano()}}
+		l.add(entry{name: name, version: version{info.Size(), info.ModTime().UnixNano()}})
 	}
 	if err != nil {
-		l.entries[name] = entry{err: err}
+		l.entries[name] = entry{name: name, err: err}
 	}
+}
+
+func (l *lister) add(e entry) {
+	key := keyOf(e.name)
+	if other, isTaken := l.entries[key]; isTaken && other.version != e.version { // so it is no mail that has just moved
+		key = e.name
+	}
+	l.entries[key] = e
 }
 
 // causeOf returns an error without its path, which may have a subscriber's address.

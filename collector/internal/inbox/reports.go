@@ -190,7 +190,7 @@ func commonest(counts map[string]int) map[string]int {
 	mostFirst := func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) }
 	bounded := map[string]int{}
 	for i, name := range slices.SortedFunc(maps.Keys(counts), mostFirst) {
-		if i < wire.MaxSkippedTypes-1 {
+		if i < wire.MaxSkippedTypes-2 || name == wire.OrdinaryMail { // those are no rows
 			bounded[name] += counts[name]
 		} else {
 			bounded["other"] += counts[name]
