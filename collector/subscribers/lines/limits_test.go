@@ -118,6 +118,7 @@ func TestSessions(t *testing.T) {
 	wantTable(t, aliceRow+"bob,198.51.100.2,2062-12-17T06:00Z,\n", alice, "line 3: the session starts after")
 	wantTable(t, aliceRow+"bob,198.51.100.2,2026-12-17T13:00Z,\n", "", "the zone of all times is wrong")
 	wantTable(t, header+"alice,198.51.100.1,2026-12-17T06:00Z,2026-12-17T18:00Z\n", "alice 198.51.100.1 06:00(12:00)18:00", "")
+	wantTable(t, "name,ip,expires\nalice,198.51.100.1,46373\n", "", "line 2: want a date")
 	wantTable(t, header+"alice,198.51.100.1,46373.25,46373.5\n", "", "line 2: want a date")
 	wantTable(t, "username,acctstarttime,framedipaddress\nalice,2026-03-05,203.0.113.1\n", "", "line 2: a session wants a start")
 }
@@ -204,6 +205,8 @@ func TestOtherColumns(t *testing.T) {
 		{"a,b", "1024,2047", "2048,4095"},
 		{"port", "40000", "51234"},
 		{"port_start", "1024", "1024"},
+		{"first port,last port", "1024.0,2047.0", `"2,048","3,071"`},
+		{"start,end", "1024,2047", "2048,3071"},
 		{"psid", "3", "4"},
 		{"step,ports", "8,1024-2047", "8,1025-2048"},
 	} {

@@ -53,7 +53,7 @@ func (l *layout) findPorts(columns []*column) {
 			l.refuse(c, `seems to have port blocks: want them in one column "ports", with a column "protocol" if TCP and UDP differ, or remove it`)
 		case l.ports.exist():
 		case c.hasSinglePorts(), hasNext && areBlocks(rangesOf(c.sample, columns[i+1].sample)):
-			l.refuse(c, `seems to have ports: want the columns "first port" and "last port", or remove it`)
+			l.refuse(c, `seems to have ports: want whole numbers in the columns "first port" and "last port", or remove it`)
 		}
 	}
 }
@@ -105,6 +105,9 @@ func (c *column) hasSinglePorts() bool {
 	isOfNAT := c.mentions("port", "block") && c.mentions(slices.Concat(firstWords, lastWords, publicWords, []string{"nat"})...)
 	isOneService := len(c.sample) > 1 && len(slices.Compact(slices.Clone(c.sample))) == 1
 	isPlain := c.key == "port" || slices.Contains(rangeTitles, c.key)
+	if isOfNAT && c.mostly(spreadsheetPort.MatchString) {
+		return true
+	}
 	return c.mostly(isSharedPort) && (isOfNAT || isPlain && !isOneService)
 }
 
@@ -167,7 +170,9 @@ func (p portColumns) isPortless(r *record) bool {
 var (
 	protocols = map[string]uint8{"tcp": 6, "6": 6, "udp": 17, "17": 17}
 	portRange = regexp.MustCompile(`^\[?(\d{1,5}) *(?:[-–~:]|\.\.|to) *(\d{1,5})\]?$`)
-	digits    = regexp.MustCompile(`\d+`)
+	// spreadsheetPort matches 1024.0 and 1,024.
+	spreadsheetPort = regexp.MustCompile(`^\d\d?[.,' ]?\d{3}(?:[.,]0+)?$`)
+	digits          = regexp.MustCompile(`\d+`)
 )
 
 func parseRange(text string) (first, last uint16, err error) {

@@ -20,6 +20,8 @@ var (
 		`firstseen|von|ab|inicio|desde)` + filler + `$`)
 	endTitle = regexp.MustCompile(`^` + filler + `(?:end(?:ed|s|e)?|stop(?:ped)?|to|until|till|expir(?:e[ds]?|y|ation)|released?|deallocated|` +
 		`unassigned|disconnected|logout|logoff|closed|terminated|cancell?ed|deleted|deactivated|lastday|bis|fi[mn]|hasta)` + filler + `$`)
+	// serial matches a date that a spreadsheet has saved as its number.
+	serial = regexp.MustCompile(`^[345]\d{4}(?:[.,]\d+)?$`)
 	// sureTitles count even if their cells do not look like times.
 	sureTitles = []string{"start", "starttime", "startdate", "acctstarttime", "end", "endtime", "enddate", "acctstoptime", "stop", "stoptime", "until"}
 
@@ -57,9 +59,10 @@ func (l *layout) findTimes(columns []*column) {
 		title, zone := abuse.CutZone(c.title)
 		key := lettersOf(strings.ToLower(title))
 		found := timeColumn{c.index, zone}
-		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() && !c.mostly(isSharedPort)
+		hasSerials := c.mostly(serial.MatchString) && (startTitle.MatchString(key) || endTitle.MatchString(key))
+		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() || hasSerials
 		switch {
-		case !isSure && !c.mostly(abuse.LooksLikeTime):
+		case l.ports.has(c), !isSure && !c.mostly(abuse.LooksLikeTime):
 		case endTitle.MatchString(key):
 			t.ends, known = append(t.ends, found), append(known, c)
 		case startTitle.MatchString(key):
