@@ -49,6 +49,10 @@ func (f Feed) readInfectedFile(now time.Time) (infectedFile, error) {
 		return infectedFile{list: &list}, nil
 	}
 	vouched, err := readRows(true)
+	// A doubt about the rows without a claim must not cost those that have one.
+	if len(vouched.Rows) == 0 && len(report.Rows) > 0 && !vouched.IsKnown {
+		vouched = report
+	}
 	own := infectedFile{vouched, &list}
 	isDownload := f.URL != ""
 	isLog := report.IsLog && vouched.IsLog && !isDownload // vouched, it may have a header that was not known

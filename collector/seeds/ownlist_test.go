@@ -1,6 +1,8 @@
 package seeds
 
 import (
+	"archive/zip"
+	"fmt"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -63,6 +65,51 @@ func TestUnusedTimeNamesNobodyAndIsShown(t *testing.T) {
 			t.Errorf("%q: got %q listed and %+v, want only the address listed, no row, and an unread file", text, listed, rows)
 		}
 	}
+}
+
+func TestEntryOfADatedFileListsNoHolder(t *testing.T) {
+	for _, text := range []string{
+		"# Times are UTC+2\nip,timestamp\n198.51.100.1,2026-03-04 00:00:00\n",
+		`{"time": "2026-03-02", "address": [{"ip": "198.51.100.1"}]}`,
+	} {
+		d := newDesk(t)
+		d.session("ben", "198.51.100.1", "30h", "90h")
+		d.at(90)
+		if got := d.loadSingle("own", text); got != "" {
+			t.Errorf("%q: the entry lists %s, want only the row to name a subscriber", text, got)
+		}
+	}
+}
+
+func TestServersAndKnownFormatsKeepTheirOwnDates(t *testing.T) {
+	for _, text := range []string{
+		"ip,type,last_seen\n203.0.113.1,c2,2026-03-02\n", "/ip firewall address-list\nadd address=198.51.100.1 list=bots comment=2026-03-02\n",
+	} {
+		d := newDesk(t)
+		d.drop("list", text)
+		d.loader.Now = d.now
+		entries := d.loader.Load(Feeds{"list": {Path: filepath.Join(d.folder, "list")}}).Lists["list"]
+		if len(entries) != 1 || entries[0].Since != 0 || d.warnings != nil {
+			t.Errorf("%q: got %+v and %q, want an entry without a date", text, entries, d.warnings)
+		}
+	}
+}
+
+func TestArchiveOfSeveralFilesIsNoPlainList(t *testing.T) {
+	var packed strings.Builder
+	archive := zip.NewWriter(&packed)
+	for name, address := range map[string]string{"bots.csv": "198.51.100.1", "open-resolvers.csv": "198.51.100.2"} {
+		member, _ := archive.Create(name)
+		fmt.Fprintf(member, "ip,timestamp\n%s,2026-03-02 10:00:00\n", address)
+	}
+	if err := archive.Close(); err != nil {
+		t.Fatal(err)
+	}
+	d := newDesk(t)
+	d.session("anna", "198.51.100.1", "0h", "61h")
+	d.session("ben", "198.51.100.2", "0h", "61h")
+	d.loadSingle("daily.zip", packed.String())
+	d.want("anna")
 }
 
 func TestNotedTimeListsNoLaterHolder(t *testing.T) {

@@ -34,10 +34,11 @@ type document struct {
 	isLog        bool // a row has a time of day, and more than a list has
 
 	// These are of the operator's own file.
-	vouched       []int  // the places of the rows that accuse only on the operator's word
-	guessedHost   string // the name of the column of the hosts, unless it is one of the hostNames
-	hasRivalHosts bool   // another column may have them too
-	hasOtherEnds  bool   // a row has only the address of a target or a server
+	vouched        []int  // the places of the rows that accuse only on the operator's word
+	isMoreThanList bool   // a row has fields that are not among the listNames
+	guessedHost    string // the name of the column of the hosts, unless it is one of the hostNames
+	hasRivalHosts  bool   // another column may have them too
+	hasOtherEnds   bool   // a row has only the address of a target or a server
 
 	newestUnzoned Row // of those whose zone the file does not state
 }

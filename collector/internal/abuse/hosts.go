@@ -14,9 +14,11 @@ import (
 var errWhichHost = errors.New("no column is known to have the infected hosts, since several may, or the name speaks of a target or a server: name the right one ip")
 
 var (
-	// otherEnd matches the names of fields with the address that a bot talked to, or that of an observer.
-	otherEnd = regexp.MustCompile(`dst|dest|daddr|^dip$|^to(ip|addr|host)?$|target|victim|ziel|opfer|server|remote|^c2|^cc|^cnc|controller|` +
-		`sensor|honeypot|sinkhole|agent|gateway|^router|exporter|collector|nexthop|resolver|relay|reporter|version|mask`)
+	// ofTarget matches the names of fields with the other end of a connection.
+	ofTarget = regexp.MustCompile(`dst|dest|daddr|^dip$|^to(ip|addr|host)?$|target|victim|ziel|opfer|server`)
+	// ofBystander matches those of fields with an observer, a bot's controller, or what only looks like an address.
+	ofBystander = regexp.MustCompile(`^c2|^cc|^cnc|controller|sensor|honeypot|sinkhole|agent|gateway|^router|exporter|collector|` +
+		`nexthop|resolver|relay|reporter|version|mask`)
 
 	// claimingNames say what their host did, like the [hostNames] that replace them.
 	claimingNames = map[string]string{"attacker": "attackerip", "bot": "botip"}
@@ -28,7 +30,7 @@ func (r Record) addressFields() (hosts []int, hasOtherEnd bool) {
 		if _, isAddress := hostOf(f.Value); !isAddress || slices.Contains(noteNames, f.Key) {
 			continue
 		}
-		if otherEnd.MatchString(f.Key) {
+		if ofTarget.MatchString(f.Key) || ofBystander.MatchString(f.Key) {
 			hasOtherEnd = true
 		} else {
 			hosts = append(hosts, i)

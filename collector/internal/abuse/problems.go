@@ -35,7 +35,7 @@ func (d *document) problem() error {
 		return errWhichHost
 	case len(d.rows) > 0 && !d.isUnderstood:
 		return errNoClaim
-	case d.hasWeakClaim && d.remarks.namesVictims():
+	case d.mayBeAboutVictims():
 		return errVictims
 	case d.hasUnreadTime:
 		return errUnreadTime

@@ -86,11 +86,11 @@ func (t *table) take(line string) {
 	case strings.Trim(text, ",;|\t \"") == "", strings.HasPrefix(text, "```"):
 	case t.isComment(text):
 		h, ok := headerOf(strings.TrimLeft(line, "#;/ "))
+		h.isComment = true
 		if !ok || h.format == nil || t.header.format != nil && !t.header.isComment {
 			t.noteText(line, h, ok)
 			return
 		}
-		h.isComment = true
 		t.adopt(h)
 	case t.header.format == nil:
 		t.takeText(line)
@@ -138,6 +138,9 @@ func headerOf(line string) (h header, ok bool) {
 func (t *table) adopt(h header) {
 	t.header = h
 	t.lastNames = header{}
+	if h.format == nil {
+		t.lastNames = h
+	}
 	t.width = 0
 	t.hasStructure = t.hasStructure || h.format != nil && !h.isComment
 }
@@ -158,7 +161,8 @@ func (t *table) takeText(line string) {
 // noteText notes a remark. If it may be a header, h has its names.
 func (t *table) noteText(line string, h header, mayBeHeader bool) {
 	t.remarks.note(line, false)
-	if mayBeHeader && h.format == nil {
+	followsHeader := h.isComment && t.lastNames.names != nil && !t.lastNames.isComment
+	if mayBeHeader && h.format == nil && !followsHeader {
 		t.lastNames = h
 	}
 }

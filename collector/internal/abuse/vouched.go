@@ -11,21 +11,19 @@ import (
 
 // ownRecord reads a row of the operator's own file.
 func (d *document) ownRecord(r Record) {
-	r = d.withHost(r.withPlainTypes())
+	r = d.withHost(r.inPlainWords())
 	e := d.eventOf(&certTables, r)
-	// A plain list is trusted whatever its name and its comments say.
 	isPlainList := r.hasOnly(listNames) && d.guessedHost == ""
+	d.isMoreThanList = d.isMoreThanList || !isPlainList
 	hasClaim := e.Claim != Unstated || e.Type != ""
 	switch {
 	case e.Address == "":
 		d.fault(noHost)
 	case hasClaim:
-		e.isWeak = e.isWeak && !isPlainList
 		d.add(e, r)
 	case !isPlainList && r.speaksAgainst(&e):
 		d.fault(mayBeNoBot)
 	default:
-		e.isWeak = !isPlainList
 		d.addVouched(e, r)
 	}
 }
@@ -34,18 +32,26 @@ func (d *document) ownRecord(r Record) {
 func (d *document) addVouched(e Event, r Record) {
 	place := len(d.rows)
 	e.Claim = Infected
+	e.isWeak = true
 	d.add(e, r)
 	if isValid := len(d.rows) > place; isValid {
 		d.vouched = append(d.vouched, place)
 	}
 }
 
-// withPlainTypes returns a copy of the record with the [plainType] of each type.
-func (r Record) withPlainTypes() Record {
+// workingStatuses are what a desk calls a case that it has not closed.
+var workingStatuses = strings.Fields(`todo pending inprogress ongoing investigating reported notified contacted escalated quarantined`)
+
+// inPlainWords returns a copy of the record whose types and status are in the words of a report.
+func (r Record) inPlainWords() Record {
 	r = slices.Clone(r)
 	for i, f := range r {
 		if slices.Contains(typeNames, f.Key) {
 			r[i].Value = plainType(f.Value)
+		}
+		isStatus := f.Key == "status" || f.Key == "state"
+		if isStatus && slices.Contains(workingStatuses, KeyOf(f.Value)) {
+			r[i].Value = "confirmed"
 		}
 	}
 	return r
@@ -101,8 +107,11 @@ func (e *Event) mayBeAnswer() bool {
 // isFlow reports whether a record only tells the two ends of a connection. Either may be the infected one.
 func (r Record) isFlow() bool {
 	namesHost := r.has("ip", "ipv4", "ipv6", "ipaddr", "ipaddress", "ipadresse")
-	_, hasOtherEnd := r.addressFields()
-	return hasOtherEnd && !namesHost
+	isOtherEnd := func(f Field) bool {
+		isKnown := slices.Contains(hostNames, f.Key) || slices.Contains(noteNames, f.Key) || ofBystander.MatchString(f.Key)
+		return !isKnown && hasAddress(f.Value)
+	}
+	return !namesHost && slices.ContainsFunc(r, isOtherEnd)
 }
 
 // isOfUnnamedService recognises CERT-Bund's reports of open services, which only their mail names. Its reports of
@@ -117,7 +126,7 @@ var (
 	ofServices = regexp.MustCompile(`version|banner|service|product|cipher|amplif|reflect|resolver|recurs|vuln|cve|spoof|^open`)
 	// properNames are fields whose words say nothing of the host, such as the country code ID.
 	properNames = slices.Concat(reporterNames, protocolNames, strings.Fields(`asname org organization organisation isp hostname rdns ptr
-		dsthost domain geo cc country countrycode region city source feed sensor customer subscriber user username login`))
+		dsthost domain geo cc country countrycode region city source feed list sensor customer subscriber user username login`))
 )
 
 // speaksAgainst reports whether a field speaks of an open service, a victim, a server or a clean host.
@@ -148,8 +157,14 @@ func (d *document) settleVouched() {
 		d.isAboutBots = slices.ContainsFunc(d.rows, func(r pendingRow) bool { return r.Accuses })
 	}
 	// Read as a list, the file would accuse all these.
-	isAboutVictims := d.hasWeakClaim && d.remarks.namesVictims()
-	d.hasInnocents = d.hasInnocents || d.faults[mayBeNoBot].count > 0 || isAboutVictims || d.lacksHosts()
+	d.hasInnocents = d.hasInnocents || d.faults[mayBeNoBot].count > 0 || d.mayBeAboutVictims() || d.lacksHosts()
+}
+
+// mayBeAboutVictims reports whether the name or a comment speaks of victims, and the rows do not refute that.
+func (d *document) mayBeAboutVictims() bool {
+	// The operator's plain list is trusted whatever they say. An archive of several has other people's files.
+	isTrusted := d.IsVouched && !d.isMoreThanList && len(d.texts) == 1
+	return d.hasWeakClaim && !isTrusted && d.remarks.namesVictims()
 }
 
 // lacksHosts reports whether the operator's own file has addresses, but no column that is clearly that of its hosts.

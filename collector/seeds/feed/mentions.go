@@ -36,21 +36,31 @@ var (
 
 // mentionIn looks for a time in a text. If mayBeNumber is false, a mere number is none.
 func mentionIn(text string, mayBeNumber bool) (m Mention, ok bool) {
+	// These spare most cells and lines of a large list the search.
+	if day, err := time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))]); err == nil {
+		return Mention{Day: day}, true
+	}
+	if _, err := netip.ParseAddr(text); err == nil || !mayHaveTime(text) {
+		return m, false
+	}
 	isSeparator := func(c rune) bool { return strings.ContainsRune(" \t,;|@\"'", c) }
 	isAddress := func(word string) bool {
 		_, why := value(word)
 		return why < noAddress
 	}
 	text = strings.Join(slices.DeleteFunc(strings.FieldsFunc(text, isSeparator), isAddress), " ")
-	if !strings.ContainsAny(text, "0123456789") { // spares most lines the search
-		return m, false
-	}
 	date := dateInText.FindString(text)
 	if number := numberInText.FindStringSubmatch(text); date == "" && number != nil && mayBeNumber {
 		date = number[1]
 	}
 	m.Day = dateOf(date).Truncate(24 * time.Hour)
 	return m, date != "" || clockInText.MatchString(text)
+}
+
+// mayHaveTime reports whether a text has a digit, and is as long as a date or has the colon of a time of day.
+func mayHaveTime(text string) bool {
+	hasRoom := len(text) >= len("1.1.26") || strings.Contains(text, ":")
+	return hasRoom && strings.ContainsAny(text, "0123456789")
 }
 
 // noteLineMention notes the time in a line without column names, which gave some entries.
@@ -81,7 +91,8 @@ func (p *parser) noteFieldMentions(r record, entries []Entry) {
 			continue
 		}
 		isAside := slices.Contains(asides, f.key) || f.key == "reason"
-		m, ok := mentionIn(f.value, !isAside && !ofNumbers.MatchString(f.key))
+		mayBeNumber := !isAside && mayHaveTime(f.value) && !ofNumbers.MatchString(f.key)
+		m, ok := mentionIn(f.value, mayBeNumber)
 		m.IsNote = isAside || slices.Contains(abuse.UpkeepNames, f.key)
 		// A spreadsheet may have turned the time into a number of days.
 		isNamedTime := slices.Contains(firstSeenNames, f.key) || slices.Contains(lastSeenNames, f.key) || f.key == "time"
