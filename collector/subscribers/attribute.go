@@ -19,6 +19,8 @@ type Sighting struct {
 	// IsReport says that a third party's clock gave the time, with some Precision.
 	IsReport  bool
 	Precision wire.Precision
+	// Margin is by how much a reported event may lie before or after Time.
+	Margin time.Duration
 }
 
 // Attribution says whose a [Sighting] is.
@@ -121,7 +123,7 @@ func (s Sighting) Span(now time.Time) (from, until time.Time) {
 		mostAhead, mostBehind = 14 * time.Hour, 12 * time.Hour
 	)
 	if s.Precision != wire.ToTheDay {
-		return s.Time.Add(-clockError), s.Time.Add(clockError)
+		return s.Time.Add(-clockError - s.Margin), s.Time.Add(clockError + s.Margin)
 	}
 	until = s.Time.Add(24*time.Hour + mostBehind)
 	if !now.IsZero() && until.After(now) { // a report tells of the past
@@ -132,13 +134,13 @@ func (s Sighting) Span(now time.Time) (from, until time.Time) {
 
 // mayBeAnothers reports whether a report may mean a time at which its address had another holder.
 func (t *Table) mayBeAnothers(s Sighting, held Holding, now time.Time) bool {
-	isDate := s.Precision == wire.ToTheDay
+	isPeriod := s.Precision == wire.ToTheDay || s.Margin > 0
 	from, until := s.Span(now)
 	for _, s.Time = range []time.Time{from, until} {
 		other := t.holding(s)
-		// Over a day, the same session must have lasted: the address may have had any holder in a gap.
-		isSame := other.Subscriber == held.Subscriber && (!isDate || other.From.Equal(held.From))
-		isFree := other.Certainty == Unknown && !isDate
+		// Over a period, the same session must have lasted: the address may have had any holder in a gap.
+		isSame := other.Subscriber == held.Subscriber && (!isPeriod || other.From.Equal(held.From))
+		isFree := other.Certainty == Unknown && !isPeriod
 		if !isSame && !isFree {
 			return true
 		}

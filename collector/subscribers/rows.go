@@ -95,15 +95,14 @@ func (t *Table) SetRows(all []Row, now time.Time) {
 	t.doubtOpenRows()
 }
 
-// doubtOpenRows takes the proof from each open session whose place another holder has got since, by any source. Its
-// end is lost. The flag keeps that known when the other lease has gone to a day file.
+// doubtOpenRows marks each open session whose place another holder has got since, by any source. Its end is lost,
+// so it names nobody. The flag keeps that known when the other lease has gone to a day file.
 func (t *Table) doubtOpenRows() {
 	for ref := leaseRef(1); int(ref) < len(t.all); ref++ {
 		l := &t.all[ref]
 		isOpenRow := l.source() == fromList && !l.isFixed() && l.sure < l.until
 		if isOpenRow && l.flags&yielded == 0 && t.hasSuccessor(l) {
 			l.flags |= yielded
-			l.sure = l.from
 			t.save(ref)
 		}
 	}
@@ -207,12 +206,11 @@ func (row *listed) date(l *lease, now second) {
 	if !isOpen {
 		l.flags &^= yielded
 	}
-	switch {
-	case row.seen == 0:
+	if row.seen == 0 {
 		l.origin, l.sure = 0, min(l.sure, l.until, now)
-	case l.flags&yielded == 0: // see [Table.doubtOpenRows]
-		l.origin, l.sure = row.from, row.seen
+		return
 	}
+	l.origin, l.sure = row.from, row.seen
 }
 
 // unlist ends a lease whose row is gone: a session with its proof, and any other now.

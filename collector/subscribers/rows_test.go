@@ -142,7 +142,7 @@ func TestListedSessions(t *testing.T) {
 	}
 
 	// Two exports are joined, and the first row has left their window.
-	table.SetRows([]Row{ben.closed("3h", "5h"), ben.open("3h", "4h30m"), anna.open("6h", "7h")}, at("7h"))
+	table.SetRows([]Row{ben.closed("3h", "5h"), ben.open("3h", "6h"), anna.open("6h", "7h")}, at("7h"))
 	wantReported(t, table, poolAddress, 0, "90m", "anna", "270m", "ben", "310m", nobody, "390m", "anna")
 	if table.Size() != 3 {
 		t.Errorf("got %d leases, want one for each session", table.Size())
@@ -220,5 +220,30 @@ func TestRowsAreStored(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantReported(t, table, cgnAddress, 1500, "90m", "anna~", "150m", nobody, "69h", "ben~", "70h30m", nobody)
+	}
+}
+
+// Two routers give out one private address, and the table does not tell whose a flow is.
+func TestDisprovenRowStillContests(t *testing.T) {
+	const private = "100.64.0.2"
+	table := newTable(t)
+	table.SetRows([]Row{rowOfLine("ben", private).open("2h", "4h"), rowOfLine("anna", private).open("1h", "4h")}, at("4h"))
+	wantHolders(t, table, private, "3h", conflict)
+}
+
+func TestPassingBlockOfAStaticLine(t *testing.T) {
+	table := newTable(t)
+	table.SetRows([]Row{rowOfBlock("100.64.0.2", 1024, 2047).open("1h", "2h"), rowOfLine("anna", "100.64.0.2")}, at("0s"))
+	wantReported(t, table, cgnAddress, 1500, "90m", "anna", "150m", nobody)
+}
+
+func TestWindowNeedsOneHolderThroughout(t *testing.T) {
+	table := newTable(t)
+	table.SetRows([]Row{rowOfLine("anna", poolAddress).closed("1h", "2h")}, at("3h"))
+	for when, want := range map[string]string{"90m": "anna", "110m": nobody, "70m": nobody} {
+		s := Sighting{Addr: netip.MustParseAddr(poolAddress), Time: at(when), Precision: wire.ToTheSecond, Margin: 15 * time.Minute}
+		if got := reportedAs(table, s); got != want {
+			t.Errorf("half an hour around %s: got %s, want %s", when, got, want)
+		}
 	}
 }

@@ -133,3 +133,21 @@ func TestLocalTimesMeetNoRowNearby(t *testing.T) {
 		}
 	}
 }
+
+// An event of IDEA lies somewhere in the last 20 minutes before its DetectTime.
+func TestWindowNamesItsOnlyHolder(t *testing.T) {
+	flows := writeFile(t, "flows.csv", flowHeader+call(600, "198.19.1.1", "203.0.113.80", 40000, 443))
+	detail := writeFile(t, "detail", session("alice", "a", 0, hour, framed("198.19.1.1")))
+	listed := func(detected string, args ...string) string {
+		event := `{"Format": "IDEA0", "DetectTime": "2026-12-24T` + detected + `:00Z", "Category": ["Attempt.Login"],
+			"Source": [{"IP4": ["198.19.1.1"], "Proto": ["tcp"]}], "Node": [{"AggrWin": "00:20:00"}]}`
+		got, _, _ := detectJSON(t, append(args, flows, "--customers", customers, "--reports", writeFile(t, "event.json", event))...)
+		return accountsOf(got)
+	}
+	if got := listed("00:50", "--subscribers", detail); !strings.Contains(got, "alice") {
+		t.Errorf("within her session: got %q, want alice", got)
+	}
+	if got := listed("01:05", "--subscribers", detail); got != "" {
+		t.Errorf("partly after her session: got %q, want nobody", got)
+	}
+}

@@ -38,6 +38,8 @@ type Row struct {
 	// Time is when the host used Addr and Port, in Unix seconds, 0 if not stated.
 	Time   uint32
 	IsDate bool // Time is only a date, at midnight UTC
+	// Margin is by how many seconds the event may lie before or after Time, if the reporter knows only a window.
+	Margin uint16
 	// Accuses is [Event.Accuses]. IsAttack says that the reporter does not call the host infected.
 	Accuses, IsAttack bool
 	// Family, Reporter and Type are "" or in the form of [wire.NameOf]. Type is never "".

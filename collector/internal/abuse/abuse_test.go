@@ -48,6 +48,7 @@ func show(report Report) string {
 		add(r.DstPort != 0, ">", r.DstPort)
 		add(r.Proto != 0, "/", r.Proto)
 		add(r.Time != 0 && !r.IsDate, " ", at.Format(time.TimeOnly))
+		add(r.Margin != 0, "±", r.Margin)
 		add(r.IsDate, " ", at.Format(time.DateOnly))
 		add(r.Family != "", "=", r.Family)
 		add(r.Reporter != "", " by ", r.Reporter)

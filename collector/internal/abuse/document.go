@@ -167,7 +167,7 @@ func (d *document) rowOf(e *Event) (pendingRow, fault) {
 	row := pendingRow{isUTC: e.isUTC, isBarePort: e.isBarePort, Row: Row{
 		Addr: host.Addr(), Proto: protocolOf(e.Protocol), Port: portOf(e.Port), DstPort: portOf(e.DstPort),
 		Family: d.families.of(e.Family), Reporter: d.families.of(e.Reporter), Type: ListType,
-		Accuses: e.Accuses(), IsAttack: !e.SaysInfected(),
+		Accuses: e.Accuses(), IsAttack: !e.SaysInfected(), Margin: e.margin,
 	}}
 	if e.Type != "" {
 		row.Type = d.types.of(e.Type)

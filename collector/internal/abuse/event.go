@@ -15,12 +15,13 @@ type Event struct {
 	// IsDoubted says that the reporter has withdrawn the row, or has little confidence in it.
 	IsDoubted bool
 
-	hasExploit bool // the row names the exploit that the host sent
-	hasRequest bool // the host sent requests of HTTP
-	isSite     bool // the address is that of a URL or a network, and of no client
-	isWeak     bool // the claim rests on a field that names a botnet, but not the host's part in it
-	isUTC      bool // the format defines its times so
-	isBarePort bool // the name of the column does not say whose port it is
+	margin     uint16 // see [Row]
+	hasExploit bool   // the row names the exploit that the host sent
+	hasRequest bool   // the host sent requests of HTTP
+	isSite     bool   // the address is that of a URL or a network, and of no client
+	isWeak     bool   // the claim rests on a field that names a botnet, but not the host's part in it
+	isUTC      bool   // the format defines its times so
+	isBarePort bool   // the name of the column does not say whose port it is
 	// hasUnreadTime says that the row has no Time, but a field of an unknown name that looks like one.
 	hasUnreadTime bool
 	// hasUnknownType says that the row states a type, but none that its format defines.

@@ -85,9 +85,9 @@ func ideaEvents(object map[string]any) (events []Event) {
 	if suspects == 0 { // then the time names nobody, and need not be exact
 		return events
 	}
-	at, isPeriod := o.time(suspects)
+	at, margin, isPeriod := o.time(suspects)
 	for i := range events {
-		events[i].Time = at
+		events[i].Time, events[i].margin = at, margin
 		if isPeriod { // the port is that of some moment in it
 			events[i].Port = ""
 		}

@@ -52,7 +52,7 @@ func TestTimesOfIDEA(t *testing.T) {
 	one(window, ":4379/6 2026-09-30")
 	one(at("WinStartTime", "05:00"), ":4379/6 2026-09-30")
 	one(at("WinStartTime", "08:58")+at("WinEndTime", "09:00"), ":4379/6 08:59:00")
-	one(`"Node": [{"AggrWin": "00:05:00"}], `, ":4379/6 2026-09-30")
+	one(`"Node": [{"AggrWin": "00:05:00"}], `, ":4379/6 09:57:30±150")
 	one(window+at("EventTime", "06:00"), ":4379/6 06:00:00")
 	one(window+at("EventTime", "06:00")+at("CeaseTime", "08:00"), "/6 06:00:00")
 	one(window+at("CeaseTime", "08:00"), "/6 08:00:00")

@@ -9,7 +9,7 @@ import (
 // it has observed the event, and its DetectTime is then when it looked.
 
 // time returns when each of some suspects acted. isPeriod says that they also did at other times.
-func (o ideaObject) time(suspects int) (at string, isPeriod bool) {
+func (o ideaObject) time(suspects int) (at string, margin uint16, isPeriod bool) {
 	began, ceased := first(o["eventtime"]), first(o["ceasetime"])
 	start, end, hasWindow := o.window()
 	if began != "" {
@@ -22,13 +22,14 @@ func (o ideaObject) time(suspects int) (at string, isPeriod bool) {
 	isAlone := suspects == 1 // of several, only one need have been there when the event began or ceased
 	switch {
 	case !hasWindow && !hasBothEnds:
-		return first(began, ceased, o["detecttime"]), false
+		return first(began, ceased, o["detecttime"]), 0, false
 	case isAlone && began != "":
-		return began, isLater(ceased, began)
+		return began, 0, isLater(ceased, began)
 	case isAlone && ceased != "":
-		return ceased, true
+		return ceased, 0, true
 	}
-	return timeWithin(start, end), false
+	at, margin = timeWithin(start, end)
+	return at, margin, false
 }
 
 // window returns the aggregation window of an event. A bound that is not known is the zero time.

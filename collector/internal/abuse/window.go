@@ -7,6 +7,8 @@ import "time"
 const (
 	// sameMoment is how far around a row's time its address must have had no other holder.
 	sameMoment = time.Minute
+	// shortWindow is the longest in which an address hardly goes to another holder and back.
+	shortWindow = time.Hour
 	// longestWindow lies within the date of its middle, since a date stands for that day in all zones.
 	longestWindow = 24 * time.Hour
 	// vagueTime is no time that can be read, so its row is invalid.
@@ -14,17 +16,19 @@ const (
 )
 
 // timeWithin returns the time of a row whose event lies somewhere from start to end. It names only a subscriber
-// who had the address all that while.
-func timeWithin(start, end time.Time) string {
+// who had the address all that while. margin is as in [Row].
+func timeWithin(start, end time.Time) (at string, margin uint16) {
 	length := end.Sub(start)
 	middle := start.Add(length / 2).UTC()
 	switch {
 	case length < 0, length > longestWindow: // so too if one bound is the zero time
-		return vagueTime
+		return vagueTime, 0
+	case length > shortWindow:
+		return middle.Format(time.DateOnly), 0
 	case length > 2*sameMoment:
-		return middle.Format(time.DateOnly)
+		margin = uint16(length / 2 / time.Second)
 	}
-	return middle.Format(time.RFC3339)
+	return middle.Format(time.RFC3339), margin
 }
 
 // instantOf returns the time of a text that has a time of day and a zone, and the zero time for any other.

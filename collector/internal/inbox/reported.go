@@ -49,7 +49,8 @@ func (r *Reports) Reported(hostOf func(flow.Addr) flow.Host, g flow.Generation) 
 		for i := range f.rows {
 			x := &f.rows[i]
 			isHost := r.table == nil && !r.ignored.Contains(x.Addr)
-			countsForAddress := x.outcome == noHolder && isHost && x.precision() == wire.ToTheSecond
+			isExact := x.precision() == wire.ToTheSecond && x.Margin == 0 // else the desk may look up another holder
+			countsForAddress := x.outcome == noHolder && isHost && isExact
 			isKept := x.outcome == named || countsForAddress
 			switch {
 			case isKept && !s.add(counts.Feed, x):

@@ -171,7 +171,7 @@ func compareRows(a, b followed) int {
 	}
 	return cmp.Or(
 		a.Addr.Compare(b.Addr), cmp.Compare(b.Port, a.Port), cmp.Compare(b.DstPort, a.DstPort), cmp.Compare(b.Proto, a.Proto),
-		cmp.Compare(a.precision(), b.precision()),
+		cmp.Compare(a.precision(), b.precision()), cmp.Compare(a.Margin, b.Margin),
 		cmp.Compare(b.Family, a.Family), cmp.Compare(b.Reporter, a.Reporter), cmp.Compare(b.Type, a.Type))
 }
 
@@ -264,7 +264,10 @@ func (r *row) port() uint16 {
 }
 
 func (r *row) sighting() subscribers.Sighting {
-	return subscribers.Sighting{Addr: r.Addr, Proto: r.Proto, Port: r.port(), Time: r.time(), IsReport: true, Precision: r.precision()}
+	return subscribers.Sighting{
+		Addr: r.Addr, Proto: r.Proto, Port: r.port(), Time: r.time(),
+		IsReport: true, Precision: r.precision(), Margin: time.Duration(r.Margin) * time.Second,
+	}
 }
 
 // name gives the row to its subscriber, if that is at least assumed.
