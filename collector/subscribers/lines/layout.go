@@ -36,6 +36,7 @@ type layout struct {
 	isOfNAT      bool      // the main column has the public addresses of a NAT, and is -1 if no row has one
 	isOfSessions bool      // by its titles
 	inside, nas  int
+	on, off      int // flags that switch a row of a NAT
 	ports        portColumns
 	times        timeColumns
 	refused      []refusal
@@ -67,7 +68,8 @@ func findLayout(text string, written time.Time) (*layout, error) {
 			continue
 		}
 		l.isOfSessions = !l.isBasic() && columnOf(l.titles, sessionTitles) >= 0
-		if l.isOfSessions && len(l.times.starts) == 0 && len(l.refused) == 0 {
+		lacksStarts := len(l.times.starts) == 0 && len(l.refused) == 0
+		if l.isOfSessions && lacksStarts && first != "" {
 			return nil, errSessions
 		}
 		l.keepBasicOrder(split(first, l.separator))
@@ -76,7 +78,7 @@ func findLayout(text string, written time.Time) (*layout, error) {
 
 	l := &layout{
 		body: body, separator: separator, columns: 2, addresses: []int{0}, name: 1,
-		customer: -1, status: -1, inside: -1, nas: -1, ports: noPorts,
+		customer: -1, status: -1, inside: -1, nas: -1, on: -1, off: -1, ports: noPorts,
 	}
 	if first != "" {
 		return l, l.orderColumns(heading, split(first, separator))
@@ -131,6 +133,7 @@ func layoutOfHeader(header position, first string, written time.Time) *layout {
 			addresses: columnsOf(titles, addressTitles), name: columnOf(titles, nameTitles),
 			customer: columnOf(titles, customerTitles), status: columnOf(titles, statusTitles),
 			written: written, inside: -1, nas: columnOf(titles, nasTitles), ports: noPorts,
+			on: columnOf(titles, onTitles), off: columnOf(titles, offTitles),
 		}
 		fitsRows := l.columns > 2 || first == "" || strings.ContainsRune(first, separator)
 		if l.columns < 2 || !fitsRows {

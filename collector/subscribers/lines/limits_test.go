@@ -58,6 +58,8 @@ func TestPortBlocks(t *testing.T) {
 		"cgnat_ip,ip,portMin,portMax\n100.64.0.1,203.0.113.1,1024,2047\n",
 		"src-address,to-addresses,to-ports,protocol\n100.64.0.1,203.0.113.1,1024-2047,\n100.64.0.1,203.0.113.1,,icmp\n",
 		"inside,public,ports,state\n100.64.0.1,203.0.113.1,[1024-2047],active\n100.64.0.2,203.0.113.1,1024-2047,released\n",
+		"inside,public,ports,disabled\n100.64.0.1,203.0.113.1,1024-2047,false\n100.64.0.2,203.0.113.1,2048-3071,true\n",
+		"inside,public,ports,active\n100.64.0.1,203.0.113.1,1024-2047,1\n100.64.0.2,203.0.113.1,2048-3071,0\n",
 	} {
 		wantTable(t, file, want, "")
 	}
@@ -65,6 +67,7 @@ func TestPortBlocks(t *testing.T) {
 	wantTable(t, "name,ip,public ip,ports\nalice,100.64.0.1,203.0.113.1,1024-2047\n", "alice 100.64.0.1; "+want, "")
 	wantTable(t, "inside,public\n100.64.0.1,203.0.113.1\n", "100.64.0.1 203.0.113.1:0-65535", "")
 	wantTable(t, "inside,public,ports\n", "", "")
+	wantTable(t, "holder,ip,lease time\n", "", "")
 	wantTable(t, "name,inside,public,ports\nbakery,,192.0.2.8/29,\nbob,100.64.0.2,,\nalice,100.64.1.0/30,203.0.113.1,1024-2047\n",
 		"bob 100.64.0.2; alice 100.64.1.0/30; bakery 192.0.2.8/29; alice 203.0.113.1:1024-2047", "")
 
@@ -191,6 +194,8 @@ func TestOtherColumns(t *testing.T) {
 		{"phone,vlan range,contract,term", "1712345678,2000-2099,2024-5678,2023-2025", "1812345678,2100-2199,2024-6001,2024-2026"},
 		{"from,to", "web,billing", "shop,billing"},
 		{"nat_ip", "203.0.113.1", "203.0.113.2"},
+		{"slot,quota", "1,2048", "1,1024"},
+		{"start,active", "auto,0", "manual,1"},
 	} {
 		wantTable(t, file(ignored[0], ignored[1], ignored[2]), "alice 198.51.100.1; bob 198.51.100.2", "")
 	}

@@ -23,7 +23,7 @@ var (
 	// strideWords show that a holder has only some ports of its range.
 	strideWords = []string{"psid", "step", "stride"}
 	// unrelatedWords are those of numbers that only look like ports or times.
-	unrelatedWords = []string{"phone", "mobile", "fax", "vlan", "zip", "postal", "postcode", "speed", "bps", "rate", "octets", "bytes"}
+	unrelatedWords = []string{"phone", "mobile", "fax", "vlan", "zip", "postal", "postcode", "speed", "bps", "rate", "octets", "bytes", "load"}
 )
 
 var errPorts = errors.New("want a range of ports such as 1024-2047")
@@ -52,7 +52,7 @@ func (l *layout) findPorts(columns []*column) {
 		case areBlocks(c.sample):
 			l.refuse(c, `seems to have port blocks: want them in one column "ports", with a column "protocol" if TCP and UDP differ, or remove it`)
 		case l.ports.exist():
-		case c.hasSinglePorts(), hasNext && areBlocks(rangesOf(c.sample, columns[i+1].sample)):
+		case c.hasSinglePorts(), hasNext && c.mayBeFirstPorts(columns[i+1]):
 			l.refuse(c, `seems to have ports: want whole numbers in the columns "first port" and "last port", or remove it`)
 		}
 	}
@@ -131,12 +131,13 @@ func areBlocks(cells []string) bool {
 	return blocks > 0 && 2*blocks >= len(cells)
 }
 
-// rangesOf joins the cells of two columns.
-func rangesOf(firsts, lasts []string) (ranges []string) {
-	for i := range min(len(firsts), len(lasts)) {
-		ranges = append(ranges, firsts[i]+"-"+lasts[i])
+// mayBeFirstPorts reports whether a column and the next one have the two ends of port blocks.
+func (c *column) mayBeFirstPorts(next *column) bool {
+	var ranges []string
+	for i := range min(len(c.sample), len(next.sample)) {
+		ranges = append(ranges, c.sample[i]+"-"+next.sample[i])
 	}
-	return ranges
+	return slices.ContainsFunc(c.sample, isSharedPort) && areBlocks(ranges)
 }
 
 // block is the ports of a row. The zero value is the whole address.

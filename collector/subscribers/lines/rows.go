@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/flowhound/flowhound/collector/internal/abuse"
 	"github.com/flowhound/flowhound/collector/subscribers"
 )
 
@@ -57,7 +58,7 @@ func (l *layout) parse(r *record) ([]*row, error) {
 	if timeErr == nil && l.isOfSessions && !held.hasClock {
 		timeErr = errNoStart
 	}
-	hasEnded := held.until.IsZero() && slices.Contains(endedStatuses, strings.ToLower(r.cell(l.status)))
+	hasEnded := held.until.IsZero() && l.hasEnded(r)
 	if hasEnded && (!l.isBasic() || held.hasClock) {
 		return nil, nil
 	}
@@ -85,6 +86,12 @@ func (l *layout) parse(r *record) ([]*row, error) {
 		}
 	}
 	return rows, err
+}
+
+// hasEnded reports whether a record says that its service has ended, or that a NAT's rule is switched off.
+func (l *layout) hasEnded(r *record) bool {
+	isOff := abuse.IsSet(r.cell(l.off)) || slices.Contains(unsetFlags, strings.ToLower(r.cell(l.on)))
+	return l.isOfNAT && isOff || slices.Contains(endedStatuses, strings.ToLower(r.cell(l.status)))
 }
 
 // rowsOf returns a row like each for every address of a record, and how many of them are from the main column.

@@ -60,7 +60,8 @@ func (l *layout) findTimes(columns []*column) {
 		key := lettersOf(strings.ToLower(title))
 		found := timeColumn{c.index, zone}
 		hasSerials := c.mostly(serial.MatchString) && (startTitle.MatchString(key) || endTitle.MatchString(key))
-		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() || hasSerials
+		isOfWords := startTitle.MatchString(key) && len(c.sample) > 0 && !c.mostly(digits.MatchString) // such as "auto"
+		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() && !isOfWords || hasSerials
 		switch {
 		case l.ports.has(c), !isSure && !c.mostly(abuse.LooksLikeTime):
 		case endTitle.MatchString(key):

@@ -34,6 +34,8 @@ var (
 	sessionTitles = []string{"valid lifetime", "acct start time", "acct stop time", "acct session id", "session id", "lease time"}
 	statusTitles  = []string{"status", "state", "service status"}
 	nasTitles     = []string{"nas", "nas ip address", "nas ip", "nas identifier", "nas id", "bng", "bras", "router"}
+	onTitles      = []string{"enabled", "active", "is enabled", "is active", "in use"}
+	offTitles     = []string{"disabled", "deleted", "inactive", "is disabled", "is deleted", "released", "archived"}
 )
 
 // endedStatuses say that a service no longer has its addresses. A blocked or suspended one keeps them.
@@ -41,6 +43,8 @@ var endedStatuses = []string{"terminated", "cancelled", "canceled", "ended", "cl
 
 // activeStatuses say that it has them now.
 var activeStatuses = []string{"active", "enabled", "online", "aktiv", "ativo", "activo"}
+
+var unsetFlags = []string{"0", "false", "f", "no", "n", "off"}
 
 // placeholders stand in exports for no value.
 var placeholders = []string{"", "-", "null", `\n`, "n/a", "none", "dynamic", "dhcp"}
