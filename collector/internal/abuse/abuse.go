@@ -8,6 +8,7 @@
 //	event.go             [Event.Accuses] judges it
 //	document.go          an event gives a [Row]; remarks.go and ports.go settle what only all rows tell
 //	mailbox.go, own.go   which mails count, and what FlowHound wrote itself
+//	retraction.go        words around the rows that take them back
 //	problems.go          why a text or a row is not understood
 //	lists.go             whether a text may be an operator's own list
 //

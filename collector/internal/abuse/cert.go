@@ -46,6 +46,7 @@ func cert(r Record, _ string) Event {
 	e.Address = host.Value
 	e.Family = familyOf(r.get(familyNames...))
 	e.takeClaim(r)
+	e.widenToSighting(r)
 	if e.Claim == Attacks && e.isBarePort { // lists of attackers state the port that was attacked
 		e.Port = ""
 	}

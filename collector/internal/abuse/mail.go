@@ -27,8 +27,9 @@ type message struct {
 	texts       []text // in the order in which they were found
 	attachments int
 	isDiscarded bool
-	isSpam      bool
-	isGarbled   bool // see [email.Message]
+	doubt       error // why no report in it counts, nil for none
+	isGarbled   bool  // see [email.Message]
+	isStruck    bool  // see [email.Part]
 }
 
 // What mail counts against the limit, in bytes: each byte and each line that is searched, and the buffers of each part.
@@ -79,7 +80,7 @@ func (u *unpacker) openMessage(p part, mail *email.Message, n int) error {
 	if n > 1 {
 		p.place = fmt.Sprintf("%s, message %d", p.place, n)
 	}
-	p.message = &message{place: p.place, isDiscarded: mail.IsDiscarded(), isSpam: mail.IsSpam()}
+	p.message = &message{place: p.place, isDiscarded: mail.IsDiscarded(), doubt: doubtOf(mail)}
 	u.messages = append(u.messages, p.message)
 	if p.message.isDiscarded {
 		return nil
@@ -115,10 +116,15 @@ func (u *unpacker) openMail(p part, mail *email.Message) error {
 		p.around.note(caption, true)
 	}
 	p.isDisputed = p.isDisputed || mail.IsReply()
+	p.message.isStruck = p.message.isStruck || slices.ContainsFunc(mail.Parts, func(x email.Part) bool { return x.IsStruck })
+	isFeedback := mail.HasPart("message/feedback-report")
 	var texts []email.Part
 	for i, x := range mail.Parts {
 		// The first text may begin with the header of a mail that it complains of.
 		isAttachedMail := i > 0 && email.IsMail(x.Content[:min(len(x.Content), peekSize)])
+		if isSample := isAttachedMail && isFeedback; isSample { // its author is the spammer
+			continue
+		}
 		if x.IsText && !isAttachedMail {
 			texts = append(texts, x)
 		} else if err := u.openAttachment(p, x); err != nil {

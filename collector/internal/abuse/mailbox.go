@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+
+	"github.com/flowhound/flowhound/collector/internal/email"
 )
 
 // Each message of a mailbox is judged by itself, so that a bad one costs no other.
@@ -14,8 +16,21 @@ var ErrOrdinary = errors.New("ordinary mail, without a table or an attached repo
 var (
 	errDisputed = errors.New("a table in a reply or in a forwarded text, which may dispute it: if it is true, save the table as a file")
 	errGarbled  = errors.New("times without a zone, in a mail with text that cannot be decoded and may state it: add the zone, and save the report as a file")
+	errStruck   = errors.New("a table in a mail with text that is struck out: save the rows that still hold as a file")
+	errReturned = errors.New("a report in a bounce or an automatic reply, whose sender does not vouch for it: if it is true, save it as a file")
 	errSpam     = errors.New("a report that the spam filter has marked: if it is genuine, save it as a file, and let its reporter pass the filter")
 )
+
+// doubtOf returns why no report in a mail counts, nil if one does.
+func doubtOf(mail *email.Message) error {
+	switch {
+	case mail.IsSpam():
+		return errSpam
+	case mail.IsBounce(), mail.IsAutoReply():
+		return errReturned
+	}
+	return nil
+}
 
 // reportOfMessage returns what one message of a mailbox states.
 func (r *reader) reportOfMessage(m *message) Report {
@@ -36,6 +51,8 @@ func (r *reader) reportOfMessage(m *message) Report {
 			t.err = errLooseRows
 		case t.isInline && t.isDisputed && t.isAboutBots:
 			t.err = errDisputed
+		case t.isInline && m.isStruck && t.isAboutBots:
+			t.err = errStruck
 		case m.isGarbled && t.needsZone():
 			t.err = errGarbled
 		}
@@ -43,9 +60,9 @@ func (r *reader) reportOfMessage(m *message) Report {
 	}
 	report := r.reportOf(texts)
 	switch {
-	case m.isSpam && report.IsAboutBots:
-		return Report{Problem: (&document{place: m.place}).locate(errSpam)}
-	case m.isSpam, len(texts) == 0:
+	case m.doubt != nil && report.IsAboutBots:
+		return Report{Problem: (&document{place: m.place}).locate(m.doubt)}
+	case m.doubt != nil, len(texts) == 0:
 		return Report{Ordinary: 1}
 	}
 	return report

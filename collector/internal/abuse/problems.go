@@ -37,6 +37,8 @@ func (d *document) problem() error {
 		return errNoClaim
 	case d.mayBeAboutVictims():
 		return errVictims
+	case d.isAboutBots && !d.IsVouched && d.remarks.takeBack():
+		return errRetracted
 	case d.hasUnreadTime:
 		return errUnreadTime
 	}

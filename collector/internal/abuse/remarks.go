@@ -12,6 +12,13 @@ import (
 
 // A title, a comment, a last line, an outer object or the text of a mail may state the zone of the rows.
 
+// foreignZones are the words for a zone in other languages, and a place or a people beside the word for time.
+const foreignZones = `fuseau|zona horaria|\b[fh]uso (?:h?or)|strefa czasowa|tijdzone|tidszon|tidssone|aikavyöhyke|časov\pL+ pásm|часов\pL+ пояс|` +
+	`\b(?:heure|hor(?:a|ario|ário)|ora) (?:local|légale|legale|solare|oficial|peninsular|française|italiana|española|d'(?:été|hiver))|` +
+	`\b(?:heure|hor(?:a|ario|ário)|ora) (?:de|di|d[ao]) (?-i:\p{Lu}\p{Ll}+\s*(?:[.,;)]|$))|` +
+	`\bczas\pL* (?:polsk|lokaln)|\b(?:lokale?|nederlandse|belgische|deutscher?|schweizer|svensk|norsk|dansk) (?:tijd|tid|zeit)\b|` +
+	`(?:\bin |\bare |\()(?-i:\p{Lu}\p{Ll}+) time\b|(?:московск|местн|київськ)\pL+ (?:врем|час)|(?:北京|日本|台北|当地|現地)[时時][间間]|한국 ?시간`
+
 var (
 	// mention finds zones in a text, also those whose abbreviation is ambiguous.
 	mention = regexp.MustCompile(region + `|(?i:\b(?:UTC|GMT)(?: ?[+-] ?\d\d?(?::?\d\d)?)?\b|\b(?:CES?T|MES?Z|EES?T)\b)|` +
@@ -19,7 +26,7 @@ var (
 		`\b(?:WES?T|[ECMP][SD]T|A[ECW][SD]T|NZ[SD]T|MSK|[JKBIAH]ST|BRT|SGT|HKT|ICT|WIB|SAST)\b`)
 	// aboutZones finds words that speak of a zone.
 	aboutZones = regexp.MustCompile(`(?i)time.?zone|zeitzone|\btz\b|\btime(?:stamp)?s (?:are|in|UTC)\b|\bzeiten (?:sind|in)\b|` +
-		`ortszeit|sommerzeit|local.?time|(?:standard|summer|daylight|european|eastern|central|pacific) time`)
+		`ortszeit|sommerzeit|local.?time|(?:standard|summer|daylight|european|eastern|central|pacific) time|` + foreignZones)
 	// qualifier finds words that make a zone beside them another one.
 	qualifier   = regexp.MustCompile(`(?i)\b(?:not|nicht|local|ahead|behind|plus|minus|offset|hours?|stunden?)\b`)
 	clockInText = regexp.MustCompile(`(?:^|[^+\d-])\d\d?:\d\d`)
@@ -32,6 +39,8 @@ type remarks struct {
 	size   int
 	outer  *remarks     // of the archive or the mail around them, nil for none
 	said   *zoneRemarks // see [remarks.zones]
+
+	isRetraction *bool // see [remarks.takeBack]
 }
 
 type remark struct {

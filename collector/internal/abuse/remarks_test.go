@@ -34,6 +34,11 @@ func TestUnclearZoneRefusesTheFile(t *testing.T) {
 	wantUnread(t, "# Times are UTC\n"+localRow+"# Times are CEST\n", errZones)
 	wantUnread(t, "# Times are CEST\n"+eventReport("", "tcp", "zeus"), errZones)
 	wantUnread(t, "# All times are Dutch local time\n"+localRow, errUnclearZone)
+	for _, remark := range []string{"Horodatage : heure de Paris.", "Horario de Madrid", "Czas polski", "Everything is in Lisbon time", "время: московское время"} {
+		wantUnread(t, mailWith("\n"+remark, attachment("a.csv", localRow)), errUnclearZone)
+	}
+	wantRows(t, "# Event time and host; hora de detección\n"+localRow, "!list 192.0.2.10 12:00:00=zeus")
+	wantRows(t, "# Fuseau horaire : UTC+2\n"+localRow, "!list 192.0.2.10 10:00:00=zeus")
 	wantUnread(t, "# Times are two hours ahead of UTC\n"+localRow, errUnclearZone)
 	wantUnread(t, "ip,timestamp,malware,comment\n192.0.2.10,2026-09-30 12:00:00,zeus,time is CEST\n", errUnclearZone)
 	wantUnread(t, "# Exported at 2026-09-30 23:00 +0200\n"+localRow, errUnclearZone)

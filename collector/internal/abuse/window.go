@@ -1,6 +1,9 @@
 package abuse
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Some formats say only that an event lies between two times. The holder at either end may be another subscriber.
 
@@ -29,6 +32,24 @@ func timeWithin(start, end time.Time) (at string, margin uint16) {
 		margin = uint16(length / 2 / time.Second)
 	}
 	return middle.Format(time.RFC3339), margin
+}
+
+// widenToSighting makes a window of a time that is later than the last sighting in its record. Either that time is
+// the export's, or the sighting is of something else, such as the C2 server.
+func (e *Event) widenToSighting(r Record) {
+	lastSeen := r.get("lastseen")
+	if lastSeen == "" {
+		return
+	}
+	at, form := parseTime(e.Time)
+	seen, seenForm := parseTime(lastSeen)
+	if form < wallClock || seenForm != form || at.Sub(seen) <= sameMoment {
+		return
+	}
+	e.Time, e.margin = timeWithin(seen, at)
+	if form == wallClock {
+		e.Time = strings.TrimSuffix(e.Time, "Z")
+	}
 }
 
 // instantOf returns the time of a text that has a time of day and a zone, and the zero time for any other.

@@ -40,6 +40,7 @@ func (d *decoder) part(e entity, kind string, parameters map[string]string) Part
 
 	switch {
 	case isHTML(p.Content), isShown && p.Type == "text/html" && anyTag.Match(p.Content):
+		p.IsStruck = strikeOut.Match(p.Content)
 		p.Content = textOfHTML(p.Content)
 		p.IsText = true
 	case strings.EqualFold(parameters["format"], "flowed"):

@@ -13,6 +13,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/emersion/go-message/textproto"
@@ -50,12 +51,19 @@ type Part struct {
 	Content []byte
 	// IsText says that the part is written for people. Its content is plain text, in which quotes begin with ">".
 	IsText bool
+	// IsStruck says that its HTML strikes some text out, which the plain text does not show.
+	IsStruck bool
 	// Choice is the same for the parts of a multipart/alternative, which all say the same. It is 0 for other parts.
 	Choice int
 	// IsBroken says that the content cannot be decoded to its end.
 	IsBroken bool
 	// MayBeCut says that nothing but the end of the message ends the part.
 	MayBeCut bool
+}
+
+// HasPart reports whether a part claims one of some media types.
+func (m *Message) HasPart(types ...string) bool {
+	return slices.ContainsFunc(m.Parts, func(p Part) bool { return slices.Contains(types, p.Type) })
 }
 
 // entity is a message or a part, whose body is not decoded yet.

@@ -134,3 +134,23 @@ func (m *Message) IsReply() bool {
 	}
 	return m.Has("In-Reply-To") && !m.IsForward() // some programs also refer to what they forward
 }
+
+var (
+	mailerDaemon  = regexp.MustCompile(`(?i)\bmailer-daemon\b`)
+	autoReplyMark = regexp.MustCompile(`(?i)^\W*(?:auto\pL*[ -]?(?:reply|response|antwort)|out of (?:the )?office|abwesen|réponse auto|respuesta auto)`)
+)
+
+// IsBounce reports whether a mail server returns a mail (RFC 3464), or tells what became of it (RFC 8098).
+func (m *Message) IsBounce() bool {
+	if m.HasPart("message/delivery-status", "message/global-delivery-status", "message/disposition-notification") {
+		return true
+	}
+	return m.Has("X-Failed-Recipients") || mailerDaemon.MatchString(m.header.Get("From"))
+}
+
+// IsAutoReply reports whether a program has answered a mail (RFC 3834). Request Tracker also marks the first mail
+// of a ticket as auto-replied.
+func (m *Message) IsAutoReply() bool {
+	kind, _ := m.header.parameters("Auto-Submitted")
+	return kind == "auto-replied" && m.IsReply() || autoReplyMark.MatchString(m.Subject)
+}

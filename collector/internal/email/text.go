@@ -41,6 +41,7 @@ func unflowed(text []byte, deletesSpace bool) (joined []byte) {
 var (
 	htmlStart = regexp.MustCompile(`(?i)^\s*<(?:!doctype html|html|head|body|meta|div|p|pre|table)[\s>]`)
 	anyTag    = regexp.MustCompile(`(?i)</[a-z]+\d?>|<(?:br|p)\b|&#?\w+;`)
+	strikeOut = regexp.MustCompile(`(?i)<(?:s|del|strike)[\s>]|line-through`)
 )
 
 // isHTML reports whether a text is HTML, whatever its type.
