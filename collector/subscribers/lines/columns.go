@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
@@ -109,6 +110,16 @@ func (c *column) mostly(fits func(cell string) bool) bool {
 	return 2*fitting > len(c.sample)
 }
 
+// hasCell reports whether any cell of a column fits, also beyond its sample.
+func (l *layout) hasCell(c *column, fits func(cell string) bool) bool {
+	for r := range l.records {
+		if fits(r.cell(c.index)) {
+			return true
+		}
+	}
+	return false
+}
+
 // mentions reports whether the title contains one of some words.
 func (c *column) mentions(words ...string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(c.key, word) })
@@ -123,7 +134,7 @@ func (c *column) endsIn(word string) bool {
 // isFilled is false for a cell that states no limit.
 func isFilled(cell string) bool {
 	const longestWord = len("unlimited")
-	if strings.HasPrefix(cell, "0000-00-00") { // MySQL's empty date
+	if slices.Contains(emptyDates, cell[:min(len(cell), len(time.DateOnly))]) {
 		return false
 	}
 	if len(cell) > longestWord {
@@ -131,5 +142,8 @@ func isFilled(cell string) bool {
 	}
 	return !isPlaceholder(cell) && !slices.Contains(noLimits, strings.ToLower(cell))
 }
+
+// emptyDates are what databases and programs write for none.
+var emptyDates = []string{"0000-00-00", "0001-01-01", "1899-12-30", "1900-01-01", "1970-01-01"}
 
 var noLimits = []string{"0", "never", "open", "active", "online", "infinity", "unlimited", "all", "any", "*"}

@@ -137,6 +137,26 @@ func TestLostEnd(t *testing.T) {
 		"alice 100.64.0.1 06:00(12:00); bob 100.64.0.1 09:00(12:00)", "")
 }
 
+func TestEndThatAScriptWrote(t *testing.T) {
+	const row = "username,ip,acctstarttime (UTC),acctupdatetime,acctstoptime (UTC),acctsessiontime,acctterminatecause\n" +
+		"alice,198.51.100.1,2026-12-17 01:00,2026-12-17 02:00,2026-12-17 09:00,"
+	for cells, end := range map[string]string{"28800,User-Request": "09:00", "0,": "09:00", "28800,Stale-Session": "02:00", "7200,": "03:00"} {
+		wantTable(t, row+cells+"\n", "alice 198.51.100.1 01:00("+end+")"+end, "")
+	}
+}
+
+// However most rows say that they have no end, the others keep theirs.
+func TestFewEnds(t *testing.T) {
+	for never, until := range map[string]string{"indefinite": "", "1970-01-01 00:00:00": "", "9999-12-31T23:59:59Z": " ()9999-12-31T23:59"} {
+		file := "name,ip,valid_to\n" + strings.Repeat("alice,198.51.100.1,"+never+"\n", 200) + "bob,198.51.100.2,2026-12-17T06:00Z\n"
+		rows, err := ReadTable(strings.NewReader(file), written)
+		want := "alice 198.51.100.1" + until + "; bob 198.51.100.2 ()06:00"
+		if got := show(rows); !strings.HasSuffix(got, want) || err != nil {
+			t.Errorf("%s: got %.200s and %v, want %s", never, got, err, want)
+		}
+	}
+}
+
 func TestLostEndInAnotherFile(t *testing.T) {
 	read := func(row string) []subscribers.Row {
 		rows, _ := ReadTable(strings.NewReader("name,ip,start,end\n"+row), written)
@@ -194,6 +214,7 @@ func TestOtherColumns(t *testing.T) {
 		{"phone,vlan range,contract,term", "1712345678,2000-2099,2024-5678,2023-2025", "1812345678,2100-2199,2024-6001,2024-2026"},
 		{"from,to", "web,billing", "shop,billing"},
 		{"nat_ip", "203.0.113.1", "203.0.113.2"},
+		{"plan", "Start", "Start"},
 		{"slot,quota", "1,2048", "1,1024"},
 		{"start,active", "auto,0", "manual,1"},
 	} {
@@ -213,6 +234,7 @@ func TestOtherColumns(t *testing.T) {
 		{"first port,last port", "1024.0,2047.0", `"2,048","3,071"`},
 		{"start,end", "1024,2047", "2048,3071"},
 		{"psid", "3", "4"},
+		{"event,start", "ALLOC,2026-12-16T10:00Z", "PORT_BLOCK_RELEASE,2026-12-16T11:00Z"},
 		{"step,ports", "8,1024-2047", "8,1025-2048"},
 	} {
 		text := file(refused[0], refused[1], refused[2])

@@ -2,6 +2,7 @@ package lines
 
 import (
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/flowhound/flowhound/collector/internal/abuse"
@@ -34,8 +35,25 @@ func (t timeColumns) parse(r *record) (tenure, error) {
 	if errUpdate != nil {
 		held.updated = held.from
 	}
+	if !held.from.IsZero() && !held.until.IsZero() {
+		held.until = t.provenEnd(r, held)
+	}
 	held.lacksZone = start.HasClock && !start.HasZone || end.HasClock && !end.HasZone
 	return held, nil
+}
+
+// provenEnd returns the end of a session, unless a script has closed it long after its router fell silent.
+func (t timeColumns) provenEnd(r *record, held tenure) time.Time {
+	lastHeard := between(held.from, held.updated, held.until)
+	if strings.Contains(strings.ToLower(r.cell(t.cause)), "stale") {
+		return lastHeard
+	}
+	seconds := number(r.cell(t.length))
+	counted := held.from.Add(time.Duration(seconds) * time.Second)
+	if seconds > 0 && held.until.Sub(counted) > clockSkew {
+		return between(lastHeard, counted, held.until)
+	}
+	return held.until
 }
 
 // spanOf returns a span around the times in some cells, so that all of them limit the row.
@@ -43,7 +61,7 @@ func spanOf(r *record, columns []timeColumn) (all abuse.Span, err error) {
 	all.HasZone = true
 	for _, c := range columns {
 		cell := r.cell(c.index)
-		if !isFilled(cell) {
+		if !isFilled(cell) || c.isOfWords && !digits.MatchString(cell) {
 			continue
 		}
 		span, ok := abuse.SpanOf(cell, c.zone)

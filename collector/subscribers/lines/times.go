@@ -23,7 +23,9 @@ var (
 	// serial matches a date that a spreadsheet has saved as its number.
 	serial = regexp.MustCompile(`^[345]\d{4}(?:[.,]\d+)?$`)
 	// sureTitles count even if their cells do not look like times.
-	sureTitles = []string{"start", "starttime", "startdate", "acctstarttime", "end", "endtime", "enddate", "acctstoptime", "stop", "stoptime", "until"}
+	sureTitles = append([]string{"start", "starttime", "startdate", "acctstarttime", "enddate", "until"}, stopTitles...)
+	// stopTitles are those of a session's end, where an unknown word must not pass for none.
+	stopTitles = []string{"end", "endtime", "acctstoptime", "stop", "stoptime"}
 
 	// updateWords are those of the last time at which a session was open.
 	updateWords = []string{"acctupdate", "lastupdate", "lastseen", "interim"}
@@ -45,10 +47,16 @@ var (
 type timeColumn struct {
 	index int
 	zone  *time.Location // from its title; nil for none
+	// isOfWords says that most cells have a word in place of a time, such as "indefinite". Those limit nothing.
+	isOfWords bool
 }
 
 // timeColumns say where a row has its times. Of several starts the latest counts, and of several ends the earliest.
-type timeColumns struct{ starts, ends, updates []timeColumn }
+type timeColumns struct {
+	starts, ends, updates []timeColumn
+	// length and cause are RADIUS's Acct-Session-Time and Acct-Terminate-Cause. They count only beside an end.
+	length, cause int
+}
 
 // findTimes chooses the columns with the times of a row, and refuses those whose times may limit it in an unknown way.
 func (l *layout) findTimes(columns []*column) {
@@ -58,12 +66,14 @@ func (l *layout) findTimes(columns []*column) {
 	for _, c := range columns {
 		title, zone := abuse.CutZone(c.title)
 		key := lettersOf(strings.ToLower(title))
-		found := timeColumn{c.index, zone}
-		hasSerials := c.mostly(serial.MatchString) && (startTitle.MatchString(key) || endTitle.MatchString(key))
-		isOfWords := startTitle.MatchString(key) && len(c.sample) > 0 && !c.mostly(digits.MatchString) // such as "auto"
-		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() && !isOfWords || hasSerials
+		found := timeColumn{index: c.index, zone: zone}
+		found.isOfWords = len(c.sample) > 0 && !c.mostly(digits.MatchString) && !slices.Contains(stopTitles, key)
+		isLimit := startTitle.MatchString(key) || endTitle.MatchString(key)
+		hasSerials := isLimit && c.mostly(serial.MatchString)
+		isSure := slices.Contains(sureTitles, key) && !c.hasAddresses() && !found.isOfWords || hasSerials
+		hasTimes := isSure || c.mostly(abuse.LooksLikeTime) || isLimit && l.hasCell(c, abuse.LooksLikeTime)
 		switch {
-		case l.ports.has(c), !isSure && !c.mostly(abuse.LooksLikeTime):
+		case l.ports.has(c), !hasTimes:
 		case endTitle.MatchString(key):
 			t.ends, known = append(t.ends, found), append(known, c)
 		case startTitle.MatchString(key):
@@ -80,6 +90,13 @@ func (l *layout) findTimes(columns []*column) {
 	if len(t.starts) == 0 && len(t.ends) > 0 {
 		t.starts = created
 	}
+	for i := range t.updates {
+		if len(t.starts) > 0 && t.updates[i].zone == nil {
+			t.updates[i].zone = t.starts[0].zone
+		}
+	}
+	t.length, t.cause = columnOf(l.titles, lengthTitles), columnOf(l.titles, causeTitles)
+	l.refuseEvents(columns)
 	l.refuseTimes(unknown, known)
 	l.refuseDurations(columns)
 }
@@ -145,6 +162,21 @@ func (l *layout) refuseDurations(columns []*column) {
 	for _, c := range columns {
 		if c.mentions(durationWords...) && len(c.sample) > 0 {
 			l.refuse(c, `says how long a row lasts: want a column "end" instead`)
+		}
+	}
+}
+
+// The cells by which a log says what happened.
+var (
+	anyEvent = regexp.MustCompile(`(?i)(?:^|_)(?:(?:de)?alloc(?:ate)?|release|free|start|stop|interim-update|create|delete|log(?:in|out))$`)
+	endEvent = regexp.MustCompile(`(?i)(?:^|_)(?:dealloc(?:ate)?|release|free|stop|delete|logout)$`)
+)
+
+// refuseEvents refuses a log, whose rows give an address back as often as they give it out.
+func (l *layout) refuseEvents(columns []*column) {
+	for _, c := range columns {
+		if c.mostly(anyEvent.MatchString) && l.hasCell(c, endEvent.MatchString) {
+			l.refuse(c, `has the events of a log: want one row for each holder, with the columns "start" and "end"`)
 		}
 	}
 }

@@ -34,6 +34,8 @@ var (
 	sessionTitles = []string{"valid lifetime", "acct start time", "acct stop time", "acct session id", "session id", "lease time"}
 	statusTitles  = []string{"status", "state", "service status"}
 	nasTitles     = []string{"nas", "nas ip address", "nas ip", "nas identifier", "nas id", "bng", "bras", "router"}
+	lengthTitles  = []string{"acct session time", "session time"}
+	causeTitles   = []string{"acct terminate cause", "terminate cause"}
 	onTitles      = []string{"enabled", "active", "is enabled", "is active", "in use"}
 	offTitles     = []string{"disabled", "deleted", "inactive", "is disabled", "is deleted", "released", "archived"}
 )
