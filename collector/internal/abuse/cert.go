@@ -59,7 +59,7 @@ func cert(r Record, _ string) Event {
 		e.Claim = Unstated
 		e.Type = notUnderstood
 	}
-	e.IsDoubted = r.hasLowConfidence() || r.hasUnknownStatus()
+	e.IsDoubted = r.hasLowConfidence() || r.hasUnknownStatus() || e.Claim >= Infected && r.hasRetractingNote()
 	return e
 }
 

@@ -105,9 +105,12 @@ func isRuler(line string) bool { return strings.Trim(line, "-=+|:_ \t\r\n") == "
 // remainder matches the beginning of a line that begins no sentence, such as "panel", "PM" or "+0200".
 var remainder = regexp.MustCompile(`^(?:[\p{Ll}\d+(]|\p{Lu}[\p{Lu}\d&]+\b)`)
 
+// rowCount matches the last line of a table from psql.
+var rowCount = regexp.MustCompile(`^\(\d+ rows?\)`)
+
 // isWrapped reports whether a mail program has moved the end of a row's last cell to the line below.
 func isWrapped(row, below string, separator byte) bool {
 	const shortestWrapped = 60 // programs wrap at 72 to 80 columns
 	next := firstLine(below)
-	return len(row) > shortestWrapped && strings.IndexByte(next, separator) < 0 && remainder.MatchString(next)
+	return len(row) > shortestWrapped && strings.IndexByte(next, separator) < 0 && remainder.MatchString(next) && !rowCount.MatchString(next)
 }

@@ -141,11 +141,17 @@ func (s *sieve) takeProse(line string) {
 	s.hasLooseRows = s.hasLooseRows || isLooseRow(line)
 }
 
+var wideGap = regexp.MustCompile(`  +`)
+
 // isLooseRow reports whether a line has an address and a time, each in a cell of its own.
 func isLooseRow(line string) bool {
-	separator := cells.Separator(line)
-	if separator == 0 || !hasAddress(line) {
+	if !hasAddress(line) {
 		return false
+	}
+	separator := cells.Separator(line)
+	if separator == 0 { // its columns may be aligned
+		line = wideGap.ReplaceAllString(line, "\t")
+		separator = '\t'
 	}
 	row, _ := cells.Split(line, separator)
 	isTime := func(c cells.Cell) bool {

@@ -65,6 +65,9 @@ func TestProseBesideATableNeverAccuses(t *testing.T) {
 	wrapped := "ip,timestamp,hostname,type\n192.0.2.10,2026-09-30 12:00:00,a-long-name.customers.isp.example,botnet\npanel\n"
 	wantUnread(t, plainMail("Subject: Bots", wrapped), errLooseRows)
 
+	wantUnread(t, plainMail("Subject: Bots", "IP          Time                 Malware\n192.0.2.10  2026-09-30 12:00:00  zeus\n"), errLooseRows)
+	f("ip | timestamp | malware\n---+---+---\n      192.0.2.10      |      2026-09-30 12:00:00+00      | zeus\n(1 row)\n", utcRow)
+
 	r := read(t, "mail", plainMail("Subject: Bots", localRow+"These are clean:\n203.0.113.1,2026-09-30 12:00:00,zeus\n"))
 	if show(r) != utcRow || !errors.Is(r.Problem, errLooseRows) {
 		t.Errorf("rows below a sentence: got %s, %v", show(r), r.Problem)

@@ -62,6 +62,9 @@ func intelMQ(r Record, _ string) Event {
 	} else {
 		e.takeClassification(r)
 	}
+	if hasOnlyFetchTime := e.Time == "" && r.get("timeobservation") != ""; hasOnlyFetchTime && e.Claim >= Infected {
+		e.Time = vagueTime
+	}
 	e.isSite = r.get("sourceip") == "" && e.Address != ""
 	return e
 }

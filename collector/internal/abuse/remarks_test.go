@@ -39,6 +39,7 @@ func TestUnclearZoneRefusesTheFile(t *testing.T) {
 	}
 	wantRows(t, "# Event time and host; hora de detección\n"+localRow, "!list 192.0.2.10 12:00:00=zeus")
 	wantRows(t, "# Fuseau horaire : UTC+2\n"+localRow, "!list 192.0.2.10 10:00:00=zeus")
+	wantRows(t, plainMail("Subject: Bots", localRow+"\n* Tijden in CEST (UTC+2).\n"), "!list 192.0.2.10 10:00:00=zeus")
 	wantUnread(t, "# Times are two hours ahead of UTC\n"+localRow, errUnclearZone)
 	wantUnread(t, "ip,timestamp,malware,comment\n192.0.2.10,2026-09-30 12:00:00,zeus,time is CEST\n", errUnclearZone)
 	wantUnread(t, "# Exported at 2026-09-30 23:00 +0200\n"+localRow, errUnclearZone)

@@ -17,6 +17,8 @@ var (
 		`\b(?:sent|reported|listed|included) (?:\pL+ ){0,2}(?:in error|by mistake)|\b(?:wrongly|mistakenly|erroneously) (?:sent|reported|listed)|` +
 		`\b(?:not|no longer) (?:infected|compromised)|\bis (?:only |just )?(?:a test|an exercise|a drill)\b|` +
 		`\b(?:allow|white)[ -]?list (?:our|these|the following) (?:\pL+ )?(?:scanner|probe|sensor|host|IP)|` +
+		`\bfound (?:to be )?clean\b|(?-i:EXERCISE)|\bcyber[ -]?exercise|\bfictitious|` +
+		`(?:nicht|nicht mehr) infiziert|\bpas infect|\bn[oã]o? est\pL+ infectad|\bnon \pL+ infett|\bniet (?:besmet|geïnfecteerd)|` +
 		`fehlalarm|falschmeldung|entwarnung|widerruf|irrtümlich|faux positif|fals[oi]s? positiv|vals[e -]*positie|fałszyw\pL+ alarm`)
 	// hedge finds the words of a standing note, such as "if this is a false positive, tell us".
 	hedge = regexp.MustCompile(`(?i)\b(?:if|unless|should|may|might|can|cannot|could|case|possib\pL+|likely|some|sometimes|occasional\pL*|rare\pL*|few|low|rate|avoid|reduce|without|` +
@@ -50,4 +52,9 @@ func (r *remarks) sentences() (all []string) {
 
 func isRetraction(sentence string) bool {
 	return retraction.MatchString(sentence) && !hedge.MatchString(sentence)
+}
+
+// hasRetractingNote reports whether a note in the record itself takes it back.
+func (r Record) hasRetractingNote() bool {
+	return slices.ContainsFunc(r, func(f Field) bool { return slices.Contains(noteNames, f.Key) && isRetraction(f.Value) })
 }

@@ -11,6 +11,7 @@ func TestRetractionAccusesNobody(t *testing.T) {
 	for _, words := range []string{
 		"These were false\npositives. If you have questions, call us.", "Please disregard the list below.", "We hereby withdraw our report.",
 		"The hosts were reported to you in error.", "Entwarnung", "Please allowlist our scanners:", "This is only a test.",
+		"Checked and found clean", "*** EXERCISE ***", "Estas últimas no están infectadas.",
 	} {
 		wantUnread(t, mailWith("\n"+words, table), errRetracted)
 		wantUnread(t, plainMail("Subject: Bots", words+"\n\n"+zonedReport), errRetracted)
@@ -21,6 +22,10 @@ func TestRetractionAccusesNobody(t *testing.T) {
 	if r := read(t, "false_positives.csv", zonedReport); len(r.Rows) > 0 || !errors.Is(r.Problem, errRetracted) {
 		t.Errorf("in the name: got %s, %v", show(r), r.Problem)
 	}
+}
+
+func TestNoteTakesItsRowBack(t *testing.T) {
+	wantRows(t, "ip,malware,remarks\n192.0.2.10,zeus,confirmed\n192.0.2.11,zeus,\"a sandbox, not infected\"\n", "!list 192.0.2.10=zeus, list 192.0.2.11=zeus")
 }
 
 func TestStandingNoteIsNoRetraction(t *testing.T) {
@@ -61,19 +66,4 @@ func TestSampleOfSpamIsNoReport(t *testing.T) {
 	const feedback = "Content-Type: message/feedback-report\n\nFeedback-Type: abuse"
 	sample := "Content-Type: message/rfc822\n\n" + plainMail("Subject: Offer", "ip,malware\n203.0.113.1,zeus\n")
 	wantRows(t, mailWith("\nSpam", feedback, attachment("a.csv", zonedReport), sample), utcRow)
-}
-
-func TestTimeAfterTheLastSightingIsAWindow(t *testing.T) {
-	const header = "ip,timestamp,last_seen,malware\n192.0.2.10,"
-	for times, want := range map[string]Row{
-		"2026-09-30T12:00:00Z,2026-09-30T11:59:30Z": {Time: 1790769600},
-		"2026-09-30T12:00:00Z,2026-09-30T11:40:00Z": {Time: 1790769000, Margin: 600},
-		"2026-09-30 14:00:00,2026-09-30 13:40:00":   {Time: 1790769000, Margin: 600},
-		"2026-09-30T12:00:00Z,2026-09-30T06:00:00Z": {Time: 1790726400, IsDate: true},
-	} {
-		r := read(t, "report", "# Times are CEST\n"+header+times+",zeus\n")
-		if len(r.Rows) != 1 || r.Rows[0].Time != want.Time || r.Rows[0].Margin != want.Margin || r.Rows[0].IsDate != want.IsDate {
-			t.Errorf("%s: got %+v, %v", times, r.Rows, r.Problem)
-		}
-	}
 }

@@ -32,3 +32,23 @@ func TestEventTimes(t *testing.T) {
 		}
 	}
 }
+
+func TestEventWithoutItsTimeCostsNoOther(t *testing.T) {
+	const event = `{"source.ip": "192.0.2.10", "classification.type": "infected-system", "time.observation": "2026-09-30T17:00:00Z"`
+	wantRows(t, event+"}\n"+event+`, "time.source": "2026-09-30T12:00:00Z"}`+"\n", "!infected-system 192.0.2.10 12:00:00, 1 bad")
+}
+
+func TestTimeAfterTheLastSightingIsAWindow(t *testing.T) {
+	const header = "ip,timestamp,last_seen,malware\n192.0.2.10,"
+	for times, want := range map[string]Row{
+		"2026-09-30T12:00:00Z,2026-09-30T11:59:30Z": {Time: 1790769600},
+		"2026-09-30T12:00:00Z,2026-09-30T11:40:00Z": {Time: 1790769000, Margin: 600},
+		"2026-09-30 14:00:00,2026-09-30 13:40:00":   {Time: 1790769000, Margin: 600},
+		"2026-09-30T12:00:00Z,2026-09-30T06:00:00Z": {Time: 1790726400, IsDate: true},
+	} {
+		r := read(t, "report", "# Times are CEST\n"+header+times+",zeus\n")
+		if len(r.Rows) != 1 || r.Rows[0].Time != want.Time || r.Rows[0].Margin != want.Margin || r.Rows[0].IsDate != want.IsDate {
+			t.Errorf("%s: got %+v, %v", times, r.Rows, r.Problem)
+		}
+	}
+}
