@@ -11,17 +11,18 @@ import (
 )
 
 // keepsLines says why a file is not applied: an export that has failed looks the same.
-const keepsLines = "the file of static lines has none, so the earlier ones stay in force: to end them, remove collector.subscribers.lines"
+const keepsLines = "the table of holders is empty, so its earlier rows stay in force: to end them, remove collector.subscribers.lines"
 
 // staticLines are what the file of static lines has.
 type staticLines struct {
-	path   string // empty if none is configured
-	rows   []subscribers.Row
-	faults *subscribers.Faults // nil if all rows are good
+	path    string // empty if none is configured
+	written time.Time
+	rows    []subscribers.Row
+	faults  *subscribers.Faults // nil if all rows are good
 }
 
 func (s Subscribers) readLines(now time.Time) (staticLines, error) {
-	static := staticLines{path: s.Lines}
+	static := staticLines{path: s.Lines, written: now}
 	if s.Lines == "" {
 		return static, nil
 	}
@@ -30,7 +31,8 @@ func (s Subscribers) readLines(now time.Time) (staticLines, error) {
 		return static, fmt.Errorf("subscribers.lines: %w", err)
 	}
 	defer f.Close()
-	static.rows, err = lines.ReadTable(f, lines.Written(f, now))
+	static.written = lines.Written(f, now)
+	static.rows, err = lines.ReadTable(f, static.written)
 	if err != nil && !errors.As(err, &static.faults) {
 		return static, fmt.Errorf("subscribers.lines: %s: %w", s.Lines, err)
 	}
@@ -77,7 +79,7 @@ func (h *holders) useLines(static staticLines) {
 	if keeps {
 		h.logger.Warn(keepsLines, "path", static.path)
 	} else {
-		h.SetRows(static.rows, h.now())
+		h.SetRows(static.rows, static.written, h.now())
 	}
 
 	h.mu.Lock()

@@ -53,12 +53,13 @@ func (t *Table) SetLines(lines []Line, now time.Time) {
 	for i, line := range lines {
 		rows[i].Line = line
 	}
-	t.SetRows(rows, now)
+	t.SetRows(rows, now, now)
 }
 
 // SetRows makes some rows the table of holders. Those without a start are proven from now on, and the first
 // ones of a table are assumed since ever. A row that is no longer there keeps its past, unless another contradicts it.
-func (t *Table) SetRows(all []Row, now time.Time) {
+// written is when the table last changed.
+func (t *Table) SetRows(all []Row, written, now time.Time) {
 	at := secondOf(now)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -76,7 +77,7 @@ func (t *Table) SetRows(all []Row, now time.Time) {
 			delete(isNew, row.listing)
 			t.renew(ref, row, at)
 		} else {
-			t.unlist(ref, at)
+			t.unlist(ref, secondOf(written), at)
 			gone[ref] = true
 		}
 	}
@@ -213,11 +214,14 @@ func (row *listed) date(l *lease, now second) {
 	l.origin, l.sure = row.from, row.seen
 }
 
-// unlist ends a lease whose row is gone: a session with its proof, and any other now.
-func (t *Table) unlist(ref leaseRef, now second) {
+// unlist ends a lease whose row is gone: a session with its proof, and a line now. A NAT may have given a port block
+// away as soon as the table was written.
+func (t *Table) unlist(ref leaseRef, written, now second) {
 	l := &t.all[ref]
 	switch {
 	case l.flags&ended != 0:
+	case l.isFixed() && l.isPorts():
+		t.end(ref, written)
 	case l.isFixed():
 		t.end(ref, now)
 	default:

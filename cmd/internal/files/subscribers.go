@@ -65,7 +65,7 @@ func (f *graphFlags) readSubscribers(notes io.Writer) (a accounts, missing, err 
 	if missing != nil {
 		missing = fmt.Errorf("not applied: %w", missing)
 	}
-	a.table.SetRows(a.lines, time.Time{})
+	a.table.SetRows(a.lines, time.Time{}, time.Time{})
 	if refused := a.table.Refused(); refused > 0 {
 		return accounts{}, nil, fmt.Errorf("subscribers: no room for %d sessions and leases: analyse a shorter period", refused)
 	}
@@ -277,7 +277,7 @@ func (a *accounts) keepOnlyLines() bool {
 		holdInAnyZone(&a.lines[i])
 	}
 	a.table.Clear()
-	a.table.SetRows(a.lines, time.Time{})
+	a.table.SetRows(a.lines, time.Time{}, time.Time{})
 	a.lastRecord, a.lastRow = time.Time{}, time.Time{}
 	a.isTimed, a.isZoneless, a.isWithheld = false, true, wasTimed
 	return wasTimed

@@ -88,6 +88,16 @@ func TestPortBlocks(t *testing.T) {
 	}
 }
 
+func TestCutRow(t *testing.T) {
+	const file, first = "public,ports,name\n203.0.113.1,1024-2047,user1\n203.0.113.1,2048-3071,", "user1 203.0.113.1:1024-2047"
+	wantTable(t, file+"user1", first, "line 3: the row may be cut")
+	wantTable(t, file+"user1\n", first+"; user1 203.0.113.1:2048-3071", "")
+	wantTable(t, file+"user12", first+"; user12 203.0.113.1:2048-3071", "")
+	const session = "name,ip,start,end\nalice,198.51.100.1,2026-12-17T06:00Z"
+	wantTable(t, session, "", "line 2: the row may be cut")
+	wantTable(t, session+",", "alice 198.51.100.1 06:00(12:00)", "")
+}
+
 func TestOneInsideAddressInTwoVRFs(t *testing.T) {
 	wantTable(t, "name,inside,public,ports\nalice,100.64.0.1,203.0.113.1,1024-2047\nbob,100.64.0.1,203.0.113.2,1024-2047\n",
 		"alice 203.0.113.1:1024-2047; bob 203.0.113.2:1024-2047", "the prefixes overlap")
@@ -286,7 +296,7 @@ func BenchmarkFixedTable(b *testing.B) {
 			for b.Loop() {
 				rows, err := ReadTable(strings.NewReader(string(file)), written)
 				table := subscribers.New(pseudonym.Namer{}, 64)
-				table.SetRows(rows, written)
+				table.SetRows(rows, written, written)
 				if err != nil || table.Size() != 2*n {
 					b.Fatalf("got %d leases and %v", table.Size(), err)
 				}

@@ -31,7 +31,12 @@ type row struct {
 func (l *layout) readRows(faults *subscribers.Faults) []*row {
 	l.reportRefusals(faults)
 	var rows []*row
+	unended := l.unendedLine()
 	for r := range l.records {
+		if r.number == unended && l.mayBeCut(r) {
+			faults.Add(fmt.Errorf("line %d: %w", r.number, errCut))
+			continue
+		}
 		more, err := l.parse(r)
 		if err != nil {
 			faults.Add(fmt.Errorf("line %d: %w", r.number, err))
