@@ -65,6 +65,9 @@ func checkStart(cmd *cobra.Command, cfg app.Config, output cli.Format, all bool)
 	var obstacles []error
 	if cfg.File != "" {
 		obstacles = append(cfg.Obstacles(), cfg.IdleSettings()...)
+		for _, warning := range cfg.Collector.Subscribers.LineWarnings() {
+			obstacles = append(obstacles, errors.New(warning))
+		}
 	}
 	printWarnings(cmd, obstacles...)
 	switch {
