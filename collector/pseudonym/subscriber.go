@@ -5,7 +5,9 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"fmt"
+	"hash"
 	"strconv"
+	"sync"
 
 	"github.com/flowhound/flowhound/internal/flow"
 )
@@ -22,10 +24,23 @@ func (k *Keys) Namer() Namer {
 
 // Subscriber returns what stands for a subscriber in place of its addresses, see [flow.Addr.IsSubscriber].
 func (n Namer) Subscriber(name string) flow.Addr {
-	mac := hmac.New(sha256.New, n.key[:])
+	mac, _ := idleMACs.Get().(*namerMAC)
+	if mac == nil || mac.of != n {
+		mac = &namerMAC{Hash: hmac.New(sha256.New, n.key[:]), of: n}
+	}
+	defer idleMACs.Put(mac)
+	mac.Reset()
 	mac.Write([]byte(name))
 	return flow.SubscriberAddr([flow.SubscriberHashSize]byte(mac.Sum(nil)))
 }
+
+// namerMAC is the HMAC of a namer. Making one costs more than a name does.
+type namerMAC struct {
+	hash.Hash
+	of Namer
+}
+
+var idleMACs sync.Pool
 
 // Cipher returns AES-GCM with random nonces for stored names, or [ErrNoGeneration]. Erasing generation g
 // makes all that it sealed unreadable.
