@@ -2,9 +2,11 @@ package subscribers
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
+	"github.com/flowhound/flowhound/internal/memory"
 )
 
 // Row is one of the operator's table of holders: a [Line], and what limits it.
@@ -60,6 +62,7 @@ func (t *Table) SetLines(lines []Line, now time.Time) {
 // ones of a table are assumed since ever. A row that is no longer there keeps its past, unless another contradicts it.
 // written is when the table last changed.
 func (t *Table) SetRows(all []Row, written, now time.Time) {
+	defer memory.Burst()()
 	at := secondOf(now)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -81,7 +84,7 @@ func (t *Table) SetRows(all []Row, written, now time.Time) {
 			gone[ref] = true
 		}
 	}
-	t.all, t.holders = withRoom(t.all, len(isNew)), withRoom(t.holders, len(isNew))
+	t.reserveFor(isNew)
 	for i := range rows { // in their order, so that each run builds the same table
 		row := &rows[i]
 		if isNew[row.listing] != row {
@@ -94,6 +97,17 @@ func (t *Table) SetRows(all []Row, written, now time.Time) {
 		t.addRow(row, since, at, gone)
 	}
 	t.doubtOpenRows()
+}
+
+// reserveFor makes room for some rows at once. [leases.reserve] would copy a large table dozens of times.
+func (ls *leases) reserveFor(rows map[listing]*listed) {
+	text := 0
+	for row := range rows {
+		text += 1 + len(row.name)
+	}
+	ls.all = slices.Grow(ls.all, len(rows))
+	ls.holders = slices.Grow(ls.holders, len(rows))
+	ls.text = slices.Grow(ls.text, text)
 }
 
 // doubtOpenRows marks each open session whose place another holder has got since, by any source. Its end is lost,

@@ -17,6 +17,8 @@ const (
 	peakLasts = time.Hour
 	// leastGarbage keeps a small heap from being collected all the time, in bytes.
 	leastGarbage = 8 << 20
+	// burstGarbage takes its place during a [Burst].
+	burstGarbage = 64 << 20
 )
 
 // pacer sets Go's memory limit after each collection.
@@ -37,6 +39,15 @@ func Pace(percent int) {
 	p := &pacer{percent: uint64(percent), most: Most(), began: time.Now()}
 	pacing.Store(p)
 	p.pace()
+}
+
+var bursts atomic.Int32
+
+// Burst allows more garbage on a small heap, from the next collection until end is called. It is for work that
+// builds many small objects at once, which each collection would scan again.
+func Burst() (end func()) {
+	bursts.Add(1)
+	return func() { bursts.Add(-1) }
 }
 
 // Most returns the size of the process at which garbage must be collected whatever that costs, in bytes: what
@@ -71,7 +82,7 @@ func (p *pacer) limit(live, overhead uint64, now time.Time) uint64 {
 	}
 	p.peak = max(p.peak, live)
 	largest := max(p.peak, p.former)
-	heap := largest + max(largest*p.percent/100, leastGarbage)
+	heap := largest + max(largest*p.percent/100, leastGarbage, uint64(bursts.Load())*burstGarbage)
 	return min(overhead+heap, p.most)
 }
 

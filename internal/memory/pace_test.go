@@ -20,6 +20,9 @@ func TestLimitFollowsThePeak(t *testing.T) {
 			t.Errorf("%d MB after %v: got a heap of %v MB, want %d", live, at, heap, wantHeap)
 		}
 	}
+	end := Burst()
+	f(0, 10, 74)
+	end()
 	f(0, 10, 18)
 	f(time.Minute, 1000, 1100)
 	f(2*time.Minute, 600, 1100)

@@ -29,7 +29,7 @@ func (r *record) cell(column int) string {
 	return r.cells[column]
 }
 
-// records yields the rows of the body, except empty ones and comments.
+// records yields the rows of the body, except empty ones and comments. Each is valid until the next.
 func (l *layout) records(yield func(*record) bool) {
 	start := l.body
 	reader := newReader(start.rest, l.separator)
@@ -121,6 +121,7 @@ func newReader(text string, separator rune) *csv.Reader {
 	r.Comma = separator
 	r.Comment = '#'
 	r.FieldsPerRecord = -1
+	r.ReuseRecord = true
 	r.TrimLeadingSpace = separator != '\t' // it would swallow empty cells
 	return r
 }

@@ -19,11 +19,10 @@ var ErrLimits = errors.New("until then, such rows name nobody")
 
 // column is one that has neither the name nor an address of a row.
 type column struct {
-	index   int
-	title   string   // as it is written
-	key     string   // see [lettersOf]
-	sample  []string // its first filled cells
-	hasGaps bool     // some cells are not filled
+	index  int
+	title  string   // as it is written
+	key    string   // see [lettersOf]
+	sample []string // its first filled cells
 }
 
 // refusal says why a column can be neither used nor ignored.
@@ -86,14 +85,15 @@ func (l *layout) otherColumns(titles []string) (columns []*column) {
 			columns = append(columns, &column{index: i, title: title, key: lettersOf(strings.ToLower(title))})
 		}
 	}
+	hasRoom := func(c *column) bool { return len(c.sample) < sampleSize }
 	for r := range l.records {
 		for _, c := range columns {
-			switch cell := r.cell(c.index); {
-			case !isFilled(cell):
-				c.hasGaps = c.hasGaps || r.err == nil
-			case len(c.sample) < sampleSize:
+			if cell := r.cell(c.index); hasRoom(c) && isFilled(cell) {
 				c.sample = append(c.sample, cell)
 			}
+		}
+		if !slices.ContainsFunc(columns, hasRoom) {
+			break
 		}
 	}
 	return columns
@@ -113,7 +113,7 @@ func (c *column) mostly(fits func(cell string) bool) bool {
 // hasCell reports whether any cell of a column fits, also beyond its sample.
 func (l *layout) hasCell(c *column, fits func(cell string) bool) bool {
 	for r := range l.records {
-		if fits(r.cell(c.index)) {
+		if r.err == nil && fits(r.cell(c.index)) {
 			return true
 		}
 	}

@@ -28,6 +28,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 
 	"github.com/flowhound/flowhound/collector/subscribers"
+	"github.com/flowhound/flowhound/internal/memory"
 	"github.com/flowhound/flowhound/internal/textfile"
 )
 
@@ -38,6 +39,7 @@ const maxFile = 128 << 20
 // overlap: a prefix within another of the same name is left out, and so is one that two names claim. If the error is
 // a [*subscribers.Faults], the rows are the good ones. Errors give line numbers, and quote nothing of the file.
 func ReadTable(r io.Reader, written time.Time) ([]subscribers.Row, error) {
+	defer memory.Burst()()
 	content, err := io.ReadAll(textfile.Limit(textfile.Text(r), maxFile))
 	if err != nil {
 		return nil, err

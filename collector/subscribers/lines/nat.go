@@ -127,7 +127,7 @@ func giveBlock(r *subscribers.Row, ports block, insides []netip.Prefix) error {
 // chooseHolders leaves each port block its inside address or its name. A NAT knows only the address, so accounting about
 // that outranks the table. But an address that has several names, as in two VRFs, tells less than each of them.
 func chooseHolders(rows []*row) {
-	names := map[netip.Addr]string{}
+	names := make(map[netip.Addr]string, len(rows)/2)
 	hasSeveral := map[netip.Addr]bool{}
 	for _, r := range rows {
 		if !r.Inside.IsValid() || r.Name == "" {

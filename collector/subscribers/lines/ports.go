@@ -177,11 +177,15 @@ var (
 )
 
 func parseRange(text string) (first, last uint16, err error) {
-	m := portRange.FindStringSubmatch(text)
-	if m == nil {
-		return 0, 0, errPorts
+	before, after, _ := strings.Cut(text, "-")
+	from, to := number(before), number(after)
+	if isPlain := from >= 0 && to >= 0; !isPlain {
+		m := portRange.FindStringSubmatch(text)
+		if m == nil {
+			return 0, 0, errPorts
+		}
+		from, to = number(m[1]), number(m[2])
 	}
-	from, to := number(m[1]), number(m[2])
 	if from > to || to == 0 || to > math.MaxUint16 {
 		return 0, 0, errPorts
 	}

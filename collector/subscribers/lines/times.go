@@ -107,8 +107,9 @@ func (l *layout) refuseTimes(unknown, known []*column) {
 	hasBothLimits := len(l.times.starts) > 0 && len(l.times.ends) > 0
 	for _, c := range unknown {
 		isToCome := func(cell string) bool { return !l.hasPassed(cell) }
+		isGap := func(cell string) bool { return !isFilled(cell) }
 		// A date that all customers have behind them is no end.
-		mayBeEnd := c.mentions(endWords...) || c.hasGaps || slices.ContainsFunc(c.sample, isToCome)
+		mayBeEnd := c.mentions(endWords...) || l.hasCell(c, isGap) || slices.ContainsFunc(c.sample, isToCome)
 		switch {
 		case !hasBothLimits && c.mayBeOfSessions(slices.Concat(unknown, known)):
 			l.refuse(c, "has times as sessions do"+advice)
