@@ -93,7 +93,7 @@ func (ls *leases) reserve() {
 // withRoom returns s with room for n more elements. Unlike append, it leaves at most a 32nd unused.
 func withRoom[S ~[]E, E any](s S, n int) S {
 	const small = 1 << 16
-	if len(s)+n <= cap(s) || len(s) < small {
+	if len(s)+n <= cap(s) || len(s)+n < small {
 		return s
 	}
 	return append(make(S, 0, len(s)+n+len(s)/32), s...)

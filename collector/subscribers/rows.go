@@ -2,7 +2,6 @@ package subscribers
 
 import (
 	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/flowhound/flowhound/internal/flow"
@@ -105,9 +104,9 @@ func (ls *leases) reserveFor(rows map[listing]*listed) {
 	for row := range rows {
 		text += 1 + len(row.name)
 	}
-	ls.all = slices.Grow(ls.all, len(rows))
-	ls.holders = slices.Grow(ls.holders, len(rows))
-	ls.text = slices.Grow(ls.text, text)
+	ls.all = withRoom(ls.all, len(rows))
+	ls.holders = withRoom(ls.holders, len(rows))
+	ls.text = withRoom(ls.text, text)
 }
 
 // doubtOpenRows marks each open session whose place another holder has got since, by any source. Its end is lost,
