@@ -20,14 +20,14 @@ var (
 	eitherOrder = regexp.MustCompile(`^(\d\d?)[-/](\d\d?)[-/](\d{4})`)
 	// shortYear matches a time as spreadsheets show it.
 	shortYear = regexp.MustCompile(`^\d\d?[-/.]\d\d?[-/.]\d\d +\d\d?:\d\d`)
-	// anyYear matches a date such as 9999-12-31, by which a database says "never".
-	anyYear = regexp.MustCompile(`^(?:\d{4}-\d\d-\d\d|\d\d[-/.]\d\d[-/.]\d{4})(?:$|[T ])`)
+	// farDate matches one such as 9999-12-31, by which a database says "never".
+	farDate = regexp.MustCompile(`^(?:[2-9]\d{3}-12-31|(?:31.12|12.31).[2-9]\d{3})(?:$|[T ])`)
 )
 
 // LooksLikeTime reports whether a cell begins with a date or a time, even one that cannot be read.
 func LooksLikeTime(cell string) bool {
 	cell = strings.TrimLeft(cell, `[("' `) // as in a range of PostgreSQL
-	return timeLike.MatchString(cell) || shortYear.MatchString(cell) || anyYear.MatchString(cell)
+	return timeLike.MatchString(cell) || shortYear.MatchString(cell) || farDate.MatchString(cell)
 }
 
 // CutZone splits the title of a column of times, such as "start (Europe/Berlin)". The zone is nil if it names none.

@@ -254,6 +254,8 @@ func TestOtherColumns(t *testing.T) {
 		}
 	}
 	wantTable(t, file("gekündigt", "", "2026-11-30"), "alice 198.51.100.1", "column 3 has dates that have passed")
+	wantTable(t, file("gueltig", "31.12.9999", "2026-11-30"), "alice 198.51.100.1", "column 3 has dates that have passed")
+	wantTable(t, file("geboren", "1961-03-04", ""), "alice 198.51.100.1; bob 198.51.100.2", "")
 	wantTable(t, file("gueltig", "2027-12-01", "2026-11-30"), "alice 198.51.100.1", "column 3 has dates that have passed")
 	wantTable(t, "name,ip,saida,ports\nalice,100.64.0.1,203.0.113.1,1024-2047\n", "", `give these the title "public"`)
 }
