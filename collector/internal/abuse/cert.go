@@ -59,7 +59,8 @@ func cert(r Record, _ string) Event {
 		e.Claim = Unstated
 		e.Type = notUnderstood
 	}
-	e.IsDoubted = r.hasLowConfidence() || r.hasUnknownStatus() || e.Claim >= Infected && r.hasRetractingNote()
+	isTakenBack := e.Claim >= Infected && r.hasRetractingNote()
+	e.IsDoubted = r.hasLowConfidence() || r.hasUnknownStatus() || isTakenBack
 	return e
 }
 

@@ -112,5 +112,8 @@ var rowCount = regexp.MustCompile(`^\(\d+ rows?\)`)
 func isWrapped(row, below string, separator byte) bool {
 	const shortestWrapped = 60 // programs wrap at 72 to 80 columns
 	next := firstLine(below)
-	return len(row) > shortestWrapped && strings.IndexByte(next, separator) < 0 && remainder.MatchString(next) && !rowCount.MatchString(next)
+	if len(row) <= shortestWrapped || rowCount.MatchString(next) {
+		return false
+	}
+	return strings.IndexByte(next, separator) < 0 && remainder.MatchString(next)
 }

@@ -16,7 +16,8 @@ import (
 const foreignZones = `fuseau|zona horaria|\b[fh]uso (?:h?or)|strefa czasowa|tijdzone|tidszon|tidssone|aikavyöhyke|časov\pL+ pásm|часов\pL+ пояс|` +
 	`\b(?:heure|hor(?:a|ario|ário)|ora) (?:local|légale|legale|solare|oficial|peninsular|française|italiana|española|d'(?:été|hiver))|` +
 	`\b(?:heure|hor(?:a|ario|ário)|ora) (?:de|di|d[ao]) (?-i:\p{Lu}\p{Ll}+\s*(?:[.,;)]|$))|` +
-	`\b(?:tijden (?:zijn )?in|(?:heures|horas) (?:\pL+ )?e[nm])\b|\bczas\pL* (?:polsk|lokaln)|\b(?:lokale?|nederlandse|belgische|deutscher?|schweizer|svensk|norsk|dansk) (?:tijd|tid|zeit)\b|` +
+	`\btijden (?:zijn )?in\b|(?:^|\bl?[ae]s )(?:heures|horas) (?:\pL+ )?e[nm]\b|\bczas\pL* (?:polsk|lokaln)|` +
+	`\b(?:lokale?|nederlandse|belgische|deutscher?|schweizer|svensk|norsk|dansk) (?:tijd|tid|zeit)\b|` +
 	`(?:\bin |\bare |\()(?-i:\p{Lu}\p{Ll}+) time\b|(?:московск|местн|київськ)\pL+ (?:врем|час)|(?:北京|日本|台北|当地|現地)[时時][间間]|한국 ?시간`
 
 var (

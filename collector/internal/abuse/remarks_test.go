@@ -37,7 +37,7 @@ func TestUnclearZoneRefusesTheFile(t *testing.T) {
 	for _, remark := range []string{"Horodatage : heure de Paris.", "Horario de Madrid", "Czas polski", "Everything is in Lisbon time", "время: московское время"} {
 		wantUnread(t, mailWith("\n"+remark, attachment("a.csv", localRow)), errUnclearZone)
 	}
-	wantRows(t, "# Event time and host; hora de detección\n"+localRow, "!list 192.0.2.10 12:00:00=zeus")
+	wantRows(t, "# Event time and host; hora de detección, 24 horas en total\n"+localRow, "!list 192.0.2.10 12:00:00=zeus")
 	wantRows(t, "# Fuseau horaire : UTC+2\n"+localRow, "!list 192.0.2.10 10:00:00=zeus")
 	wantRows(t, plainMail("Subject: Bots", localRow+"\n* Tijden in CEST (UTC+2).\n"), "!list 192.0.2.10 10:00:00=zeus")
 	wantUnread(t, "# Times are two hours ahead of UTC\n"+localRow, errUnclearZone)

@@ -18,8 +18,8 @@ var (
 		`\b(?:not|no longer) (?:infected|compromised)|\bis (?:only |just )?(?:a test|an exercise|a drill)\b|` +
 		`\b(?:allow|white)[ -]?list (?:our|these|the following) (?:\pL+ )?(?:scanner|probe|sensor|host|IP)|` +
 		`\bfound (?:to be )?clean\b|(?-i:EXERCISE)|\bcyber[ -]?exercise|\bfictitious|` +
-		`(?:nicht|nicht mehr) infiziert|\bpas infect|\bn[oã]o? est\pL+ infectad|\bnon \pL+ infett|\bniet (?:besmet|geïnfecteerd)|` +
-		`fehlalarm|falschmeldung|entwarnung|widerruf|irrtümlich|faux positif|fals[oi]s? positiv|vals[e -]*positie|fałszyw\pL+ alarm`)
+		`nicht (?:mehr )?infiziert|\bpas infect|\bn[oã]o? est\pL+ infectad|\bnon \pL+ infett|\bniet (?:besmet|geïnfecteerd)|` +
+		`fehlalarm|falschmeldung|entwarnung|\bwiderrufen\b|irrtümlich|faux positif|fals[oi]s? positiv|vals[e -]*positie|fałszyw\pL+ alarm`)
 	// hedge finds the words of a standing note, such as "if this is a false positive, tell us".
 	hedge = regexp.MustCompile(`(?i)\b(?:if|unless|should|may|might|can|cannot|could|case|possib\pL+|likely|some|sometimes|occasional\pL*|rare\pL*|few|low|rate|avoid|reduce|without|` +
 		`believe|think|questions|suspect|report (?:any|a|false|them|it)|(?:no|not an?|any) false|` +
