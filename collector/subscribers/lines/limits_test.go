@@ -224,7 +224,7 @@ func TestOtherColumns(t *testing.T) {
 		{"phone,vlan range,contract,term", "1712345678,2000-2099,2024-5678,2023-2025", "1812345678,2100-2199,2024-6001,2024-2026"},
 		{"from,to", "web,billing", "shop,billing"},
 		{"nat_ip", "203.0.113.1", "203.0.113.2"},
-		{"plan", "Start", "Start"},
+		{"plan", "Start", "Free"},
 		{"slot,quota", "1,2048", "1,1024"},
 		{"start,active", "auto,0", "manual,1"},
 	} {

@@ -169,8 +169,8 @@ func (l *layout) refuseDurations(columns []*column) {
 
 // The cells by which a log says what happened.
 var (
-	anyEvent = regexp.MustCompile(`(?i)(?:^|_)(?:(?:de)?alloc(?:ate)?|release|free|start|stop|interim-update|create|delete|log(?:in|out))$`)
-	endEvent = regexp.MustCompile(`(?i)(?:^|_)(?:dealloc(?:ate)?|release|free|stop|delete|logout)$`)
+	anyEvent = regexp.MustCompile(`(?i)(?:^|_)(?:(?:de)?alloc(?:ate)?|release|start|stop|interim-update|create|delete|log(?:in|out))$`)
+	endEvent = regexp.MustCompile(`(?i)(?:^|_)(?:dealloc(?:ate)?|release|stop|delete|logout)$`)
 )
 
 // refuseEvents refuses a log, whose rows give an address back as often as they give it out.
